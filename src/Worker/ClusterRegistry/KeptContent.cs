@@ -12,9 +12,6 @@ internal sealed class KeptContent
     /// </summary>
     internal static readonly TimeSpan Grace = TimeSpan.FromHours(2);
 
-    /// <summary>The free space that uploads leave on the disk, because containers and the managers' journal need some.</summary>
-    private const long LeastRoom = 512L << 20;
-
     private readonly ImageContent images;
     private readonly TimeProvider time;
     private readonly long began;
@@ -63,8 +60,8 @@ internal sealed class KeptContent
     internal void DemandRoom(long bytes)
     {
         var free = new DriveInfo(Blobs.Root).AvailableFreeSpace;
-        if (free - bytes < LeastRoom)
-            throw new RegistryFault(507, "SIZE_INVALID", $"this node has only {free >> 20} MB of free disk space, of which {LeastRoom >> 20} MB stay free: remove images, or push to another node");
+        if (free - bytes < DiskRoom.Reserve)
+            throw new RegistryFault(507, "SIZE_INVALID", $"this node has only {free >> 20} MB of free disk space, of which {DiskRoom.Reserve >> 20} MB stay free: remove images, or push to another node");
     }
 
     private void Use(string digest) => used[digest] = time.GetTimestamp();

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.ClusterRegistry;
 internal sealed class Upload(string id, string repository, BlobWriter writer, Pins.Scope scope) : IDisposable
 {
     /// <summary>No layer that a host could unpack is as large.</summary>
-    private const long Longest = 100L << 30;
+    private const long Longest = DiskRoom.LargestLayer;
 
     private const int Piece = 256 * 1024;
 

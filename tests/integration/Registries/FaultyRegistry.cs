@@ -19,11 +19,12 @@ internal sealed class FaultyRegistry : IAsyncDisposable
     private readonly Task serving;
     private readonly Dictionary<string, byte[]> blobs = new(StringComparer.Ordinal);
 
-    internal FaultyRegistry()
+    /// <param name="tar">The layer; null: a file of random bytes.</param>
+    internal FaultyRegistry(byte[]? tar = null)
     {
         Address = $"127.0.0.1:{FreePorts.Next()}";
         listener.Prefixes.Add($"http://{Address}/");
-        var tar = TestImages.Tar([TestImages.BinaryFile("noise", RandomNumberGenerator.GetBytes(LayerBytes))]);
+        tar ??= TestImages.Tar([TestImages.BinaryFile("noise", RandomNumberGenerator.GetBytes(LayerBytes))]);
         var layer = new MemoryStream();
         using (var gzip = new GZipStream(layer, CompressionLevel.Fastest, leaveOpen: true))
             gzip.Write(tar);

@@ -16,15 +16,13 @@ internal sealed class Spool : IDisposable
     /// <summary>Stores the whole stream.</summary>
     /// <param name="hash">Receives the bytes as they were sent.</param>
     internal static async Task<Spool> ReceiveAsync(
-        Stream source, BlobStore blobs, string what, CancellationToken stop, HashAlgorithm? hash = null)
+        Stream source, BlobStore blobs, string what, CancellationToken stop, IncrementalHash? hash = null)
     {
         var spool = new Spool(blobs.TemporaryPath("spool"));
         try
         {
-            await using (var file = new FileStream(spool.Path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, 0))
-            await using (Stream target = hash is null ? file : new CryptoStream(file, hash, CryptoStreamMode.Write))
-                await source.CopyToAsync(target, 256 * 1024, stop);
-            return await Task.Run(() => Expand(spool, blobs, what), stop);
+            await DiskRoom.FillAsync(spool.Path, buffer => source.ReadAsync(buffer, stop), hash, stop);
+            return await Task.Run(() => ExpandAsync(spool, blobs, what, stop), stop);
         }
         catch
         {
@@ -37,17 +35,16 @@ internal sealed class Spool : IDisposable
 
     public void Dispose() => File.Delete(Path);
 
-    private static Spool Expand(Spool raw, BlobStore blobs, string what)
+    private static async Task<Spool> ExpandAsync(Spool raw, BlobStore blobs, string what, CancellationToken stop)
     {
-        using var file = raw.Open();
-        using var plain = Compression.Open(file, what);
+        await using var file = raw.Open();
+        await using var plain = Compression.Open(file, what);
         if (ReferenceEquals(plain, file))
             return raw;
         var expanded = new Spool(blobs.TemporaryPath("spool"));
         try
         {
-            using var target = new FileStream(expanded.Path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, 0);
-            plain.CopyTo(target, 256 * 1024);
+            await DiskRoom.FillAsync(expanded.Path, buffer => new(plain.Read(buffer.Span)), null, stop);
         }
         catch
         {

@@ -52,10 +52,10 @@ internal sealed class SentClient(BuildRequest request) : IBuildClient
     /// <param name="dockerfile">The Dockerfile, if it is not in the context.</param>
     private async Task<BuildContext> SentAsync(string? dockerfile, ImageContent content, CancellationToken stop)
     {
-        using var hash = SHA256.Create();
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var archive = await Spool.ReceiveAsync(request.Context, content.Blobs, "the build context", stop, hash);
         ReadOnlySpan<string> chosen = dockerfile is null ? [request.DockerfilePath] : [request.DockerfilePath, dockerfile];
-        var digest = BuildCache.Key(Convert.ToHexStringLower(hash.Hash!), chosen);
+        var digest = BuildCache.Key(Convert.ToHexStringLower(hash.GetHashAndReset()), chosen);
         return await Task.Run(
             () =>
             {

@@ -69,6 +69,12 @@ internal sealed class BlobStore(string root, Pins pins)
 
     internal BlobWriter Writer(Pins.Scope scope) => new(this, TemporaryPath("blob"), scope);
 
+    /// <summary>Refuses a download before its first byte if its announced size is too large.</summary>
+    /// <exception cref="ImageException">It exceeds the limit for layers.</exception>
+    /// <exception cref="IOException">The disk has no room for it.</exception>
+    internal void DemandRoom(long bytes, string what) =>
+        new DiskRoom(Root).Demand(bytes <= DiskRoom.LargestLayer ? bytes : throw DiskRoom.TooLarge($"{what} ({bytes} bytes)"));
+
     internal FileStream Open(string digest) => new(OpenHandle(digest), FileAccess.Read, CopyBuffer.Size);
 
     /// <exception cref="ImageException">The content is missing.</exception>

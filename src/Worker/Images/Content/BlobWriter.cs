@@ -12,11 +12,13 @@ internal sealed class BlobWriter : ForwardStream
     private readonly string path;
     private readonly FileStream file;
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private readonly DiskRoom room;
     private long length;
 
     internal BlobWriter(BlobStore store, string path, Pins.Scope pins)
     {
         (this.store, this.path, this.pins) = (store, path, pins);
+        room = new(store.Root);
         file = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, CopyBuffer.Size);
     }
 
@@ -31,6 +33,7 @@ internal sealed class BlobWriter : ForwardStream
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
+        room.Demand(buffer.Length);
         hash.AppendData(buffer);
         file.Write(buffer);
         length += buffer.Length;

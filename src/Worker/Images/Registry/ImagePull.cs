@@ -198,6 +198,7 @@ internal sealed class ImagePull(
             () => content.Blobs.TryTake(blob.Digest, content.RegistryBlobs),
             async () =>
             {
+                content.Blobs.DemandRoom(blob.Size, what);
                 if (Members is null || new PieceGrid(blob.Size).Count <= 1
                     || !await LayerFetch.TryAsync(Members, host, content, new(blob, scope, onProgress), stop))
                     await new BlobDownload(session, name.Path, host, content.Blobs, scope).RunAsync(blob, what, onProgress, stop);

@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Content;
 
@@ -149,7 +147,8 @@ internal sealed class LayerStore(string root, Pins pins)
     private static long Fill(string diff, string diffId, Func<Stream> openBlob)
     {
         using var blob = openBlob();
-        using var hashing = new HashingStream(Compression.Open(blob, $"layer {ImageIds.Short(diffId)}"));
+        var what = $"layer {ImageIds.Short(diffId)}";
+        using var hashing = new LayerStream(Compression.Open(blob, what), what);
         using var unpacker = new LayerUnpacker(diff, WhiteoutUse.Convert);
         unpacker.Unpack(new(hashing), CancellationToken.None);
         hashing.Drain();
@@ -165,40 +164,4 @@ internal sealed class LayerStore(string root, Pins pins)
     private string CompressedNote(string diffId) => Path.Combine(FolderOf(diffId), "compressed");
 
     private string FolderOf(string diffId) => Path.Combine(root, Digests.Hex(diffId));
-
-    /// <summary>Passes bytes on and hashes them.</summary>
-    private sealed class HashingStream(Stream inner) : ForwardStream
-    {
-        private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-
-        public override bool CanRead => true;
-
-        internal string Digest() => Digests.Of(hash.GetHashAndReset());
-
-        /// <summary>Reads the padding after the tar's end marker, because the digest includes it.</summary>
-        internal void Drain()
-        {
-            var rest = new byte[64 * 1024];
-            while (Read(rest) > 0)
-            {
-            }
-        }
-
-        public override int Read(Span<byte> buffer)
-        {
-            var read = inner.Read(buffer);
-            hash.AppendData(buffer[..read]);
-            return read;
-        }
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing)
-            {
-                hash.Dispose();
-                inner.Dispose();
-            }
-            base.Dispose(disposing);
-        }
-    }
 }

@@ -3,6 +3,7 @@ using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Streams;
+using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Unpack;
 
@@ -12,6 +13,10 @@ namespace Orchestrator.Worker.Images.Unpack;
 /// </summary>
 internal sealed class LayerUnpacker : IDisposable
 {
+    /// <summary>What an entry without content takes on a disk, about.</summary>
+    private const int EntryBytes = 4096;
+
+    private readonly DiskRoom room;
     private readonly WhiteoutUse whiteouts;
     private readonly SafeFileHandle root;
     private readonly ParentFolders parents;
@@ -21,6 +26,7 @@ internal sealed class LayerUnpacker : IDisposable
     internal LayerUnpacker(string directory, WhiteoutUse whiteouts)
     {
         this.whiteouts = whiteouts;
+        room = new(directory);
         root = FileOps.OpenDirectory(directory);
         parents = new(path => FileOps.FindDirectoryInRoot(root, path), Nowhere);
     }
@@ -29,11 +35,16 @@ internal sealed class LayerUnpacker : IDisposable
     internal long Size { get; private set; }
 
     /// <summary>Unpacks all entries of <paramref name="tar"/>.</summary>
+    /// <exception cref="ImageException">The archive is damaged or too large.</exception>
+    /// <exception cref="IOException">The disk has no room for it.</exception>
     internal void Unpack(TarScanner tar, CancellationToken stop)
     {
         while (tar.Next() is { } entry)
         {
             stop.ThrowIfCancellationRequested();
+            if (entry.Size > DiskRoom.LargestLayer - Size)
+                throw DiskRoom.TooLarge($"the unpacked content with {entry.Name} ({entry.Size} bytes)");
+            room.Demand(entry.Size + EntryBytes);
             try
             {
                 Apply(entry, tar.Content);
@@ -135,7 +146,11 @@ internal sealed class LayerUnpacker : IDisposable
         using var file = FileOps.CreateFile(parent, leaf, 0x180);
         var offset = 0L;
         for (int read; (read = content.Read(buffer)) > 0; offset += read)
+        {
+            if (offset > 0)
+                room.Demand(read); // other transfers may have taken the room since the file began
             RandomAccess.Write(file, buffer.AsSpan(0, read), offset);
+        }
         Size += offset;
     }
 

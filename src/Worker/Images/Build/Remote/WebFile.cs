@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build.Remote;
 
@@ -25,12 +26,9 @@ internal static class WebFile
             using var response = await client.GetAsync(new Uri(url), HttpCompletionOption.ResponseHeadersRead, stop);
             if (!response.IsSuccessStatusCode)
                 throw ImageException.Invalid($"{url}: the server answered {(int)response.StatusCode} {response.ReasonPhrase}");
-            await using (var file = new FileStream(path, new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.Read,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            }))
-                await response.Content.CopyToAsync(file, stop);
+            await using var body = await response.Content.ReadAsStreamAsync(stop);
+            await DiskRoom.FillAsync(path, buffer => body.ReadAsync(buffer, stop), null, stop);
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             if (response.Content.Headers.LastModified is { } modified)
                 File.SetLastWriteTimeUtc(path, modified.UtcDateTime);
             if (!string.IsNullOrEmpty(checksum))
