@@ -33,7 +33,8 @@ internal sealed class BuildApi(EngineParts parts)
         {
             using var kept = parts.Images.TakeContext(r.Query(BuildExtras.Mark) ?? "")
                 ?? throw new ApiException(404, "the daemon does not have these files: send them with POST /build");
-            var request = BuildQuery.Read(r, parts.BuildRunner.Check) with { Kept = kept };
+            var request = BuildQuery.Read(r, parts.BuildRunner.Check);
+            request = request with { Client = new SentClient(request, kept) };
             await ProgressLines.RunAsync(r, progress => parts.Images.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
         router.Map("POST", "/build/prune", async r =>

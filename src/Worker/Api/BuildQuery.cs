@@ -74,7 +74,13 @@ internal sealed class BuildQuery
             Provenance = request.Query("provenance") is { Length: > 0 } provenance
                 ? ProvenanceWish.Parse(provenance, "provenance", problems)
                 : null,
-            CacheFrom = [.. (Read("cachefrom", ModelJson.Of<IReadOnlyList<string>>()) ?? []).OfType<string>()], // JSON may contain null
+            CacheFrom =
+            [
+                .. (Read("cachefrom", ModelJson.Of<IReadOnlyList<string>>()) ?? []).OfType<string>() // JSON may contain null
+                    .Select(name => new CachePlace(hasSession ? CacheKind.Registry : CacheKind.Image, name)),
+                .. Caches(CachePlace.From),
+            ],
+            CacheTo = [.. Caches(CachePlace.To)],
             NoCache = request.Flag("nocache"),
             Quiet = request.Flag("q"),
             Pull = request.Flag("pull"),
@@ -87,6 +93,10 @@ internal sealed class BuildQuery
             Outputs = hasSession ? Outputs() : null,
         };
     }
+
+    /// <summary>orch's own parameters, with the names and values of buildx's flags.</summary>
+    private IEnumerable<CachePlace> Caches(string flag) => request.Queries(flag).Select(CachePlace.Fields)
+        .Select(fields => CachePlace.Read(flag, fields.GetValueOrDefault("type"), fields, problems)).OfType<CachePlace>();
 
     /// <summary>Null: an image.</summary>
     private ImmutableArray<BuildExport>? Outputs()

@@ -54,23 +54,22 @@ internal sealed class DockerfileFrontend(BuilderParts parts, ClientSessions sess
             HasOwnDockerfile = attributes.HasOwnDockerfile,
             Named = attributes.Folders,
         };
-        var client = new SessionClient(session, folders, job.Status) { HasPolicy = solve.PolicySession.Length > 0 };
+        var client = new SessionClient(session, folders, job.Status)
+        {
+            HasPolicy = solve.PolicySession.Length > 0,
+            Caches = new SessionCaches(session, manifest => job.Results["cache.manifest"] = manifest),
+        };
         var id = await parts.Images.BuildAsync(
-            attributes.ToRequest(solve.Allowed) with { Client = client, Events = job.Status, Outputs = outputs.Outputs, Hold = job.Keep },
+            attributes.ToRequest(solve.Allowed) with
+            {
+                Client = client, Events = job.Status, Outputs = outputs.Outputs, CacheTo = outputs.Caches, Hold = job.Keep,
+            },
             parts.Runner, NoProgress.Progress, either.Token);
         job.Results["containerimage.digest"] = job.Results["containerimage.config.digest"] = id;
         if (outputs.Outputs.SelectMany(o => o.Names).ToList() is { Count: > 0 } names)
             job.Results["image.name"] = string.Join(',', names);
-        try
-        {
-            foreach (var name in outputs.Pushed)
-                await PushAsync(job, client, name, either.Token);
-        }
-        finally
-        {
-            foreach (var name in outputs.Caches)
-                await parts.Images.RemoveAsync(name, new(), CancellationToken.None);
-        }
+        foreach (var name in outputs.Pushed)
+            await PushAsync(job, client, name, either.Token);
         return id;
     }
 

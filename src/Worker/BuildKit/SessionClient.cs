@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
@@ -17,6 +18,8 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
 
     /// <summary>The client wants to be asked about every source.</summary>
     internal bool HasPolicy { get; init; }
+
+    public ICacheFolders Caches { get; init; } = new SentCaches([]);
 
     public async Task<BuildContext> ContextAsync(BuildRequest request, string folder, ImageContent content, CancellationToken stop)
     {

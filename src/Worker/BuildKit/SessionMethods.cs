@@ -8,6 +8,7 @@ namespace Orchestrator.Worker.BuildKit;
 internal static class SessionMethods
 {
     private const string FileService = "moby.filesync.v1.FileSend";
+    private const string ContentService = "containerd.services.content.v1.Content";
     private const string AgentService = "moby.sshforward.v1.SSH";
 
     /// <summary>Sends a folder of the client.</summary>
@@ -34,6 +35,14 @@ internal static class SessionMethods
 
     internal static RpcMethod<CredentialsRequest, CredentialsResponse> Credentials { get; } =
         Unary("moby.filesync.v1.Auth", "Credentials", CredentialsRequest.Parser, CredentialsResponse.Parser);
+
+    internal static RpcMethod<BlobRequest, Nothing> FindBlob { get; } = Unary(ContentService, "Info", BlobRequest.Parser, Nothing.Parser);
+
+    internal static RpcMethod<BlobRequest, BlobPart> ReadBlob { get; } =
+        ProtoMethod.Of(RpcKind.ServerStreaming, ContentService, "Read", BlobRequest.Parser, BlobPart.Parser);
+
+    internal static RpcMethod<BlobWrite, Nothing> WriteBlob { get; } =
+        ProtoMethod.Of(RpcKind.Duplex, ContentService, "Write", BlobWrite.Parser, Nothing.Parser);
 
     /// <summary>Asks the client's policy about a source.</summary>
     internal static RpcMethod<PolicyRequest, PolicyResponse> CheckPolicy { get; } =

@@ -19,7 +19,7 @@ internal sealed class SolveAttributes
     private readonly IReadOnlyDictionary<string, string> all;
     private readonly List<Problem> problems = [];
     private readonly SortedDictionary<string, string> folders = new(StringComparer.Ordinal);
-    private readonly List<string> caches = [];
+    private readonly List<CachePlace> caches = [];
     private readonly SortedDictionary<string, string> images = new(StringComparer.Ordinal);
     private ImmutableArray<OciPlatform> platforms = [];
     private ProvenanceWish? provenance;
@@ -120,14 +120,10 @@ internal sealed class SolveAttributes
     /// <summary>Reads <c>cache-imports</c>, and <c>cache-from</c>, in which older clients list names of images.</summary>
     private void ReadCaches()
     {
-        caches.AddRange((Of("cache-from") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries));
-        foreach (var cache in TypedParameter.Read(Of("cache-imports")))
-        {
-            if (cache is { Type: "registry", Attributes: { } attributes } && attributes.TryGetValue("ref", out var name))
-                caches.Add(name);
-            else
-                problems.Add(new("cache-from", $"type={cache.Type} is not supported: the type is registry, with an image as ref"));
-        }
+        caches.AddRange((Of("cache-from") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Select(name => new CachePlace(CacheKind.Registry, name)));
+        caches.AddRange(TypedParameter.Read(Of("cache-imports"))
+            .Select(cache => CachePlace.Read(CachePlace.From, cache.Type, cache.Attributes ?? [], problems)).OfType<CachePlace>());
     }
 
     private HostConfig ReadHost() => new()

@@ -7,8 +7,8 @@ namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>The outputs that a client asks for.</summary>
 /// <param name="Pushed">The names to push to their registries afterwards.</param>
-/// <param name="Caches">Names that the image has only until it has been pushed as a cache for other hosts.</param>
-internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<string> Caches)
+/// <param name="Caches">Where the results of the steps go.</param>
+internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<CachePlace> Caches)
 {
     /// <summary>Attributes that orch follows, or that say what it does anyway.</summary>
     private static readonly HashSet<string> known = new(StringComparer.Ordinal)
@@ -49,32 +49,17 @@ internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, Immutab
             if (kind == BuildExportKind.Image && attributes.TryGetValue("push", out var push) && push is "true" or "1")
                 pushed.AddRange(names);
         }
-        var caches = CacheNames(request.Cache?.Exports ?? Enumerable.Empty<TypedAttributes>(), problems);
+        var caches = (request.Cache?.Exports ?? []).Select(c => CachePlace.Read(CachePlace.To, c.Type, c.Attributes, problems))
+            .OfType<CachePlace>().ToList();
+        // The answer has room for one manifest, which the client enters into all its folders.
+        if (caches.Where(c => c.Kind == CacheKind.Folder).DistinctBy(c => c.HasAllStages).Skip(1).Any())
+            problems.Add(new(CachePlace.To, "all caches of type local need the same mode"));
         if (problems.Count > 0)
             throw ImageException.Invalid(string.Join("; ", problems));
-        // A name that the image keeps on this host can be a cache too. It is pushed, and stays.
-        var kept = outputs.SelectMany(o => o.Names).Select(Canonical).ToHashSet(StringComparer.Ordinal);
-        ImmutableArray<string> temporary = [.. caches.Where(c => !kept.Contains(Canonical(c)))];
-        if (!temporary.IsEmpty)
-            outputs.Add(new(BuildExportKind.Image, wanted.Count) { Names = temporary });
-        return new(outputs.ToImmutable(), [.. pushed.Concat(caches).DistinctBy(Canonical)], temporary);
-    }
-
-    /// <summary>An image is a cache, because its history says how each layer was made. So <c>type=inline</c> needs nothing more.</summary>
-    private static List<string> CacheNames(IEnumerable<TypedAttributes> wanted, List<Problem> problems)
-    {
-        var names = new List<string>();
-        foreach (var cache in wanted.Where(c => c.Type != "inline"))
-        {
-            if (cache.Type != "registry" || !cache.Attributes.TryGetValue("ref", out var name))
-                problems.Add(
-                    new("cache-to", $"type={cache.Type} is not supported: the types are registry, with an image as ref, and inline"));
-            else if (cache.Attributes.TryGetValue("mode", out var mode) && mode != "min")
-                problems.Add(new("cache-to", $"mode={mode} is not supported: the cache has the layers of the result"));
-            else
-                names.Add(name);
-        }
-        return names;
+        // Under one of the image's own names, the image itself is the cache.
+        var own = outputs.SelectMany(o => o.Names).Select(Canonical).ToHashSet(StringComparer.Ordinal);
+        var isImage = caches.ToLookup(c => c is { Kind: CacheKind.Registry, HasAllStages: false } && own.Contains(Canonical(c.Name)));
+        return new(outputs.ToImmutable(), [.. pushed.Concat(isImage[true].Select(c => c.Name)).DistinctBy(Canonical)], [.. isImage[false]]);
     }
 
     /// <summary>Reads the parameter <c>outputs</c> of <c>POST /build</c>; null: an image.</summary>

@@ -264,9 +264,9 @@ public sealed class ImageStore : IImageLayers, IDisposable
     internal Task<string> BuildAsync(
         BuildRequest request, IBuildRunner runner, IProgress<ProgressMessage> progress, CancellationToken stop) =>
         Metrics.BuildAsync(() => content.CollectOnFailureAsync(
-            () => new ImageBuilder(content, runner, progress, new BaseImages(content, Registries).FindAsync).BuildAsync(request, stop)));
+            () => new ImageBuilder(content, runner, progress, Registries).BuildAsync(request, stop)));
 
-    /// <summary>Takes the files that an earlier build got under this name, for <see cref="BuildRequest.Kept"/>; null: they are not here.</summary>
+    /// <summary>Takes the files that an earlier build got under this name, for <see cref="SentClient"/>; null: they are not here.</summary>
     internal KeptContexts.Lease? TakeContext(string mark) => mark.Length == 0 ? null : content.Contexts.TakeSame(s => s.Mark == mark);
 
     /// <summary>Fetches a Git repository, an archive or a file into a new folder, and returns the folder.</summary>

@@ -47,7 +47,8 @@ public sealed class SentContextTests
             using var kept = store.Store.TakeContext("files-of-today");
             Assert.NotNull(kept);
             Assert.Null(store.Store.TakeContext("files-of-today"));
-            var request = new BuildRequest { Context = Stream.Null, Kept = kept, Tags = ["web"], NoCache = times == 1 };
+            var request = new BuildRequest { Context = Stream.Null, Tags = ["web"], NoCache = times == 1 };
+            request = request with { Client = new SentClient(request, kept) };
             var again = await store.Store.BuildAsync(request, new ChrootRunner(), store, default);
             Assert.Equal(times == 0, first == again);
             Assert.Equal("1", await store.InOverlayAsync("web", "cat $M/all/a"));

@@ -60,11 +60,13 @@ internal static class BuildCommand
             };
             // With an archive on standard output, the progress must not be there.
             var says = isQuiet ? TextWriter.Null : result is { Destination: null, KeepsImage: false } ? shell.Error : shell.Out;
-            var source = await BuildSource.FindAsync(call, wish, extras, call.Get(compress), stop);
+            var caches = extras.Caches(call);
+            var source = await BuildSource.FindAsync(call, wish, extras.Inputs(call, caches), call.Get(compress), stop);
             using var body = source.Body;
-            var id = await SendAsync(call, wish, source, settings.Query(call), says, stop);
+            var id = await SendAsync(call, wish, source, [.. settings.Query(call), .. caches.Query], says, stop);
             if (id is null)
                 return 1;
+            await caches.SaveAsync(stop);
             if (result is not null)
                 await result.WriteAsync(call, id, wish.Tags, stop);
             if (call.Get(iidFile) is { } idFile)

@@ -3,7 +3,7 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Images;
 
-/// <summary>Secrets, SSH agents and further contexts of <c>orch build</c>.</summary>
+/// <summary>Secrets, SSH agents, further contexts and caches of <c>orch build</c>.</summary>
 internal sealed class BuildExtrasFlags
 {
     private const long MostSecretBytes = 500 * 1024; // BuildKit's limit
@@ -14,10 +14,24 @@ internal sealed class BuildExtrasFlags
         "SSH agent socket to expose to the build (format: \"default|<id>[=<socket>]\"), if the daemon is on this host", "stringArray");
     private readonly Option<string[]> contexts = Flags.List(
         "--build-context", "Additional build contexts (e.g., name=path)", "stringArray");
+    private readonly Option<string[]> cacheFrom = Flags.List(
+        "--cache-from", "External cache sources (an image, \"type=registry,ref=NAME\" or \"type=local,src=FOLDER\")", "list");
+    private readonly Option<string[]> cacheTo = Flags.List(
+        "--cache-to", "Cache export destinations (\"type=registry,ref=NAME\" or \"type=local,dest=FOLDER\"; \"mode=max\")", "list");
 
-    internal IEnumerable<Option> All => [secret, ssh, contexts];
+    internal IEnumerable<Option> All => [secret, ssh, contexts, cacheFrom, cacheTo];
 
-    internal Dictionary<string, byte[]> Secrets(Invocation call)
+    internal BuildCaches Caches(Invocation call) => new(call, call.Get(cacheFrom) ?? [], call.Get(cacheTo) ?? []);
+
+    internal BuildInputs Inputs(Invocation call, BuildCaches caches)
+    {
+        var (folders, others) = Contexts(call);
+        foreach (var (name, folder) in caches.Folders)
+            folders[name] = folder;
+        return new(Secrets(call), Agents(call), folders, others);
+    }
+
+    private Dictionary<string, byte[]> Secrets(Invocation call)
     {
         var found = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (var text in call.Get(secret) ?? [])
@@ -40,7 +54,7 @@ internal sealed class BuildExtrasFlags
     }
 
     /// <summary>The agents' sockets by name.</summary>
-    internal Dictionary<string, string> Agents(Invocation call)
+    private Dictionary<string, string> Agents(Invocation call)
     {
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var text in call.Get(ssh) ?? [])
@@ -61,7 +75,7 @@ internal sealed class BuildExtrasFlags
     }
 
     /// <summary>Folders by name, and the other contexts as they are written.</summary>
-    internal (SortedDictionary<string, string> Folders, Dictionary<string, string> Others) Contexts(Invocation call)
+    private (SortedDictionary<string, string> Folders, Dictionary<string, string> Others) Contexts(Invocation call)
     {
         var (folders, others) = (new SortedDictionary<string, string>(StringComparer.Ordinal),
             new Dictionary<string, string>(StringComparer.Ordinal));

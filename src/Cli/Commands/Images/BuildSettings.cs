@@ -12,7 +12,6 @@ internal sealed class BuildSettings
     private readonly Option<string[]> addHost = Flags.List("--add-host", "Add a custom host-to-IP mapping (\"host:ip\")", "list");
     private readonly Option<string[]> allow = Flags.List(
         "--allow", "Let RUN use more of the host: network.host, security.insecure", "list");
-    private readonly Option<string[]> cacheFrom = Flags.List("--cache-from", "Images to consider as cache sources", "list");
     private readonly Option<string?> cgroupParent = Flags.Text("--cgroup-parent", "Set the parent cgroup for RUN instructions");
     private readonly Option<string?> cpuPeriod = Flags.Text("--cpu-period", "Limit the CPU CFS (Completely Fair Scheduler) period", "int");
     private readonly Option<string?> cpuQuota = Flags.Text("--cpu-quota", "Limit the CPU CFS (Completely Fair Scheduler) quota", "int");
@@ -41,7 +40,7 @@ internal sealed class BuildSettings
 
     internal IEnumerable<Option> All =>
     [
-        addHost, allow, attest, cacheFrom, cgroupParent, cpuPeriod, cpuQuota, cpuShares, cpusetCpus, cpusetMems, forceRm, isolation, memory,
+        addHost, allow, attest, cgroupParent, cpuPeriod, cpuQuota, cpuShares, cpusetCpus, cpusetMems, forceRm, isolation, memory,
         memorySwap, network, platform, provenance, rm, sbom,
         securityOpt, shmSize, squash, ulimit, IdleFlags.ContentTrust,
     ];
@@ -51,7 +50,6 @@ internal sealed class BuildSettings
     [
         ("extrahosts", List(call.Get(addHost)?.Select(h => h.Contains(':', StringComparison.Ordinal) ? h : h.Replace('=', ':')))),
         ("allow", List(call.Get(allow))),
-        ("cachefrom", List(call.Get(cacheFrom)?.SelectMany(CacheImages.Of))),
         ("cgroupparent", call.Get(cgroupParent)),
         ("cpuperiod", call.Get(cpuPeriod)),
         ("cpuquota", call.Get(cpuQuota)),
@@ -93,7 +91,7 @@ internal sealed class BuildSettings
         yield return ("provenance", call.Get(provenance) ?? said ?? "mode=min,inline-only=true");
     }
 
-    private static string? List(IEnumerable<string>? given) =>
+    internal static string? List(IEnumerable<string>? given) =>
         given?.ToList() is { Count: > 0 } list ? Encoding.UTF8.GetString(ModelJson.Write<IReadOnlyList<string>>(list)) : null;
 
     private static string? Bytes(Invocation call, Option<string?> option) =>

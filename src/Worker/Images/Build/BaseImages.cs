@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Images.Build;
 /// <summary>Finds the images that stages begin with, on this host or in their registries.</summary>
 internal sealed class BaseImages(ImageContent content, Registries registries)
 {
-    /// <inheritdoc cref="BaseImage"/>
+    /// <summary>Null if neither this host nor the registry has the image.</summary>
     internal async Task<StoredImage?> FindAsync(
         string reference, OciPlatform? platform, BuildRequest request, IBuildClient client, IProgress<ProgressMessage> progress,
         CancellationToken stop)

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build;
 
@@ -22,6 +23,9 @@ internal sealed record CachedStep
     /// <summary>When a build last needed it, to the minute. It is the date of the step's file.</summary>
     [JsonIgnore]
     public DateTimeOffset Used { get; init; }
+
+    internal BuiltLayer? Layer =>
+        DiffId is null ? null : new(new() { MediaType = MediaType ?? MediaTypes.Layer, Digest = Blob!, Size = Size }, DiffId);
 }
 
 /// <summary>Results of steps by key, one file each. The layer of an entry is not deleted.</summary>

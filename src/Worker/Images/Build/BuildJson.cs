@@ -7,4 +7,5 @@ namespace Orchestrator.Worker.Images.Build;
     GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(CachedStep))]
+[JsonSerializable(typeof(Dictionary<string, CachedStep>))]
 internal sealed partial class BuildJson : JsonSerializerContext;

@@ -17,9 +17,6 @@ internal sealed record BuildRequest
     /// </summary>
     public string? ContextMark { get; init; }
 
-    /// <summary>The files that an earlier build sent, in place of <see cref="Context"/>.</summary>
-    public KeptContexts.Lease? Kept { get; init; }
-
     /// <summary>The Dockerfile's path in the context.</summary>
     public string DockerfilePath { get; init; } = "Dockerfile";
 
@@ -90,8 +87,11 @@ internal sealed record BuildRequest
     /// <summary>Receives an object that keeps the result for other builds until it is disposed; null: the result is not kept.</summary>
     public Action<IDisposable>? Hold { get; init; }
 
-    /// <summary>Images whose layers are used as if this host had built them.</summary>
-    public ImmutableArray<string> CacheFrom { get; init; } = [];
+    /// <summary>Caches whose results are used as if this host had built them.</summary>
+    public ImmutableArray<CachePlace> CacheFrom { get; init; } = [];
+
+    /// <summary>Where the results of the steps go after the build.</summary>
+    public ImmutableArray<CachePlace> CacheTo { get; init; } = [];
 
     /// <summary>Receives events for a client that shows each step by itself; null: the client shows the text.</summary>
     public IProgress<BuildEvent>? Events { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Orchestrator.Files.Archives;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
@@ -39,8 +40,8 @@ internal sealed record BuildSession
     /// </summary>
     public DateTimeOffset? Latest { get; init; }
 
-    /// <summary>The images of <c>--cache-from</c>.</summary>
-    public required ImportedCache Imported { get; init; }
+    /// <summary>The caches of <c>--cache-from</c>.</summary>
+    public required CacheImports Imported { get; init; }
 
     /// <summary>Finds the image that a stage begins with, for a platform; without one, as this host has it.</summary>
     public required Func<string, OciPlatform?, CancellationToken, Task<StoredImage?>> BaseImage { get; init; }
@@ -56,6 +57,9 @@ internal sealed record BuildSession
     /// platforms. Such steps run once.
     /// </summary>
     internal ConcurrentDictionary<string, Lazy<Task<CachedStep>>> Making { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The results of all steps so far by their keys, for <c>--cache-to</c>.</summary>
+    internal ConcurrentDictionary<string, CachedStep> Results { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Where an instruction is, for error messages.</summary>
     internal string PlaceOf(Instruction instruction) => $"{Request.DockerfilePath}:{instruction.Line}";

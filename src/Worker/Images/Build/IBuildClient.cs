@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
 
@@ -11,6 +12,9 @@ namespace Orchestrator.Worker.Images.Build;
 /// </summary>
 internal interface IBuildClient
 {
+    /// <summary>The folders with exported caches. They can be used after <see cref="ContextAsync"/>.</summary>
+    ICacheFolders Caches { get; }
+
     /// <summary>Gets the build context and the Dockerfile.</summary>
     /// <param name="folder">The build's temporary folder.</param>
     /// <exception cref="ImageException">The context cannot be read or fetched, or has no Dockerfile.</exception>

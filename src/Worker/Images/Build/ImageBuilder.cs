@@ -1,24 +1,22 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>
-/// Finds the image that a stage begins with, or pulls it from its registry; null if neither this host nor the registry has it.
-/// </summary>
-internal delegate Task<StoredImage?> BaseImage(
-    string name, OciPlatform? platform, BuildRequest request, IBuildClient client, IProgress<ProgressMessage> progress,
-    CancellationToken stop);
-
 /// <summary>Runs a build: reads the context and the Dockerfile, builds the stages, and names the image.</summary>
-internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IProgress<ProgressMessage> progress, BaseImage baseImage)
+internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IProgress<ProgressMessage> progress, Registries registries)
 {
+    private readonly BaseImages bases = new(content, registries);
+
     internal async Task<string> BuildAsync(BuildRequest request, CancellationToken stop)
     {
         var tags = request.Tags.Select(ImageReference.Parse).ToImmutableArray();
+        CheckCaches(request);
         using var scope = content.Pins.Open();
         var folder = StageFolders.New(content.BuildRoot, "build");
         try
@@ -29,6 +27,7 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
             using var kept = context.Kept;
             var dockerfile = Parsed(context.Dockerfile, request);
             var (globals, stages) = StageChecks.Divide(dockerfile.Instructions);
+            var caches = new CacheTransfers(registries, client, request.Events, Say(request)) { Content = content, Scope = scope };
             var session = new BuildSession
             {
                 Content = content,
@@ -41,8 +40,9 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
                 Client = client,
                 Source = context.Source,
                 Latest = Latest(request),
-                Imported = new(await CachesAsync(request, client, stop)),
-                BaseImage = (name, platform, cancel) => baseImage(name, platform, request, client, progress, cancel),
+                Imported = await CacheImports.OpenAsync(
+                    request.CacheFrom, caches, n => bases.FindAsync(n, null, request with { Pull = true }, client, progress, stop), stop),
+                BaseImage = (name, platform, cancel) => bases.FindAsync(name, platform, request, client, progress, cancel),
             };
             var platforms = await new PlatformBuilds(session, stages, globals, new(Say(request))).BuildAsync(stop);
             foreach (var hint in dockerfile.Hints)
@@ -51,6 +51,8 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
             if (unused.Count > 0)
                 Say(request)($"[Warning] One or more build-args [{string.Join(' ', unused)}] were not consumed\n");
             var image = await new ImageResult(content, request, started).WriteAsync(platforms.Built, context.Dockerfile, stop);
+            foreach (var place in request.CacheTo)
+                await caches.ExportAsync(place, session.Results, image, stop);
             return await FinishAsync(session, image, tags, stop);
         }
         finally
@@ -59,28 +61,14 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
         }
     }
 
-    /// <summary>
-    /// The images of <c>--cache-from</c>, which only clients with a session expect to be pulled. One that cannot be had does not end the
-    /// build.
-    /// </summary>
-    private async Task<ImmutableArray<StoredImage>> CachesAsync(BuildRequest request, IBuildClient client, CancellationToken stop)
+    /// <summary>Finds a wrong name before the build, not after it.</summary>
+    private static void CheckCaches(BuildRequest request)
     {
-        var images = ImmutableArray.CreateBuilder<StoredImage>();
-        foreach (var name in request.CacheFrom)
+        foreach (var name in request.CacheTo.Where(c => c.Kind == CacheKind.Registry).Select(c => ImageReference.Parse(c.Name)))
         {
-            try
-            {
-                if ((request.Client is null
-                    ? content.Catalog.State.ImageOf(name)
-                    : await baseImage(name, null, request with { Pull = true }, client, progress, stop)) is { } image)
-                    images.AddRange(image.Images);
-            }
-            catch (ImageException e)
-            {
-                Say(request)($"[Warning] {name} is not used as a cache: {e.Message}\n");
-            }
+            if (name.Digest is not null || request.Names.Any(n => ImageReference.Parse(n).Canonical == name.Canonical))
+                throw ImageException.Invalid($"cache-to: {name.Familiar}: a cache needs a tag of its own, or use type=inline");
         }
-        return images.ToImmutable();
     }
 
     private static DateTimeOffset? Latest(BuildRequest request)

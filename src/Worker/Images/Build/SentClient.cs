@@ -4,6 +4,7 @@ using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Archives;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
@@ -11,14 +12,17 @@ using Orchestrator.Worker.Images.Unpack;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>The client of <c>POST /build</c>: everything came with the request.</summary>
-internal sealed class SentClient(BuildRequest request) : IBuildClient
+/// <param name="earlier">The files that an earlier build sent, in place of the request's context.</param>
+internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earlier = null) : IBuildClient
 {
     private IReadOnlyDictionary<string, byte[]> secrets = new Dictionary<string, byte[]>();
+
+    public ICacheFolders Caches { get; private set; } = new SentCaches([]);
 
     public async Task<BuildContext> ContextAsync(BuildRequest request, string folder, ImageContent content, CancellationToken stop)
     {
         var blobs = content.Blobs;
-        if (request.Kept is { Sent: SentArchive sent } kept)
+        if (earlier is { Sent: SentArchive sent } kept)
         {
             var fetched = await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop);
             return Of(kept, sent) with { Named = BuildContext.FoldersOf(fetched) };
@@ -41,6 +45,7 @@ internal sealed class SentClient(BuildRequest request) : IBuildClient
         var main = extras.Folders.Count == 0 ? top : Directory.CreateDirectory(Path.Combine(top, "0")).FullName;
         var named = extras.Folders
             .Select((name, i) => KeyValuePair.Create(name, Directory.CreateDirectory(Path.Combine(top, $"{i + 1}")).FullName)).ToList();
+        Caches = new SentCaches(named);
         named.AddRange(await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop));
         return await Task.Run(() => BuildContext.Of(main, request.DockerfilePath, extras.Dockerfile, named) with { Source = source }, stop);
     }

@@ -153,13 +153,13 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             log.UseCache();
         else
             cached = await MakeOnceAsync(resultKey, prepared.Make);
-        BuiltLayer? layer = cached.DiffId is null
-            ? null
-            : new(new() { MediaType = cached.MediaType ?? MediaTypes.Layer, Digest = cached.Blob!, Size = cached.Size }, cached.DiffId);
+        session.Results[resultKey] = cached;
+        var layer = cached.Layer;
         var created = session.Dated(cached.Created);
         state = state with
         {
-            Key = key,
+            // A command may give other files when it runs again. Later results belong to the files that they were made from.
+            Key = step.Keyword == "RUN" ? BuildCache.Key(key, cached.DiffId ?? "") : key,
             Config = prepared.Config,
             Author = prepared.Author ?? state.Author,
             Created = created,
@@ -191,14 +191,11 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         return step;
     }
 
-    /// <summary>Takes the result from an image of <c>--cache-from</c>.</summary>
+    /// <summary>Takes the result from a cache of <c>--cache-from</c>.</summary>
     private async Task<CachedStep?> ImportedAsync(string key, PreparedStep prepared, CancellationToken stop)
     {
-        if (prepared.Make is null || session.Imported.Find(state, prepared) is not var (image, step))
+        if (await session.Imported.FindAsync(key, state, prepared, stop) is not { } step)
             return null;
-        await session.Content.UnpackAsync(image, session.Scope, stop);
-        if (step.Blob is { } blob)
-            session.Scope.Add(blob);
         session.Content.Cache.Put(key, step);
         return step;
     }

@@ -141,7 +141,7 @@ internal sealed class ImagePush(
             },
             stop);
         await session.CheckAsync(response, $"manifest for {name.Familiar}", stop);
-        if (content.Catalog.State.Images.ContainsKey(image.Id)) // else it is one of an index, which keeps its own digest
+        if (content.Catalog.State.Images.ContainsKey(image.Id)) // else it is a build cache, or part of an index
             await Task.Run(() => content.Publish([(image, [name.WithDigest(digest)])]), stop);
         progress.Report(ProgressMessage.State($"{name.Tag}: digest: {digest} size: {bytes.Length}"));
         progress.Report(new() { Aux = new(null) { Tag = name.Tag, Digest = digest, Size = bytes.Length } });

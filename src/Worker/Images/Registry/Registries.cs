@@ -215,6 +215,10 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
             .RunAsync(session => RegistrySearch.RunAsync(session, domain, words, limit, stop), stop);
     }
 
+    /// <summary>The build cache with this name. Mirrors are not asked: they may have yesterday's.</summary>
+    internal CacheRepository CacheIn(ImageReference name, RegistryAuth credentials, Pins.Scope scope) =>
+        new(content, downloads, rights => Own(name, rights, credentials), name, scope);
+
     /// <summary>Gets a plugin from its registry.</summary>
     internal Task<T> WithPluginAsync<T>(ImageReference name, RegistryAuth credentials, IProgress<ProgressMessage> progress,
         Func<PluginImage, Task<T>> use, CancellationToken stop) =>

@@ -245,4 +245,17 @@ def the_cache_is_cleared():
     assert "CACHED" not in build("--build-arg", "WHO=eve", "app")
 
 
+@step
+def a_folder_holds_the_cache():
+    write("kept/Dockerfile", "FROM busybox AS made\nRUN echo computes; head -c 9000000 /dev/urandom > /data\nFROM busybox\nCOPY --from=made /data /data\n")
+    words = ["-t", "kept", "--cache-from", "type=local,src=cache", "--cache-to", "type=local,dest=cache,mode=max", "kept"]
+    assert " computes\n" in build(*words)
+    first = docker("run", "--rm", "kept", "md5sum", "/data")
+    docker("rmi", "kept")
+    docker("buildx", "prune", "-f")
+    text = build(*words)
+    assert " computes\n" not in text, text
+    equal(first, docker("run", "--rm", "kept", "md5sum", "/data"))
+
+
 run()

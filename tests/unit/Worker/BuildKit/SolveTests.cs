@@ -99,12 +99,12 @@ public sealed class SolveTests
     }
 
     [Fact]
-    public void Caches_are_images_in_registries()
+    public void Caches_are_in_registries_and_folders()
     {
         Assert.Equal(
             ["shop/a", "shop/b"],
             Read(new() { ["cache-from"] = "shop/a", ["cache-imports"] = """[{"Type":"registry","Attrs":{"ref":"shop/b"}}]""" })
-                .ToRequest([]).CacheFrom);
+                .ToRequest([]).CacheFrom.Select(c => c.Name));
         Assert.Contains("type=gha", Assert.Throws<ImageException>(() => Read(new() { ["cache-imports"] = """[{"Type":"gha"}]""" })).Message,
             StringComparison.Ordinal);
 
@@ -118,10 +118,14 @@ public sealed class SolveTests
                 } },
             },
         };
-        Assert.Equal((1, "shop/cache", "shop/cache"),
-            (SolveOutputs.Read(solve).Outputs.Length, SolveOutputs.Read(solve).Pushed.Single(), SolveOutputs.Read(solve).Caches.Single()));
-        solve.Cache.Exports[1].Attributes["mode"] = "max";
-        Assert.Contains("mode=max", Assert.Throws<ImageException>(() => SolveOutputs.Read(solve)).Message, StringComparison.Ordinal);
+        solve.Cache.Exports.Add(new TypedAttributes { Type = "local", Attributes = { ["dest"] = "out", ["mode"] = "max" } });
+        Assert.Equal(
+            [new(CacheKind.Registry, "shop/cache"), new(CacheKind.Folder, "out") { HasAllStages = true }],
+            SolveOutputs.Read(solve).Caches.ToList());
+        solve.Cache.Exports.Add(new TypedAttributes { Type = "local", Attributes = { ["mode"] = "all" } });
+        Assert.Equal(
+            "cache-to: type=local needs dest; cache-to: mode=all must be min or max",
+            Assert.Throws<ImageException>(() => SolveOutputs.Read(solve)).Message);
     }
 
     [Fact]

@@ -1,0 +1,97 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Images;
+
+/// <summary>
+/// <c>--cache-from</c> and <c>--cache-to</c> of one build. The daemon calls registries itself. A folder to read goes with the context, and
+/// a cache for a folder comes back as an image with a temporary name.
+/// </summary>
+internal sealed class BuildCaches
+{
+    private readonly Invocation call;
+    private readonly List<(string Image, CacheFolder Folder, bool IsOptional)> exports = [];
+
+    /// <exception cref="CommandException">The flags have mistakes.</exception>
+    internal BuildCaches(Invocation call, string[] from, string[] to)
+    {
+        this.call = call;
+        var problems = new List<Problem>();
+        // As with Docker's classic builder, a name alone is an image of the daemon's host.
+        var images = from.Where(text => !text.Contains('=')).SelectMany(text => text.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        Query.Add(("cachefrom", BuildSettings.List(images)));
+        foreach (var text in from.Where(text => text.Contains('=')))
+            Add(CachePlace.From, text, problems);
+        foreach (var text in to)
+            Add(CachePlace.To, text, problems);
+        if (problems.Count > 0)
+            throw new CommandException(string.Join('\n', problems.Select(p => $"--{p}")));
+    }
+
+    /// <summary>The parameters of the build request.</summary>
+    internal List<(string Name, string? Value)> Query { get; } = [];
+
+    /// <summary>The folders to send, by their names in the request.</summary>
+    internal Dictionary<string, string> Folders { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Moves the new caches from the daemon into their folders, after the build has succeeded.</summary>
+    internal async Task SaveAsync(CancellationToken stop)
+    {
+        try
+        {
+            foreach (var (image, folder, isOptional) in exports)
+                await SaveAsync(image, folder, isOptional, stop);
+        }
+        finally
+        {
+            foreach (var (image, _, _) in exports)
+                await call.Client.SendAsync(HttpMethod.Delete, $"/images/{image}", CancellationToken.None);
+        }
+    }
+
+    private async Task SaveAsync(string image, CacheFolder folder, bool isOptional, CancellationToken stop)
+    {
+        using var response = await call.Client.OpenAsync(HttpMethod.Get, $"/images/get?names={image}", null, stop);
+        await using var archive = await response.Content.ReadAsStreamAsync(stop);
+        try
+        {
+            await Task.Run(() => folder.Add(archive, stop), stop);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            var failure = $"--cache-to: the cache cannot be written to {folder.Root}: {e.Message}";
+            await call.Shell.Error.WriteLineAsync(isOptional ? $"WARNING: {failure}" : throw new CommandException(failure));
+        }
+    }
+
+    private void Add(string flag, string text, List<Problem> problems)
+    {
+        var fields = CachePlace.Fields(text);
+        if (CachePlace.Read(flag, fields.GetValueOrDefault("type"), fields, problems) is not { } place)
+            return;
+        if (place.Kind == CacheKind.Registry)
+        {
+            Query.Add((flag, text));
+            return;
+        }
+
+        var folder = new CacheFolder(Path.GetFullPath(place.Name, call.Shell.Folder), fields.GetValueOrDefault("tag", "latest"))
+        {
+            Resets = fields.GetValueOrDefault("reset") is "true" or "1",
+        };
+        if (flag == CachePlace.To)
+        {
+            exports.Add(($"orch-build-cache:{Guid.NewGuid():N}", folder, place.IsOptional));
+            Query.Add((flag, $"type=local,dest={exports[^1].Image},mode={(place.HasAllStages ? "max" : "min")}"));
+        }
+        else if (Directory.Exists(folder.Root) && (place.Digest.Length > 0 ? place.Digest : folder.Find()) is { } digest)
+        {
+            var name = $"folder {place.Name}"; // no stage or image has a space in its name
+            Folders[name] = folder.Root;
+            Query.Add((flag, $"type=local,src={name},digest={digest}"));
+        }
+        else
+        {
+            call.Shell.Error.WriteLine($"WARNING: {folder.Root} has no cache with the tag {folder.Tag}");
+        }
+    }
+}

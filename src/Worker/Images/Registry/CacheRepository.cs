@@ -1,0 +1,47 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Trust;
+
+namespace Orchestrator.Worker.Images.Registry;
+
+/// <summary>A build cache in a registry. It is read blob by blob, and never listed as an image of this host.</summary>
+/// <param name="call">Makes a call that has these rights.</param>
+internal sealed class CacheRepository(
+    ImageContent content, BlobDownloads downloads, Func<string, RegistryCall> call, ImageReference name, Pins.Scope scope)
+{
+    private readonly RegistryCall reading = call("pull");
+
+    /// <summary>Its layers become parts of images, so it needs a signature wherever they do.</summary>
+    internal Task<byte[]> ManifestAsync(CancellationToken stop) => reading.RunAsync(async session =>
+    {
+        var head = await new Manifests(session, name).HeadAsync(stop);
+        await new SignatureCheck(session, reading.Host.Options.TrustRoot, content.Signed).DemandAsync(name, head.Descriptor.Digest, stop);
+        return head.Bytes;
+    }, stop);
+
+    internal Task FetchAsync(Descriptor blob, CancellationToken stop) => downloads.EnsureAsync(
+        blob.Digest,
+        () => content.Blobs.Has(blob.Digest),
+        () => reading.RunAsync(async session =>
+        {
+            var what = $"content {ImageIds.Short(blob.Digest)} of {name.Familiar}";
+            content.Blobs.DemandRoom(blob.Size, what);
+            await new BlobDownload(session, name.Path, reading.Host, content.Blobs, scope).RunAsync(blob, what, _ => { }, stop);
+            return true;
+        }, stop),
+        stop);
+
+    internal async Task PushAsync(StoredImage cache, CancellationToken stop)
+    {
+        using (var compressed = content.Pins.Open())
+        {
+            await call("pull,push").RunAsync(async session =>
+            {
+                await new ImagePush(content, session, reading.Host, compressed, NoProgress.Progress).RunAsync(name, cache, stop);
+                return true;
+            }, stop);
+        }
+
+        await Task.Run(content.Collect, stop);
+    }
+}
