@@ -100,6 +100,8 @@ public sealed record DaemonOptions
     /// <summary>How many layers are downloaded at the same time; 0: Docker's default.</summary>
     public int MostDownloads { get; init; }
 
+    public BuildCacheOptions BuildCache { get; init; } = new();
+
     /// <summary>How many layers of a push are uploaded at the same time; 0: Docker's default.</summary>
     public int MostUploads { get; init; }
 
@@ -169,6 +171,7 @@ public sealed record DaemonOptions
             {
                 Debug = Level <= Microsoft.Extensions.Logging.LogLevel.Debug,
                 Labels = [.. Labels.Distinct(StringComparer.Ordinal)],
+                BuildCache = BuildCache.Limits,
                 Registries = transfers with
                 {
                     Insecure = [.. InsecureRegistries],

@@ -1,3 +1,4 @@
+using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker;
@@ -13,6 +14,9 @@ public sealed record EngineSettings
 
     /// <summary>Mirrors, insecure registries, certificate folders, and the limits of transfers.</summary>
     public RegistryOptions Registries { get; init; } = new();
+
+    /// <summary>The limits of the build cache. All 0: they follow the size of the disk. Null: only a prune removes entries.</summary>
+    public CacheLimits? BuildCache { get; init; } = new CacheLimits();
 
     internal IReadOnlyDictionary<string, string> LabelValues =>
         Labels.Select(l => l.Split('=', 2)).ToDictionary(l => l[0], l => l.Length > 1 ? l[1] : "", StringComparer.Ordinal);

@@ -176,6 +176,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         settings = next;
         Images.Registries.Use(next.Registries);
+        Images.Content.Trimming.Wake();
     }
 
     /// <summary>The description of this host that its agent sends to the managers.</summary>
@@ -312,8 +313,19 @@ public sealed partial class WorkerHost : IAsyncDisposable
         loops.Start("managed plugins", Plugins.WatchAsync, WhenLoopFails.Restart);
         loops.Start("host network", networks.WatchAsync, WhenLoopFails.Restart);
         loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, WhenLoopFails.Restart);
+        loops.Start("build cache", TrimBuildCacheAsync, WhenLoopFails.Restart);
         loops.Start("idle memory", token => IdleMemory.RunAsync(IdleMemory.DaemonBurst, options.Time, token), WhenLoopFails.Restart);
         await Containers.ResumeAsync();
+    }
+
+    private Task TrimBuildCacheAsync(CancellationToken stop)
+    {
+        var log = logs.CreateLogger<WorkerHost>();
+        return Images.Content.Trimming.RunAsync(new("build cache", options.Time, log), async () =>
+        {
+            if (settings.BuildCache is { } limits && await Images.TrimBuildCacheAsync(limits, stop) is > 0 and var freed)
+                log.BuildCacheTrimmed(freed);
+        }, stop);
     }
 
     /// <summary>

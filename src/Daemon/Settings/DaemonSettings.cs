@@ -147,6 +147,7 @@ public static class DaemonSettings
         {
             HelpName = "int", IsLive = true,
         },
+        .. BuildCacheOptions.Settings,
         new("--backup-to", "backup-to", SettingKind.Text, "While this host is a manager, back the swarm up into this directory",
             (o, v) => o with { BackupTo = v[0] })
         {

@@ -38,7 +38,7 @@ internal static class DockerKeys
         new("bip6", DefaultBridge, []),
         new("bridge", "orch creates the bridge of the default network", []),
         new("bridge-accept-fwmark", OwnRules, []),
-        new("builder", "the build cache is removed by 'orch builder prune' only", []),
+        new("builder", "of the builder's settings, orch has gc.enabled and the default sizes of gc", []),
         new("containerd", NoContainerd, []),
         new("containerd-namespace", NoContainerd, []),
         new("containerd-plugin-namespace", NoContainerd, []),
@@ -93,5 +93,6 @@ internal static class DockerKeys
 
     internal static IEnumerable<string> Names => all.Keys;
 
-    internal static DockerKey? Find(string name) => all.GetValueOrDefault(name);
+    /// <summary>A key also stands for its inner keys.</summary>
+    internal static DockerKey? Find(string name) => all.GetValueOrDefault(name.Split('.')[0]) is { } key ? key with { Name = name } : null;
 }

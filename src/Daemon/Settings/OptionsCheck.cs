@@ -39,6 +39,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
             Add("--log-format", $"'{options.LogFormat}' is not one of text, json");
         CheckDefaults();
         problems.AddRange(BackupOptions.Check(options));
+        problems.AddRange(options.BuildCache.Check());
         CheckTransfers();
         Add("--label", options.Labels.Where(l => l.IndexOf('=', StringComparison.Ordinal) < 1).Select(l => $"'{l}' is not key=value"));
         Add("--label",

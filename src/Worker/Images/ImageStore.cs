@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Remote;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;
@@ -332,49 +333,16 @@ public sealed class ImageStore : IImageLayers, IDisposable
     internal ValueTask<PruneReport> PruneAsync(PruneOptions which, CancellationToken stop) =>
         new ImageRemoval(content).PruneAsync(which, stop);
 
-    /// <summary>
-    /// Removes the parts of the build cache that no build uses and that were last used until then, and what only they needed. With limits,
-    /// only as much is removed as they demand, and what was used longest ago goes first.
-    /// </summary>
+    /// <inheritdoc cref="CacheSpace.Prune"/>
     internal async ValueTask<PruneReport> PruneBuildCacheAsync(
-        DateTimeOffset until, CancellationToken stop, CacheLimits limits = default) => new([], await Task.Run(
-        () =>
-        {
-            if (limits != default)
-            {
-                var fitting = limits.Until(BuildCache(), new DriveInfo(content.BuildRoot).AvailableFreeSpace);
-                until = fitting < until ? fitting : until;
-            }
+        DateTimeOffset until, CancellationToken stop, CacheLimits limits = default) =>
+        new([], await Task.Run(() => new CacheSpace(content).Prune(until, limits), stop));
 
-            content.Cache.Clear(until);
-            return content.Contexts.Clear(until) + content.CacheMounts.Clear(until) + content.Collect();
-        },
-        stop));
+    /// <summary>Returns the freed bytes. Removes nothing while an image is damaged, because its layers would look unused.</summary>
+    internal Task<long> TrimBuildCacheAsync(CacheLimits limits, CancellationToken stop) =>
+        Task.Run(() => Damaged.IsEmpty ? new CacheSpace(content).Trim(limits) : 0, stop);
 
-    /// <summary>
-    /// The build cache: results of steps (the oldest first), folders of <c>RUN --mount=type=cache</c>, and build contexts.
-    /// </summary>
-    internal IReadOnlyList<CacheEntry> BuildCache()
-    {
-        var used = content.Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds).ToHashSet(StringComparer.Ordinal);
-        CacheEntry Step(string key, CachedStep step) =>
-            new(key, "regular", "", LayerSize(step.DiffId!))
-            {
-                Created = step.Created, Used = step.Used, IsShared = used.Contains(step.DiffId!),
-            };
-        CacheEntry Context(KeptContext context) =>
-            new(Path.GetFileName(context.Folder), "source.local", "a build context", context.Size)
-            {
-                Created = context.Used, Used = context.Used,
-            };
-        var steps = content.Cache.Steps.Where(s => s.Value.DiffId is not null);
-        return
-        [
-            .. steps.OrderBy(s => s.Value.Created).ThenBy(s => s.Key, StringComparer.Ordinal).Select(s => Step(s.Key, s.Value)),
-            .. content.CacheMounts.All,
-            .. content.Contexts.All.Select(Context),
-        ];
-    }
+    internal IReadOnlyList<CacheEntry> BuildCache() => new CacheSpace(content).List();
 
     public void Dispose()
     {

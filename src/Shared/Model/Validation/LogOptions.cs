@@ -82,7 +82,7 @@ public static partial class LogOptions
         var shift = lower is [.., var unit] ? unit switch { 'k' => 10, 'm' => 20, 'g' => 30, 't' => 40, _ => 0 } : 0;
         return decimal.TryParse(
             shift == 0 ? lower : lower[..^1], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
-            && number * (1L << shift) < long.MaxValue
+            && number < (decimal)long.MaxValue / (1L << shift)
                 ? (long)(number * (1L << shift))
                 : null;
     }

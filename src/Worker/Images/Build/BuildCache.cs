@@ -105,10 +105,9 @@ internal sealed class BuildCache(string root, TimeProvider time)
         steps[key] = step with { Used = time.GetUtcNow() };
     }
 
-    /// <summary>Removes the steps that were last used until then.</summary>
-    internal void Clear(DateTimeOffset until)
+    internal void Clear(Func<CachedStep, bool> goes)
     {
-        foreach (var key in steps.Where(step => step.Value.Used <= until).Select(step => step.Key))
+        foreach (var key in steps.Where(step => goes(step.Value)).Select(step => step.Key))
         {
             if (steps.TryRemove(key, out _))
                 File.Delete(PathOf(key));

@@ -4,8 +4,11 @@ namespace Orchestrator.Worker.Images.Build;
 /// <param name="Reserved">This much may stay in any case.</param>
 /// <param name="Most">More than this does not stay.</param>
 /// <param name="Free">This much is to be free on the disk.</param>
-internal readonly record struct CacheLimits(long Reserved, long Most, long Free)
+public readonly record struct CacheLimits(long Reserved, long Most, long Free)
 {
+    /// <summary>The limits if the operator sets none, for a disk of this size.</summary>
+    internal static CacheLimits Usual(long disk) => new(Math.Min(disk / 20, 10L << 30), Math.Min(disk / 5, 100L << 30), disk / 5);
+
     /// <summary>
     /// What has been used since this time fits into the limits, and the rest does not. An entry whose layer an image has takes no space of
     /// its own.
@@ -13,8 +16,6 @@ internal readonly record struct CacheLimits(long Reserved, long Most, long Free)
     /// <param name="available">The free space on the disk.</param>
     internal DateTimeOffset Until(IReadOnlyCollection<CacheEntry> cache, long available)
     {
-        if (this == default)
-            return DateTimeOffset.MaxValue;
         var own = cache.Where(e => !e.IsShared).OrderByDescending(e => e.Used).ToList();
         var most = Most > 0 || Reserved > 0 ? Most : long.MaxValue;
         if (Free > available)

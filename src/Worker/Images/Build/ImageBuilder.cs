@@ -57,6 +57,7 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
         }
         finally
         {
+            content.Trimming.Wake();
             await Task.Run(() => StageFolders.Delete(folder), CancellationToken.None);
         }
     }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Mounts;
 using Orchestrator.Worker.Images.Sharing;
 using Orchestrator.Worker.Images.Trust;
@@ -28,6 +29,7 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
     internal Holders Holders => field ??= new(Path.Combine(dataRoot, "layers", "holders.log"));
     internal BuildCache Cache => field ??= new(Path.Combine(dataRoot, "build-cache"), time);
     internal CacheMounts CacheMounts => field ??= new(Path.Combine(dataRoot, "cache-mounts"), time);
+    internal CacheTrimLoop Trimming { get; } = new(time);
     internal HeldImages Held => field ??= new(Pins);
     internal KeptContexts Contexts => field ??= new(BuildRoot, time);
     internal SignedDigests Signed => field ??= new(Path.Combine(dataRoot, "content", "signed"));
@@ -130,7 +132,11 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
             return names == state.Names && all == state.Images ? state : new(names, all);
         });
 
-    internal void Tell(string action, string id, string name) => onEvent(new(action, id, name, Now));
+    internal void Tell(string action, string id, string name)
+    {
+        Trimming.Wake(); // a new image takes free space, and a removed one leaves its layers to the cache
+        onEvent(new(action, id, name, Now));
+    }
 
     /// <summary>Every image, newest first.</summary>
     internal ImmutableArray<ImageRecord> List()

@@ -16,6 +16,18 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void The_build_cache_has_the_limits_of_dockers_keys()
+    {
+        var loaded = Load("""{"builder": {"gc": {"defaultKeepStorage": "20GB", "defaultMinFreeSpace": "1 GiB", "policy": [{}]}}}""");
+        Assert.Empty(loaded.Problems);
+        Assert.Equal(new(20L << 30, 0, 1L << 30), loaded.Options.Engine.BuildCache!.Value);
+        Assert.Null(Load("""{"builder": {"gc": {"enabled": false}}}""").Options.Engine.BuildCache);
+        Assert.Equal(
+            "'much' is not a size such as 20GB",
+            Assert.Single(Load("""{"builder": {"gc": {"defaultMaxUsedSpace": "much"}}}""").Options.BuildCache.Check()).Message);
+    }
+
+    [Fact]
     public void An_operators_file_from_docker_is_taken_as_it_is()
     {
         var loaded = Load("""
@@ -136,6 +148,6 @@ public sealed class SettingsTests
     {
         Assert.Equal(DaemonSettings.All.Length, DaemonSettings.All.Select(s => s.Key).Distinct(StringComparer.Ordinal).Count());
         Assert.Equal(DaemonSettings.All.Length, DaemonSettings.All.Select(s => s.Flag).Distinct(StringComparer.Ordinal).Count());
-        Assert.DoesNotContain(DaemonSettings.All, s => DockerKeys.Find(s.Key) is not null);
+        Assert.DoesNotContain(DaemonSettings.All, s => DockerKeys.Names.Contains(s.Key));
     }
 }

@@ -20,10 +20,10 @@ public sealed class BuildCacheTests : IDisposable
         clock.Now += TimeSpan.FromHours(1);
         Assert.NotNull(cache.Find("used"));
         cache = Open();
-        cache.Clear(begin);
+        cache.Clear(step => step.Used <= begin);
         Assert.Null(cache.Find("old"));
         Assert.Equal(begin, cache.Find("used")?.Created);
-        cache.Clear(clock.Now);
+        cache.Clear(step => step.Used <= clock.Now);
         Assert.Empty(Directory.GetFiles(root));
     }
 

@@ -15,16 +15,8 @@ internal sealed class CacheMounts(string root, TimeProvider time)
     private readonly Dictionary<string, SemaphoreSlim> turns = new(StringComparer.Ordinal);
 
     /// <summary>Every cache, the one that was used longest ago first.</summary>
-    internal IReadOnlyList<CacheEntry> All
-    {
-        get
-        {
-            lock (gate)
-            {
-                return Directory.Exists(root) ? [.. Directory.GetDirectories(root).Select(Describe).OrderBy(c => c.Used)] : [];
-            }
-        }
-    }
+    internal IReadOnlyList<CacheEntry> All =>
+        Directory.Exists(root) ? [.. Directory.GetDirectories(root).Select(Describe).OrderBy(c => c.Used)] : [];
 
     /// <summary>Gives a step its cache until the result is disposed. Waits if another step has locked it.</summary>
     /// <param name="below">The key of the files that the cache begins with; empty: none.</param>
@@ -71,10 +63,14 @@ internal sealed class CacheMounts(string root, TimeProvider time)
     private CacheEntry Describe(string folder)
     {
         var (key, used) = (Path.GetFileName(folder), UsedAt(folder));
-        return new(key, "exec.cachemount", "a folder of RUN --mount=type=cache", TreeSize.Of(folder, default))
+        var size = TreeSize.Of(folder, default); // outside of the lock: builds must not wait for the walk
+        lock (gate)
         {
-            Created = used, Used = used, InUse = users.ContainsKey(key),
-        };
+            return new(key, "exec.cachemount", "a folder of RUN --mount=type=cache", size)
+            {
+                Created = used, Used = used, InUse = users.ContainsKey(key),
+            };
+        }
     }
 
     private static DateTimeOffset UsedAt(string folder) => new(Directory.GetLastWriteTimeUtc(folder), TimeSpan.Zero);

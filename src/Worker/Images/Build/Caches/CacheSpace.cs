@@ -1,0 +1,60 @@
+using Orchestrator.Worker.Images.Content;
+
+namespace Orchestrator.Worker.Images.Build.Caches;
+
+/// <summary>Lists and prunes the build cache: results of steps, folders of <c>RUN --mount=type=cache</c>, and build contexts.</summary>
+internal sealed class CacheSpace(ImageContent content)
+{
+    /// <summary>The oldest step first.</summary>
+    internal IReadOnlyList<CacheEntry> List()
+    {
+        var shared = LayersOfImages();
+        CacheEntry Step(string key, CachedStep step) =>
+            new(key, "regular", "", content.Layers.SizeOf(step.DiffId!))
+            {
+                Created = step.Created, Used = step.Used, IsShared = shared.Contains(step.DiffId!),
+            };
+        CacheEntry Context(KeptContext context) =>
+            new(Path.GetFileName(context.Folder), "source.local", "a build context", context.Size)
+            {
+                Created = context.Used, Used = context.Used,
+            };
+        var steps = content.Cache.Steps.Where(s => s.Value.DiffId is not null);
+        return
+        [
+            .. steps.OrderBy(s => s.Value.Created).ThenBy(s => s.Key, StringComparer.Ordinal).Select(s => Step(s.Key, s.Value)),
+            .. content.CacheMounts.All,
+            .. content.Contexts.All.Select(Context),
+        ];
+    }
+
+    /// <summary>
+    /// Removes the entries that no build uses and that were last used until then. Returns the freed bytes. With limits, it removes only as
+    /// much as they demand: the least recently used entry first, and no step whose layer an image has.
+    /// </summary>
+    internal long Prune(DateTimeOffset until, CacheLimits limits)
+    {
+        HashSet<string> staying = [];
+        if (limits != default)
+        {
+            var fitting = limits.Until(List(), new DriveInfo(content.Blobs.Root).AvailableFreeSpace);
+            if (fitting == DateTimeOffset.MinValue)
+                return 0;
+            (until, staying) = (fitting < until ? fitting : until, LayersOfImages());
+        }
+
+        content.Cache.Clear(step => step.Used <= until && !staying.Contains(step.DiffId ?? ""));
+        return content.Contexts.Clear(until) + content.CacheMounts.Clear(until) + content.Collect();
+    }
+
+    /// <summary>Prunes to the daemon's limits, or to the usual ones if it has none.</summary>
+    internal long Trim(CacheLimits limits)
+    {
+        if (limits == default)
+            limits = CacheLimits.Usual(new DriveInfo(content.Blobs.Root).TotalSize);
+        return limits == default ? 0 : Prune(DateTimeOffset.MaxValue, limits); // some file systems do not report a size
+    }
+
+    private HashSet<string> LayersOfImages() =>
+        content.Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds).ToHashSet(StringComparer.Ordinal);
+}

@@ -1,0 +1,27 @@
+using Orchestrator.Tests.Integration.Fixtures;
+
+namespace Orchestrator.Tests.Integration.Images;
+
+public sealed class CacheSpaceTests
+{
+    [Fact]
+    public async Task A_limit_removes_the_oldest_step_that_frees_space()
+    {
+        using var store = await StoreFixture.StartAsync();
+        await store.LoadAsync(TestImages.Busybox());
+        async Task<int> RunsAsync(string name)
+        {
+            var runner = new ChrootRunner();
+            await store.BuildAsync($"FROM busybox\nRUN truncate -s 1M /{name}\n", runner, new() { Context = Stream.Null, Tags = [name] });
+            return runner.Runs;
+        }
+
+        Assert.Equal((1, 1, 1), (await RunsAsync("image"), await RunsAsync("older"), await RunsAsync("newer")));
+        await store.Store.RemoveAsync("older", new(), default);
+        await store.Store.RemoveAsync("newer", new(), default);
+
+        Assert.Equal(0, await store.Store.TrimBuildCacheAsync(default, default));
+        Assert.InRange(await store.Store.TrimBuildCacheAsync(new(0, 1_500_000, 0), default), 1 << 20, 1_500_000);
+        Assert.Equal((0, 1, 0), (await RunsAsync("image"), await RunsAsync("older"), await RunsAsync("newer")));
+    }
+}
