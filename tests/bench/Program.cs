@@ -26,6 +26,8 @@ return args switch
     ["rpc", .. var rest] => await RpcBench.RunAsync(rest),
     ["exec", .. var rest] => await ExecBench.RunAsync(rest),
     ["registry", .. var rest] => await RegistryBench.RunAsync(rest),
+    ["transfers", .. var rest] => await TransferBench.RunAsync(rest),
+    ["idle", .. var rest] => await IdleBench.RunAsync(rest),
     ["serving", .. var rest] => await ServingBench.RunAsync(rest),
     ["builds", .. var rest] => await BuildBench.RunAsync(rest),
     ["journal", .. var rest] => await JournalBench.RunAsync(rest),
@@ -50,6 +52,8 @@ static int Usage()
           soak [MINUTES]      ten services with traffic on five hosts that are cut off, slowed down, filled, restarted and without power (packages: e2fsprogs iproute2)
           memory [CONTAINERS] PSS of daemon and shim, idle and with idle containers (package: iproute2)
           registry [ROUNDS [MEGABYTES]]  push and pull 8 layers of so many megabytes, beside docker-registry (packages: docker-registry openssl)
+          transfers [ROUNDS [MEGABYTES]]  push, and pull with unpacking, beside Docker (packages: docker.io docker-registry iproute2)
+          idle [SECONDS]      processor time and memory of three idle managers and a worker
           serving [ROUNDS]    pulls by 1, 8 and 32 clients that only read: rate of a registry with one processor, and its time; beside docker-registry (packages: docker-registry openssl util-linux)
           builds [ROUNDS [FILES [0|1]]]  docker build of five kinds, beside Docker with BuildKit off (0) and on (1, needs buildx) (packages: docker.io iproute2)
           journal [SECONDS [postgres://… | mysql://…]]   entries of 256 bytes through one journal, beside a plain fsync loop; with scripts/slow-sync 5 before it: on a slow disk

@@ -10,9 +10,10 @@ internal static class ProcessorTime
     private const double Tick = 0.01;
 
     /// <summary>Seconds of all processes whose command line holds one of the roots, user and system.</summary>
-    internal static double Of(IReadOnlyList<string> roots)
+    internal static double Of(IReadOnlyList<string> roots) => Pids(roots).Sum(pid => Ticks($"/proc/{pid}")) * Tick;
+
+    internal static IEnumerable<int> Pids(IReadOnlyList<string> roots)
     {
-        var ticks = 0L;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid))
@@ -20,10 +21,8 @@ internal static class ProcessorTime
             var command = PeerDaemon.CommandLine(pid);
             if (roots.Any(root => command.Contains(root, StringComparison.Ordinal))
                 && !command.Contains("slow-sync", StringComparison.Ordinal))
-                ticks += Ticks(folder);
+                yield return pid;
         }
-
-        return ticks * Tick;
     }
 
     /// <summary>proc(5), stat: fields 14 and 15, counted after the name, which may hold anything.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Tests.Bench.Services;
 
@@ -65,15 +64,5 @@ internal sealed class RegistryPair : IAsyncDisposable
         return await OrchAsync(daemon, "registry", "token", "create", "--push");
     }
 
-    internal static async Task<string> OrchAsync(PeerDaemon daemon, params string[] words)
-    {
-        using var program = Process.Start(
-            new ProcessStartInfo(OrchBinary.Path, ["-H", $"unix://{daemon.Socket}", .. words])
-            {
-                RedirectStandardOutput = true, UseShellExecute = false,
-            })!;
-        var said = await program.StandardOutput.ReadToEndAsync();
-        await program.WaitForExitAsync();
-        return program.ExitCode == 0 ? said.Trim() : throw new InvalidOperationException($"orch {string.Join(' ', words)} failed");
-    }
+    internal static Task<string> OrchAsync(PeerDaemon daemon, params string[] words) => daemon.AskAsync(OrchBinary.Path, words);
 }

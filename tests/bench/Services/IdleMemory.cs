@@ -40,7 +40,7 @@ internal static class IdleMemory
         return (Pss($"{daemon.Pid}"), Pss(shim!));
     }
 
-    private static double Pss(string pid) =>
+    internal static double Pss(string pid) =>
         double.Parse(
             File.ReadLines($"/proc/{pid}/smaps_rollup").First(l => l.StartsWith("Pss:", StringComparison.Ordinal))
                 .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1],

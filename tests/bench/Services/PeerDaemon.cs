@@ -44,6 +44,16 @@ internal sealed class PeerDaemon : IAsyncDisposable
     private static PeerDaemon Start(string name, string root, ProcessStartInfo start) =>
         new(root, Process.Start(start) ?? throw new InvalidOperationException($"{name} did not start"));
 
+    /// <summary>Runs a client against the daemon, and returns its output.</summary>
+    internal async Task<string> AskAsync(string client, string[] words)
+    {
+        using var program = Process.Start(
+            new ProcessStartInfo(client, ["-H", $"unix://{Socket}", .. words]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        var said = await program.StandardOutput.ReadToEndAsync();
+        await program.WaitForExitAsync();
+        return program.ExitCode == 0 ? said.Trim() : throw new InvalidOperationException($"{client} {string.Join(' ', words)} failed");
+    }
+
     internal string Log => File.ReadAllText(Path.Combine(Root, "log"));
 
     /// <summary>
