@@ -37,7 +37,7 @@ public sealed record CachePlace(CacheKind Kind, string Name)
     }
 
     /// <summary>
-    /// Null after a problem, and for <c>type=inline</c>: every image is such a cache, because its history says how each layer was made.
+    /// Null after a problem, and for <c>type=inline</c>: every image is such a cache, because its history has the key of each step.
     /// Like BuildKit, this passes over unknown fields.
     /// </summary>
     /// <param name="flag"><see cref="From"/> or <see cref="To"/>.</param>

@@ -67,4 +67,7 @@ public sealed record ImageHistoryEntry
     [JsonPropertyName("author")] public string? Author { get; init; }
     [JsonPropertyName("comment")] public string? Comment { get; init; }
     [JsonPropertyName("empty_layer")] public bool? EmptyLayer { get; init; }
+
+    /// <summary>orch's own: the step's key in the build cache, which makes the image a cache for other builds.</summary>
+    [JsonPropertyName("orch.step")] public string? Step { get; init; }
 }

@@ -25,7 +25,7 @@ public sealed class ExportedCacheTests
     public async Task Another_host_builds_the_same_image_from_a_cache_in_a_registry(bool hasAllStages, int runs)
     {
         await using var registry = await RegistryServer.StartAsync();
-        using StoreFixture first = await WithBusyboxAsync(), second = await WithBusyboxAsync();
+        using StoreFixture first = await StoreFixture.WithBusyboxAsync(), second = await StoreFixture.WithBusyboxAsync();
         var cache = new CachePlace(CacheKind.Registry, $"{registry.Address}/web:cache") { HasAllStages = hasAllStages };
         var built = await first.BuildAsync(Dockerfile, new ChrootRunner(), plain with { CacheFrom = [cache], CacheTo = [cache] });
         Assert.Contains("[Warning] importing cache manifest", first.Text, StringComparison.Ordinal);
@@ -41,7 +41,7 @@ public sealed class ExportedCacheTests
     public async Task A_cache_that_cannot_be_written_fails_the_build_unless_it_is_optional()
     {
         await using var registry = await RegistryServer.StartAsync(isGuarded: true);
-        using var store = await WithBusyboxAsync();
+        using var store = await StoreFixture.WithBusyboxAsync();
         var cache = new CachePlace(CacheKind.Registry, $"{registry.Address}/web:cache");
         var refusal = await Assert.ThrowsAsync<ImageException>(
             () => store.BuildAsync(Dockerfile, new ChrootRunner(), plain with { CacheTo = [cache] }));
@@ -54,7 +54,7 @@ public sealed class ExportedCacheTests
     public async Task A_step_runs_again_after_an_earlier_command_has_made_other_files()
     {
         const string Chained = "FROM busybox AS a\nRUN mktemp -u > /a\nFROM a\nRUN cp /a /b\n";
-        using var store = await WithBusyboxAsync();
+        using var store = await StoreFixture.WithBusyboxAsync();
         await store.BuildAsync(Chained, new ChrootRunner(), plain);
         await store.BuildAsync(Chained, new ChrootRunner(), plain with { NoCacheStages = ["a"] });
         Assert.Equal(await store.InOverlayAsync("web", "cat $M/a"), await store.InOverlayAsync("web", "cat $M/b"));
@@ -88,12 +88,5 @@ public sealed class ExportedCacheTests
         Assert.Equal(0, await RunsAsync());
         await File.WriteAllTextAsync($"{cache}/index.json", "{");
         Assert.Equal(2, await RunsAsync());
-    }
-
-    private static async Task<StoreFixture> WithBusyboxAsync()
-    {
-        var store = await StoreFixture.StartAsync();
-        await store.LoadAsync(TestImages.Busybox());
-        return store;
     }
 }

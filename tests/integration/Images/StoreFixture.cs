@@ -32,6 +32,13 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
         return fixture;
     }
 
+    internal static async Task<StoreFixture> WithBusyboxAsync()
+    {
+        var store = await StartAsync();
+        await store.LoadAsync(TestImages.Busybox());
+        return store;
+    }
+
     /// <summary>What a restart of the daemon does.</summary>
     internal async Task<IReadOnlyList<string>> RestartAsync()
     {

@@ -1,8 +1,11 @@
+using System.Buffers.Binary;
 using System.IO.Compression;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Streams;
 using SharpCompress.Common;
 using SharpCompress.Compressors.BZip2;
+using SharpCompress.Compressors.LZMA;
+using SharpCompress.Compressors.Lzw;
 using SharpCompress.Compressors.Xz;
 
 namespace Orchestrator.Worker.Images.Archives;
@@ -15,12 +18,18 @@ internal enum CompressionKind
     Zstd,
     Xz,
     Bzip2,
+
+    /// <summary>From here on: kinds that tar reads and Docker does not.</summary>
+    Lzip,
+    Lzma,
+    Compress,
 }
 
 /// <summary>Recognises a stream's compression by its first bytes.</summary>
 internal static class Compression
 {
     private const int MagicLength = 6;
+    private const SharpCompress.Compressors.CompressionMode Decompress = SharpCompress.Compressors.CompressionMode.Decompress;
 
     /// <summary>As <see cref="Open"/>, for a stream that can be read only once. The result owns that stream.</summary>
     internal static Stream OpenForward(Stream once, string what)
@@ -48,6 +57,9 @@ internal static class Compression
         : magic.StartsWith((ReadOnlySpan<byte>)[0x28, 0xb5, 0x2f, 0xfd]) ? CompressionKind.Zstd
         : magic.StartsWith((ReadOnlySpan<byte>)[0xfd, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', 0]) ? CompressionKind.Xz
         : magic.StartsWith("BZh"u8) ? CompressionKind.Bzip2
+        : magic.StartsWith("LZIP\u0001"u8) ? CompressionKind.Lzip
+        : magic is [0x5d, 0, 0, not 0, 0, _] or [0x5d, 0, 0, 0, > 0 and <= 4, _] ? CompressionKind.Lzma // a dictionary up to 64 MiB
+        : magic is [0x1f, 0x9d, ..] ? CompressionKind.Compress
         : CompressionKind.None;
 
     private static Stream Expand(Stream stream, CompressionKind kind, string what) => kind switch
@@ -55,11 +67,20 @@ internal static class Compression
         CompressionKind.Gzip => new Uncompressed(stream, () => new GZipStream(stream, CompressionMode.Decompress), what),
         CompressionKind.Zstd => new Uncompressed(stream, () => Zstd(stream, what), what),
         CompressionKind.Xz => new Uncompressed(stream, () => new XZStream(new Counted(stream)), what),
-        CompressionKind.Bzip2 =>
-            new Uncompressed(stream,
-                () => new BZip2Stream(stream, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true), what),
+        CompressionKind.Bzip2 => new Uncompressed(stream, () => new BZip2Stream(stream, Decompress, decompressConcatenated: true), what),
+        CompressionKind.Lzip => new Uncompressed(stream, () => new LZipStream(stream, Decompress), what),
+        CompressionKind.Lzma => new Uncompressed(stream, () => Lzma(stream), what),
+        CompressionKind.Compress => new Uncompressed(stream, () => new LzwStream(stream), what),
         _ => stream,
     };
+
+    /// <summary>The header has five bytes of settings, and the uncompressed length or -1.</summary>
+    private static LzmaStream Lzma(Stream stream)
+    {
+        var header = new byte[13];
+        stream.ReadExactly(header);
+        return new(header[..5], stream, -1, BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(5)));
+    }
 
     private static ZstdStream Zstd(Stream stream, string what)
     {
@@ -108,7 +129,8 @@ internal static class Compression
             {
                 return (inner ??= open()).Read(buffer);
             }
-            catch (Exception e) when (e is InvalidDataException or SharpCompressException or IndexOutOfRangeException)
+            catch (Exception e) when (e is InvalidDataException or SharpCompressException or IndexOutOfRangeException
+                or EndOfStreamException)
             {
                 throw ImageException.Bad($"{what} is damaged: {e.Message}", e);
             }

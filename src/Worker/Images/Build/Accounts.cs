@@ -9,15 +9,16 @@ namespace Orchestrator.Worker.Images.Build;
 internal static class Accounts
 {
     /// <summary>
-    /// Reads a value of --chown: <c>user</c> or <c>user:group</c>, names or numbers. Without a group, the user's value is the group's, too,
-    /// as with Docker.
+    /// Reads a value of --chown: <c>user</c> or <c>user:group</c>, names or numbers. As with BuildKit, a name alone has its own group,
+    /// and a number alone is the group's, too.
     /// </summary>
     internal static (uint Uid, uint Gid) Owner(LayeredView image, string written)
     {
-        var colon = written.IndexOf(':', StringComparison.Ordinal);
-        var user = colon < 0 ? written : written[..colon];
-        var group = colon < 0 ? user : written[(colon + 1)..];
-        return (Id(image, "etc/passwd", user, "user"), Id(image, "etc/group", group, "group"));
+        var parts = written.Split(':', 2);
+        var uid = parts[0].Length > 0 ? Id(image, "etc/passwd", parts[0], "user") : 0;
+        return (uid, parts is [_, var group]
+            ? group.Length > 0 ? Id(image, "etc/group", group, "group") : 0
+            : Number(parts[0]) ?? User(image, parts[0]).Gid);
     }
 
     /// <summary>Reads a value of USER. Without a group it is the user's own; root for a user that the image does not have.</summary>

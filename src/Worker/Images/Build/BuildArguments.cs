@@ -56,6 +56,6 @@ internal static class BuildArguments
         var declared = instructions.Where(i => i.Keyword == "ARG").SelectMany(i => Words.SplitQuoted(i.Rest, i.Escape))
             .Select(w => w.Split('=')[0]).ToHashSet(StringComparer.Ordinal);
         return request.BuildArgs.Keys.Where(
-            k => !declared.Contains(k) && !IsProxy(k) && !k.StartsWith("BUILDKIT_", StringComparison.Ordinal));
+            k => !declared.Contains(k) && !IsProxy(k) && k != "SOURCE_DATE_EPOCH" && !k.StartsWith("BUILDKIT_", StringComparison.Ordinal));
     }
 }

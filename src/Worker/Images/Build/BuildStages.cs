@@ -48,8 +48,6 @@ internal sealed class BuildStages
     /// <param name="numbers">Whether a number means a stage. It does not after FROM.</param>
     internal async Task<StageState> FindAsync(string name, Stage stage, Instruction step, OciPlatform? platform, bool numbers = false)
     {
-        if (session.Folders.ContainsKey(name))
-            throw new FormatException($"the build context {name} is a folder, so no stage can begin with it: use COPY --from={name}");
         var replaced = session.Request.Contexts.GetValueOrDefault(name);
         if (replaced is null && name == "scratch")
             return StageState.Scratch.On(platform);

@@ -20,12 +20,14 @@ internal static partial class ConfigChanges
     {
         var dockerfile = DockerfileParser.Parse("FROM scratch\n" + string.Join('\n', changes));
         var problems = dockerfile.Problems.Select(p => p.Message).ToList();
+        var hasOwnCmd = false;
         foreach (var instruction in dockerfile.Instructions.Skip(1))
         {
             if (instruction.Keyword is "FROM" or "RUN" or "COPY" or "ADD" or "ARG" or "SHELL" or "MAINTAINER")
                 problems.Add($"{instruction.Keyword} is not a valid change command");
             else if (problems.Count == 0)
-                config = Apply(config, instruction, name => EnvOf(config, name));
+                config = Apply(config, instruction, name => EnvOf(config, name), hasOwnCmd);
+            hasOwnCmd |= instruction.Keyword == "CMD";
         }
         return problems.Count == 0 ? config : throw ImageException.Invalid(string.Join('\n', problems));
     }
@@ -40,8 +42,9 @@ internal static partial class ConfigChanges
         instruction.Exec ?? [.. ShellOf(config), instruction.Rest];
 
     /// <summary>The config after one instruction.</summary>
+    /// <param name="hasOwnCmd">The config's command is not inherited from a base image.</param>
     /// <exception cref="FormatException">A substitution is invalid.</exception>
-    internal static ImageConfig Apply(ImageConfig config, Instruction instruction, Func<string, string?> lookup)
+    internal static ImageConfig Apply(ImageConfig config, Instruction instruction, Func<string, string?> lookup, bool hasOwnCmd = false)
     {
         var escape = instruction.Escape;
         string One() => Words.Expand(instruction.Rest, escape, lookup);
@@ -56,7 +59,7 @@ internal static partial class ConfigChanges
             "SHELL" => config with { Shell = instruction.Exec },
             "CMD" => config with { Cmd = Command(config, instruction) },
             // A new entry point makes the inherited arguments meaningless.
-            "ENTRYPOINT" => config with { Entrypoint = Command(config, instruction), Cmd = null },
+            "ENTRYPOINT" => config with { Entrypoint = Command(config, instruction), Cmd = hasOwnCmd ? config.Cmd : null },
             "EXPOSE" =>
                 config with { ExposedPorts = (config.ExposedPorts ?? Empty<EmptyObject>()).SetItems(Exposed(instruction, escape, lookup)) },
             "VOLUME" => config with { Volumes = (config.Volumes ?? Empty<EmptyObject>()).SetItems(Volumes(instruction, escape, lookup)) },
@@ -73,7 +76,8 @@ internal static partial class ConfigChanges
     /// <summary>Ports of one EXPOSE argument as <c>80/tcp</c>; null if the argument is invalid.</summary>
     internal static ImmutableArray<string>? Ports(string argument)
     {
-        if (PortForm().Match(argument) is not { Success: true } match)
+        // Docker passes over an address and a port of the host.
+        if (PortForm().Match(argument[(argument.LastIndexOf(':') + 1)..]) is not { Success: true } match)
             return null;
         var first = int.Parse(match.Groups["first"].Value, CultureInfo.InvariantCulture);
         var last = match.Groups["last"].Success ? int.Parse(match.Groups["last"].Value, CultureInfo.InvariantCulture) : first;

@@ -15,9 +15,9 @@ internal static class CopyLayer
         foreach (var (entry, host, archive) in items)
         {
             stop.ThrowIfCancellationRequested();
-            if (archive)
+            if (archive is not null)
             {
-                Unfold(host, entry.Name, tar, adapt);
+                Unfold(host, archive, tar, adapt);
                 continue;
             }
             using var content = host.Length > 0 ? FileOps.OpenForReading(host) : null;
@@ -26,25 +26,15 @@ internal static class CopyLayer
         tar.Finish();
     }
 
-    // An archive's own root describes the directory that it was made from, not the destination.
-    private static void Unfold(string archive, string target, TarComposer tar, Func<TarEntry, TarEntry> adapt)
+    private static void Unfold(string archive, AddedArchive places, TarComposer tar, Func<TarEntry, TarEntry> adapt)
     {
         using var file = FileOps.OpenForReading(archive);
         using var plain = Compression.Open(file, Path.GetFileName(archive));
         var source = new TarScanner(plain);
         while (source.Next() is { } entry)
         {
-            var name = EntryPath.Clean(entry.Name);
-            if (name.Length == 0)
-                continue;
-            var moved = entry with
-            {
-                Name = Under(target, name) + (entry.Kind == TarKind.Directory ? "/" : ""),
-                LinkName = entry.Kind == TarKind.HardLink ? Under(target, EntryPath.Clean(entry.LinkName)) : entry.LinkName,
-            };
-            tar.Write(adapt(moved), source.Content);
+            foreach (var placed in places.Place(entry))
+                tar.Write(adapt(placed), placed.Kind == TarKind.Regular ? source.Content : null);
         }
     }
-
-    private static string Under(string parent, string leaf) => parent.Length == 0 ? leaf : $"{parent}/{leaf}";
 }

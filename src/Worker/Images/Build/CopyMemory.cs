@@ -5,9 +5,10 @@ namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>The files that a COPY or ADD writes, without the files.</summary>
 /// <param name="Hash">See <see cref="CopySelection.Hash"/>.</param>
-internal readonly record struct CopySummary(string Hash, int Count)
+internal readonly record struct CopySummary(string Hash, int Count, bool HasArchive)
 {
-    internal static CopySummary Of(ImmutableArray<CopyItem> items) => new(CopySelection.Hash(items), items.Length);
+    internal static CopySummary Of(ImmutableArray<CopyItem> items) =>
+        new(CopySelection.Hash(items), items.Length, items.Any(item => item.Archive is not null));
 }
 
 /// <summary>

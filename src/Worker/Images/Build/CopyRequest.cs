@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
+using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Build;
@@ -13,8 +14,8 @@ internal sealed record CopySource(LayeredView From, string Path)
     /// <summary>The path is a name, also if it has the characters of a pattern.</summary>
     public bool IsLiteral { get; init; }
 
-    /// <summary>If it is an archive, its content is copied.</summary>
-    public bool Unpacks { get; init; }
+    /// <summary>If it is an archive with a compression up to this one, its content is copied. Null: never.</summary>
+    public CompressionKind? Unpacks { get; init; }
 }
 
 /// <summary>The arguments of COPY or ADD after substitution.</summary>
@@ -30,6 +31,9 @@ internal sealed record CopyRequest
 
     /// <summary>uid and gid that everything gets; null keeps each source's.</summary>
     public (uint Uid, uint Gid)? Owner { get; init; }
+
+    /// <summary>The same for the content of archives.</summary>
+    public (uint Uid, uint Gid)? ArchiveOwner { get; init; }
 
     /// <summary>The date of directories that are created, in Unix seconds. Archives such as zip cannot hold 1970.</summary>
     public required long Now { get; init; }
@@ -50,4 +54,4 @@ internal sealed record CopyRequest
 /// <summary>One entry of the layer that COPY or ADD makes.</summary>
 /// <param name="HostPath">The path of a regular file's content; empty for an entry without content.</param>
 /// <param name="Archive">The content is an archive that ADD unpacks below <see cref="TarEntry.Name"/>.</param>
-internal sealed record CopyItem(TarEntry Entry, string HostPath, bool Archive = false);
+internal sealed record CopyItem(TarEntry Entry, string HostPath, AddedArchive? Archive = null);

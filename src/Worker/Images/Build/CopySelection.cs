@@ -61,7 +61,7 @@ internal sealed class CopySelection
         foreach (var (entry, host, archive) in items)
         {
             var line = string.Create(CultureInfo.InvariantCulture,
-                $"{entry.Name}\0{entry.Kind}\0{entry.Mode}\0{entry.Uid}\0{entry.Gid}\0{entry.Size}\0{entry.LinkName}\0{archive}\0");
+                $"{entry.Name}\0{entry.Kind}\0{entry.Mode}\0{entry.Uid}\0{entry.Gid}\0{entry.Size}\0{entry.LinkName}\0{archive is not null}\0");
             hash.AppendData(FileNames.Bytes(line));
             foreach (var (name, value) in entry.Xattrs)
             {
@@ -107,11 +107,11 @@ internal sealed class CopySelection
 
     private void One(FoundSource found, string target, bool intoFolder)
     {
-        if (found.Source.Unpacks && found.Node.Status.Kind == FileKind.Regular && IsArchive(found.Node.HostPath))
+        if (found is { Source.Unpacks: { } rarest, Node.Status.Kind: FileKind.Regular } && IsArchive(found.Node.HostPath, rarest))
         {
             Folder(target);
             var entry = new TarEntry { Name = target, Kind = TarKind.Directory };
-            items.Add(new(entry, found.Node.HostPath, Archive: true));
+            items.Add(new(entry, found.Node.HostPath, new(to, request, target)));
             return;
         }
         if (intoFolder)
@@ -211,27 +211,31 @@ internal sealed class CopySelection
         if (path.Length == 0 || !folders.Add(path))
             return;
         Folder(EntryPath.Split(path).Parent);
-        if (to.FindLink(path) is { Status.Kind: FileKind.Directory } node)
-            items.Add(new(HostEntries.Describe(node.HostPath, path, node.Status)!, ""));
-        else
-            items.Add(
-                new(new()
-                {
-                    Name = path + "/", Kind = TarKind.Directory, Mode = 0x1ed, Uid = request.Owner?.Uid
-                        ?? 0, Gid = request.Owner?.Gid ?? 0, ModifiedSeconds = request.Now,
-                },
-                    ""));
+        items.Add(new(FolderEntry(to, path, request), ""));
     }
 
-    internal static bool IsArchive(string path)
+    /// <summary>The directory as the image has it, or a new one.</summary>
+    internal static TarEntry FolderEntry(LayeredView image, string path, CopyRequest request) =>
+        image.FindLink(path) is { Status.Kind: FileKind.Directory } node
+            ? HostEntries.Describe(node.HostPath, path, node.Status)!
+            : new()
+            {
+                Name = path + "/", Kind = TarKind.Directory, Mode = 0x1ed, Uid = request.Owner?.Uid ?? 0, Gid = request.Owner?.Gid ?? 0,
+                ModifiedSeconds = request.Now,
+            };
+
+    /// <param name="rarest">The last compression that counts.</param>
+    internal static bool IsArchive(string path, CompressionKind rarest = CompressionKind.Compress)
     {
         using var file = FileOps.OpenForReading(path);
+        if (Compression.KindOf(file) > rarest)
+            return false;
         try
         {
             using var plain = Compression.Open(file, Path.GetFileName(path));
             return new TarScanner(plain).Next() is not null;
         }
-        catch (ImageException e) when (file.Length < TarHeader.BlockSize || e.Fault != ImageFault.Compression)
+        catch (ImageException e) when (FileOps.Status(path)?.Size < TarHeader.BlockSize || e.Fault != ImageFault.Compression)
         {
             return false;
         }

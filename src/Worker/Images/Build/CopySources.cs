@@ -13,18 +13,11 @@ internal sealed record FoundSource(CopySource Source, ViewNode Node, string Name
 /// <summary>Finds the files that the sources of a COPY or ADD mean.</summary>
 internal static class CopySources
 {
-    /// <summary>
-    /// A link is followed, but keeps its own name. A pattern may match nothing beside other sources, as in <c>COPY package.json yarn.lock*
-    /// ./</c>.
-    /// </summary>
-    /// <exception cref="ImageException">A source that is not a pattern does not exist, or nothing was found.</exception>
-    internal static List<FoundSource> Find(CopyRequest request)
-    {
-        var found = request.Sources.SelectMany(s => request.KeepsParents ? WithParents(s, request) : Named(s, request)).ToList();
-        return found.Count > 0 || request.Sources.IsEmpty
-            ? found
-            : throw Failed(request, $"no source files were specified: nothing in the build context matches {string.Join(' ', request.Sources.Select(s => s.Path))}");
-    }
+    /// <summary>A link is followed, but keeps its own name. A pattern may match nothing, as in <c>COPY .npmrc* ./</c>.</summary>
+    /// <exception cref="ImageException">A source that is not a pattern does not exist.</exception>
+    internal static List<FoundSource> Find(CopyRequest request) =>
+        [.. request.Sources.SelectMany(s => request.KeepsParents ? WithParents(s, request) : Named(s, request))
+            .Where(f => Keeps(f, request))];
 
     internal static ImageException Failed(CopyRequest request, string why) => ImageException.Invalid($"{request.Keyword} failed: {why}");
 
@@ -35,10 +28,9 @@ internal static class CopySources
     {
         var parts = source.IsLiteral ? [source.Path] : Parts(source.Path);
         if (!source.IsLiteral && PathPattern.HasMagic(source.Path))
-            return Match(source.From, source.From.Find("")!, parts).Select(m => new FoundSource(source, m.Node, m.Name))
-                .Where(f => Keeps(f, request));
+            return Match(source.From, source.From.Find("")!, parts).Select(m => new FoundSource(source, m.Node, m.Name));
         return source.From.Find(string.Join('/', parts)) is { } node
-            ? new[] { new FoundSource(source, node, parts.LastOrDefault() ?? "") }.Where(f => Keeps(f, request))
+            ? [new(source, node, parts.LastOrDefault() ?? "")]
             : throw Missing(source, request);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Files;
+using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Build.Remote;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Unpack;
@@ -21,13 +22,15 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         var mode = step.Flag("chmod") is { } written ? Expanded(written) : null;
         var destination = Expanded(arguments[^1]);
         var excluded = string.Join('\n', step.FlagValues("exclude").Select(Expanded));
+        (uint, uint)? owner = step.Flag("chown") is { } account ? Accounts.Owner(image, Expanded(account)) : null;
         var request = new CopyRequest
         {
             Keyword = step.Keyword,
             Sources = sources.ToImmutable(),
             Destination = destination,
             WorkingDir = state.Config.WorkingDir ?? "/",
-            Owner = step.Flag("chown") is { } owner ? Accounts.Owner(image, Expanded(owner)) : step.Flag("from") is null ? (0, 0) : null,
+            Owner = owner ?? (step.Flag("from") is null ? (0, 0) : null),
+            ArchiveOwner = owner,
             Now = session.Content.Now.ToUnixTimeSeconds(),
             Mode = mode is null ? null : FileModes.Parse(mode) ?? throw new FormatException(
                 $"invalid --chmod={mode}: it should be octal, such as 0755, or symbolic, such as u+x"),
@@ -39,13 +42,13 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         CopySummary Read() => CopySummary.Of(items.Value);
         var memory = request.Sources.All(s => ReferenceEquals(s.From, session.Context.View)) ? session.Context.Copies : null;
         var key = Key(request, session.FilesOf(state).Key!, mode ?? "", excluded);
-        var (hash, count) = await Task.Run(() => memory?.Find(key, Read) ?? Read(), stop);
+        var (hash, count, hasArchive) = await Task.Run(() => memory?.Find(key, Read) ?? Read(), stop);
         return new(
             state.Config,
             $"{string.Join(' ', ConfigChanges.ShellOf(state.Config))} #(nop) {step.Keyword} {(count == 1 ? "file" : "multi")}:{hash} in {destination} ")
         {
-            Reads = [hash],
-            IsIndependent = true,
+            Reads = hasArchive ? [hash, $"{owner}"] : [hash],
+            IsIndependent = !hasArchive, // the image's directories decide where an archive's files go
             Make = () => Task.Run(
                 async () => count == 0
                     ? null
@@ -60,6 +63,10 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             request.Keyword, request.Destination, request.WorkingDir, $"{request.Owner}", mode, excluded,
             $"{request.KeepsParents} {request.Replaces}", .. request.Sources.Select(s => $"{s.Unpacks} {s.Path}"),
         ]);
+
+    /// <summary>Docker copies an archive with a rare compression as a file, so only <c>--unpack</c> unpacks it.</summary>
+    private static CompressionKind? Unpacks(Instruction step, CompressionKind? usual) =>
+        step.Switch("unpack") is { } asked ? asked ? CompressionKind.Compress : null : usual;
 
     private async Task<CopySource> SourceAsync(
         Instruction step, string argument, Func<string, string> expanded, LayeredView from, Func<string, string?> lookup,
@@ -79,7 +86,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         if (step.Keyword != "ADD")
             return new(from, path);
         if (RemoteSource.Parse(path) is not { } remote)
-            return new(from, path) { Unpacks = step.Switch("unpack") ?? true };
+            return new(from, path) { Unpacks = Unpacks(step, CompressionKind.Bzip2) };
         await session.Client.AllowAsync(path, stop);
         var place = session.NewFolder("remote");
         var checksum = step.Flag("checksum") is { } sum ? expanded(sum) : null;
@@ -92,6 +99,6 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         var file = Path.Combine(place, remote.FileName);
         await WebFile.FetchAsync(remote.Url, file, checksum, stop);
         session.Materials.Add(await Material.OfFileAsync(path, file, stop));
-        return new(new([place]), remote.FileName) { IsLiteral = true, Unpacks = step.Switch("unpack") ?? false };
+        return new(new([place]), remote.FileName) { IsLiteral = true, Unpacks = Unpacks(step, null) };
     }
 }

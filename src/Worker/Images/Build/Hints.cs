@@ -27,6 +27,13 @@ internal static class Hints
         {
             Names(stage, stages, Say);
             Base(stage, globals, Say);
+            if (stage.Steps.FirstOrDefault(s => s.Keyword == "WORKDIR") is { Rest: [not ('/' or '$' or '"' or '\''), ..] } relative
+                && StagePlan.Earlier(stages, stage, Words.Split(stage.From.Rest)[0]) is null)
+            {
+                Say(relative, "WorkdirRelativePath",
+                    $"Relative workdir \"{relative.Rest}\" can have unexpected results if the base image changes", relative.Rest);
+            }
+
             foreach (var step in stage.Steps)
                 Step(step, Say);
             foreach (var again in stage.Steps.Where(s => s.Keyword is "CMD" or "ENTRYPOINT" or "HEALTHCHECK").GroupBy(s => s.Keyword)
@@ -46,6 +53,11 @@ internal static class Hints
         foreach (var (instruction, word) in words.Where(w => w.Word != (lower ? w.Word.ToLowerInvariant() : w.Word.ToUpperInvariant())))
             say(instruction, "ConsistentInstructionCasing",
                 $"Command '{word}' should match the case of the command majority ({(lower ? "lowercase" : "uppercase")})", null);
+        foreach (var (from, word) in words.Where(w => w.Word is "FROM" or "from"))
+        {
+            if (Words.Split(from.Rest) is [_, var named, _] && named != (word == "FROM" ? "AS" : "as"))
+                say(from, "FromAsCasing", $"'{named}' and '{word}' keywords' casing do not match", null);
+        }
     }
 
     private static void Names(Stage stage, ImmutableArray<Stage> stages, Action<Instruction, string, string, string?> say)
@@ -88,6 +100,16 @@ internal static class Hints
             case "CMD" or "ENTRYPOINT" when step.Exec is null:
                 say(step, "JSONArgsRecommended",
                     $"JSON arguments recommended for {step.Keyword} to prevent unintended behavior related to OS signals", null);
+                break;
+            case "EXPOSE":
+                foreach (var port in Words.Split(step.Rest).Where(p => !p.Contains('$')))
+                {
+                    if (port.Contains(':'))
+                        say(step, "ExposeInvalidFormat",
+                            $"EXPOSE instruction should not define an IP address or host-port mapping, found '{port}'", port);
+                    else if (port.Any(char.IsUpper))
+                        say(step, "ExposeProtoCasing", $"Defined protocol '{port}' in EXPOSE instruction should be lowercase", port);
+                }
                 break;
             case "MAINTAINER":
                 say(step, "MaintainerDeprecated", "Maintainer instruction is deprecated in favor of using label", null);

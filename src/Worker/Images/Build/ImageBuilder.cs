@@ -40,8 +40,7 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
                 Client = client,
                 Source = context.Source,
                 Latest = Latest(request),
-                Imported = await CacheImports.OpenAsync(
-                    request.CacheFrom, caches, n => bases.FindAsync(n, null, request with { Pull = true }, client, progress, stop), stop),
+                Imported = await CacheImports.OpenAsync(request.CacheFrom, caches, stop),
                 BaseImage = (name, platform, cancel) => bases.FindAsync(name, platform, request, client, progress, cancel),
             };
             var platforms = await new PlatformBuilds(session, stages, globals, new(Say(request))).BuildAsync(stop);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Build.Mounts;
 using Orchestrator.Worker.Images.Build.Remote;
 
@@ -36,18 +37,48 @@ internal static class InstructionChecks
                 Say("SHELL requires the arguments in JSON form: SHELL [\"/bin/sh\", \"-c\"]");
                 break;
             case "EXPOSE":
-                foreach (var port in Words.Split(instruction.Rest).Where(p => !p.Contains('$') && ConfigChanges.Ports(p) is null))
+                foreach (var port in Words.Split(instruction.Rest).Where(p => !p.Contains('$') && ConfigChanges.Ports(Unquoted(p)) is null))
                     Say($"invalid port: {port} (a number from 1 to 65535 or a range, with /tcp, /udp or /sctp)", port);
                 break;
             case "HEALTHCHECK":
                 if (ConfigChanges.HealthcheckProblem(instruction) is { } wrong)
                     Say(wrong);
                 break;
-            case "USER" or "STOPSIGNAL" or "WORKDIR" when Words.SplitQuoted(instruction.Rest, instruction.Escape).Count != 1:
+            case "USER" or "STOPSIGNAL" when Words.SplitQuoted(instruction.Rest, instruction.Escape).Count != 1:
                 Say($"{instruction.Keyword} requires exactly one argument");
+                break;
+            case "STOPSIGNAL" when !instruction.Rest.Contains('$') && Signals.Parse(Unquoted(instruction.Rest)) is null:
+                Say($"invalid signal: {instruction.Rest}", instruction.Rest);
                 break;
             default:
                 break;
+        }
+
+        CheckWords(instruction, Say);
+    }
+
+    private static string Unquoted(string word) => word.Trim('"', '\'');
+
+    /// <summary>Finds open quotes and wrong substitutions, which no value of a variable could mend.</summary>
+    private static void CheckWords(Instruction instruction, Action<string, string?> say)
+    {
+        var words = instruction.Keyword switch
+        {
+            "ADD" or "COPY" => CopyArguments(instruction),
+            "ENV" or "LABEL" or "ARG" or "WORKDIR" or "USER" or "STOPSIGNAL" or "EXPOSE" or "FROM" => [instruction.Rest],
+            "VOLUME" => instruction.Exec ?? [instruction.Rest],
+            _ => [],
+        };
+        foreach (var word in words)
+        {
+            try
+            {
+                Words.Expand(word, instruction.Escape, _ => "x");
+            }
+            catch (FormatException e)
+            {
+                say(e.Message, word);
+            }
         }
     }
 
@@ -81,9 +112,6 @@ internal static class InstructionChecks
         if (arguments.Length < 2)
             say($"{instruction.Keyword} requires at least two arguments, but only one was provided. Destination could not be determined",
                 null);
-        else if (arguments.Length > 2 && !arguments[^1].EndsWith('/') && arguments[^1] is not ("." or "..") && !arguments[^1].Contains('$'))
-            say($"when using {instruction.Keyword} with more than one source file, the destination must be a directory and end with a /",
-                arguments[^1]);
         foreach (var url in arguments.SkipLast(1).Where(a => instruction.Keyword == "COPY" && RemoteSource.Parse(a) is not null))
             say($"COPY does not accept a URL ({url}): use ADD", url);
         if (instruction.Flag("chmod") is { Length: > 0 } mode && !mode.Contains('$') && FileModes.Parse(mode) is null)

@@ -10,17 +10,15 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
 {
     private const string ScriptFolder = "/dev/pipes";
 
-    internal async Task<PreparedStep> PrepareAsync(
-        Instruction step, StageState state, IReadOnlyDictionary<string, string?> args, Func<string, string?> lookup, CancellationToken stop)
+    internal async Task<PreparedStep> PrepareAsync(Instruction step, StageState state, CancellationToken stop)
     {
         var (argv, script) = Command(step, state.Config);
         var host = Host(step);
-        var visible = args.Where(a => a.Value is not null && ConfigChanges.EnvOf(state.Config, a.Key) is null)
-            .Select(a => $"{a.Key}={a.Value}").ToImmutableArray();
+        var visible = state.Args.Select(a => $"{a.Key}={a.Value}").ToImmutableArray();
         var mounts = new List<(RunMount Mount, BuildFiles? Files)>();
         foreach (var text in step.FlagValues("mount"))
         {
-            var mount = RunMount.Parse(Words.Expand(text, step.Escape, lookup)).In(Cwd(state.Config));
+            var mount = RunMount.Parse(Words.Expand(text, step.Escape, state.Lookup)).In(Cwd(state.Config));
             session.Materials.Add(mount);
             mounts.Add((mount, mount.From.Length > 0
                 ? await stages.FilesOfAsync(mount.From, stage, step)
@@ -36,7 +34,6 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
                 script?.Content ?? "", step.Flag("network") ?? "", step.Flag("security") ?? "", .. mountKeys,
                 .. state.IsForeign ? (string[])[$"on {state.Platform}"] : [],
             ],
-            IsInHistory = mounts.Count == 0 && script is null,
             Make = () => ExecuteAsync(new(step, argv, script, host, visible, mounts), state, stop),
         };
     }
@@ -87,6 +84,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
         try
         {
             string Made(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;
+            var env = (state.Config.Env ?? []).Where(variable => !state.Args.ContainsKey(variable.Split('=')[0]));
             var upper = Made("upper");
             using (var mounts = await StepMounts.OpenAsync(wanted, session, folder, stop))
             {
@@ -97,7 +95,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
                     UpperDir = upper,
                     WorkDir = Made("work"),
                     Argv = argv,
-                    Env = [.. Proxies(args), .. args, .. state.Config.Env ?? [], .. mounts.Variables],
+                    Env = [.. Proxies(args), .. args, .. env, .. mounts.Variables],
                     Cwd = Cwd(state.Config),
                     User = state.Config.User ?? "",
                     Host = host,

@@ -11,8 +11,8 @@ namespace Orchestrator.Worker.Images.Build;
 /// <summary>Builds one stage, instruction by instruction.</summary>
 internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages stages, StageLog log)
 {
-    private readonly SortedDictionary<string, string?> args = new(StringComparer.Ordinal);
     private StageState state = StageState.Scratch;
+    private bool hasOwnCmd;
 
     internal async Task<StageState> BuildAsync(CancellationToken stop)
     {
@@ -72,7 +72,16 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         var platform = stage.From.Flag("platform") is { } flag
             ? Platforms.ParseLinux(Words.Expand(flag, stage.From.Escape, Global))
             : session.Target;
-        state = await stages.FindAsync(name, stage, stage.From, platform);
+        if (session.Folders.ContainsKey(name))
+        {
+            state = StageState.Scratch.On(platform);
+            await StepAsync(DockerfileParser.ParseTriggers([$"COPY --from={name} / /"], stage.From.Line)[0], stop);
+        }
+        else
+        {
+            state = await stages.FindAsync(name, stage, stage.From, platform);
+        }
+
         var triggers = state.Config.OnBuild ?? [];
         // As with BuildKit, every image has the variable PATH.
         var env = ConfigChanges.EnvOf(state.Config, "PATH") is null
@@ -90,21 +99,27 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     {
         var prepared = step.Keyword switch
         {
-            "RUN" => await new RunStep(session, stage, stages, log).PrepareAsync(step, state, args, Lookup, stop),
+            "RUN" => await new RunStep(session, stage, stages, log).PrepareAsync(step, state, stop),
             "COPY" or "ADD" => await new CopyStep(session, stage, stages).PrepareAsync(step, state, Lookup, stop),
             "WORKDIR" => Workdir(step, stop),
             "VOLUME" => Volume(step, stop),
             "ARG" => Declare(step),
             "MAINTAINER" => new(state.Config, NoOp(step)) { Author = step.Rest, Reads = [step.Rest] },
-            _ => new(ConfigChanges.Apply(state.Config, step, Lookup), NoOp(step)),
+            _ => new(ConfigChanges.Apply(state.Config, step, Lookup, hasOwnCmd), NoOp(step)),
         };
+        hasOwnCmd |= step.Keyword == "CMD";
+        if (step.Keyword == "ENV")
+            state = state with { Args = state.Args.RemoveRange(KeyValues.Read(step, Lookup).Select(pair => pair.Key)) };
         await FinishAsync(step, prepared, stop);
     }
 
     private PreparedStep Declare(Instruction step)
     {
         foreach (var (name, value) in BuildArguments.Declared(step, Lookup))
-            args[name] = session.Request.BuildArgs.GetValueOrDefault(name) ?? value ?? session.Globals.GetValueOrDefault(name);
+        {
+            if ((session.Request.BuildArgs.GetValueOrDefault(name) ?? value ?? Global(name)) is { } given)
+                state = state with { Args = state.Args.SetItem(name, given) };
+        }
         return new(state.Config, NoOp(step));
     }
 
@@ -127,7 +142,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     private PreparedStep Folders(Instruction step, ImageConfig config, ImmutableArray<string> paths, (uint Uid, uint Gid) owner,
         CancellationToken stop) => new(config, NoOp(step))
     {
-        Reads = [string.Create(CultureInfo.InvariantCulture, $"{owner.Uid}:{owner.Gid}")],
+        Reads = [string.Create(CultureInfo.InvariantCulture, $"{owner.Uid}:{owner.Gid}"), .. paths],
         Make = () => Task.Run(
             async () =>
             {
@@ -143,12 +158,9 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     /// <summary>Takes the step's result from the cache or creates it, and updates the state.</summary>
     private async Task FinishAsync(Instruction step, PreparedStep prepared, CancellationToken stop)
     {
-        ImmutableArray<string> dated = session.Latest is { } latest ? [$"until {latest.ToUnixTimeSeconds()}"] : [];
-        ImmutableArray<string> parts = [step.Keyword, JsonSerializer.Serialize(prepared.Config, ImageJson.Default.ImageConfig),
-            .. prepared.Reads, .. dated];
-        var key = BuildCache.Key(state.Key, [.. parts]);
-        var resultKey = prepared.IsIndependent ? BuildCache.Key("", ["layer", .. prepared.Reads, .. dated]) : key;
-        var cached = session.Request.SkipsCache(stage) ? null : Usable(resultKey) ?? await ImportedAsync(resultKey, prepared, stop);
+        var keys = StepKeys.Of(state.Key, step.Keyword, prepared, session.Latest);
+        var resultKey = keys.Result;
+        var cached = session.Request.SkipsCache(stage) ? null : Usable(resultKey) ?? await ImportedAsync(resultKey, stop);
         if (cached is not null)
             log.UseCache();
         else
@@ -158,14 +170,13 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         var created = session.Dated(cached.Created);
         state = state with
         {
-            // A command may give other files when it runs again. Later results belong to the files that they were made from.
-            Key = step.Keyword == "RUN" ? BuildCache.Key(key, cached.DiffId ?? "") : key,
+            Key = keys.After(cached.DiffId),
             Config = prepared.Config,
             Author = prepared.Author ?? state.Author,
             Created = created,
             Layers = layer is { } made ? state.Layers.Add(made) : state.Layers,
             History = state.History.Add(
-                new() { Created = created, CreatedBy = prepared.CreatedBy, EmptyLayer = layer is null ? true : null }),
+                new() { Created = created, CreatedBy = prepared.CreatedBy, EmptyLayer = layer is null ? true : null, Step = resultKey }),
         };
     }
 
@@ -192,9 +203,9 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     }
 
     /// <summary>Takes the result from a cache of <c>--cache-from</c>.</summary>
-    private async Task<CachedStep?> ImportedAsync(string key, PreparedStep prepared, CancellationToken stop)
+    private async Task<CachedStep?> ImportedAsync(string key, CancellationToken stop)
     {
-        if (await session.Imported.FindAsync(key, state, prepared, stop) is not { } step)
+        if (await session.Imported.FindAsync(key, stop) is not { } step)
             return null;
         session.Content.Cache.Put(key, step);
         return step;
@@ -211,7 +222,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         return session.Content.Blobs.Has(step.Blob!) && session.Content.Layers.Has(step.DiffId) ? step : null;
     }
 
-    private string? Lookup(string name) => ConfigChanges.EnvOf(state.Config, name) ?? args.GetValueOrDefault(name);
+    private string? Lookup(string name) => state.Lookup(name);
 
     private string? Global(string name) => session.Globals.GetValueOrDefault(name);
 

@@ -19,7 +19,11 @@ internal sealed record StageState
     public string? Variant { get; init; }
     public string Os { get; init; } = HostPlatform.Os;
 
-    /// <summary>The cache key of everything up to here.</summary>
+    /// <summary>The ARGs that have a value. A stage inherits them from the stage that it begins with.</summary>
+    public ImmutableSortedDictionary<string, string> Args { get; init; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    /// <summary>The cache key of everything up to here that later steps depend on.</summary>
     public required string Key { get; init; }
 
     internal static StageState Scratch { get; } = new() { Key = BuildCache.Key("", "scratch") };
@@ -28,6 +32,9 @@ internal sealed record StageState
 
     /// <summary>Programs of the stage are for another processor than this host's. An image may leave its own unsaid.</summary>
     internal bool IsForeign => Architecture.Length > 0 && Architecture != HostPlatform.Architecture;
+
+    /// <summary>A variable's value. Of an ARG and an ENV with the same name the later one counts, as with BuildKit.</summary>
+    internal string? Lookup(string name) => Args.GetValueOrDefault(name) ?? ConfigChanges.EnvOf(Config, name);
 
     /// <summary>The state with this platform, if there is one.</summary>
     internal StageState On(OciPlatform? platform) =>
@@ -71,9 +78,6 @@ internal sealed record PreparedStep(ImageConfig Config, string CreatedBy)
 
     /// <summary>The layer depends on <see cref="Reads"/> alone and not on the steps before it.</summary>
     public bool IsIndependent { get; init; }
-
-    /// <summary><see cref="CreatedBy"/> and the steps before say everything that the result depends on.</summary>
-    public bool IsInHistory { get; init; } = true;
 
     public string? Author { get; init; }
 }

@@ -9,14 +9,20 @@ namespace Orchestrator.Worker.Images.Registry;
 internal sealed class CacheRepository(
     ImageContent content, BlobDownloads downloads, Func<string, RegistryCall> call, ImageReference name, Pins.Scope scope)
 {
+    private const int MostPlatforms = 16;
+
     private readonly RegistryCall reading = call("pull");
 
     /// <summary>Its layers become parts of images, so it needs a signature wherever they do.</summary>
-    internal Task<byte[]> ManifestAsync(CancellationToken stop) => reading.RunAsync(async session =>
+    internal Task<List<byte[]>> ManifestsAsync(CancellationToken stop) => reading.RunAsync(async session =>
     {
-        var head = await new Manifests(session, name).HeadAsync(stop);
+        var manifests = new Manifests(session, name);
+        var head = await manifests.HeadAsync(stop);
         await new SignatureCheck(session, reading.Host.Options.TrustRoot, content.Signed).DemandAsync(name, head.Descriptor.Digest, stop);
-        return head.Bytes;
+        var images = new List<byte[]>();
+        foreach (var listed in head.Index(name.Familiar).Manifests.Where(m => m.Platform?.Os == HostPlatform.Os).Take(MostPlatforms))
+            images.Add((await manifests.GetAsync(listed, stop)).Bytes);
+        return images.Count > 0 ? images : [head.Bytes];
     }, stop);
 
     internal Task FetchAsync(Descriptor blob, CancellationToken stop) => downloads.EnsureAsync(

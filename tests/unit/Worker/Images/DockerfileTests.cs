@@ -36,7 +36,7 @@ public sealed class DockerfileTests
             FROM a AS 1x
             COPPY a b
             COPY only
-            COPY a b c
+            COPY a b ${c
             COPY http://x/y /z
             ENV
             ENV A=1 B
@@ -59,7 +59,7 @@ public sealed class DockerfileTests
                 "2:11: invalid name for a build stage: \"1x\" (a letter first, then letters, digits, _ . -)",
                 "3:1: unknown instruction: COPPY (did you mean COPY?)",
                 "4:1: COPY requires at least two arguments, but only one was provided. Destination could not be determined",
-                "5:10: when using COPY with more than one source file, the destination must be a directory and end with a /",
+                "5:10: syntax error: bad substitution in ${c",
                 "6:6: COPY does not accept a URL (http://x/y): use ADD",
                 "7:1: ENV requires an argument",
                 "8:1: syntax error - can't find = in \"B\". Must be of the form: name=value",

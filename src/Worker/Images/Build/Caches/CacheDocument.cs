@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Content;
@@ -32,14 +33,13 @@ internal static class CacheDocument
         return (document, [.. layers.Select(l => l.Blob)]);
     }
 
-    /// <summary>The results by the keys of their steps; null: the image is not an exported cache.</summary>
+    /// <summary>The results by the keys of their steps. An image that orch built names those of its last stage in its history.</summary>
     /// <exception cref="ImageException">The cache is damaged.</exception>
-    internal static Dictionary<string, CachedStep>? Steps(ImageDocument document, ImmutableArray<Descriptor> layers)
+    internal static Dictionary<string, CachedStep> Steps(ImageDocument document, ImmutableArray<Descriptor> layers)
     {
-        if (document.Config?.Labels?.GetValueOrDefault(Label) is not { } text)
-            return null;
-        var listed = RegistryAnswers.Parse(
-            System.Text.Encoding.UTF8.GetBytes(text), "the cache's list of steps", BuildJson.Default.DictionaryStringCachedStep);
+        var listed = document.Config?.Labels?.GetValueOrDefault(Label) is { } text
+            ? RegistryAnswers.Parse(Encoding.UTF8.GetBytes(text), "the cache's list of steps", BuildJson.Default.DictionaryStringCachedStep)
+            : InHistory(document);
         return listed.ToDictionary(s => s.Key, s => WithBlob(s.Value), StringComparer.Ordinal);
 
         CachedStep WithBlob(CachedStep? step)
@@ -47,9 +47,25 @@ internal static class CacheDocument
             if (step is { DiffId: null })
                 return new() { Created = step.Created };
             return step is not null && Digests.IsValid(step.DiffId)
-                && layers.ElementAtOrDefault(document.Rootfs?.DiffIds.IndexOf(step.DiffId, StringComparer.Ordinal) ?? -1) is { } blob
+                && layers.ElementAtOrDefault(document.Rootfs.DiffIds.IndexOf(step.DiffId, StringComparer.Ordinal)) is { } blob
                 ? step with { Blob = blob.Digest, Size = blob.Size, MediaType = blob.MediaType }
                 : throw ImageException.Bad("the cache is damaged: a step names a layer that the manifest does not have");
         }
+    }
+
+    /// <summary>Counts layers from the top, because a base image may have layers without history.</summary>
+    private static Dictionary<string, CachedStep> InHistory(ImageDocument document)
+    {
+        var steps = new Dictionary<string, CachedStep>(StringComparer.Ordinal);
+        var layers = new Stack<string>(document.Rootfs.DiffIds);
+        foreach (var entry in (document.History ?? []).Reverse())
+        {
+            string? diffId = null;
+            if (entry?.Step is not { } key || (entry.EmptyLayer != true && !layers.TryPop(out diffId)))
+                break;
+            steps[key] = new() { Created = entry.Created ?? DateTimeOffset.UnixEpoch, DiffId = diffId };
+        }
+
+        return steps;
     }
 }

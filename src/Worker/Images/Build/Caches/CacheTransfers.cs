@@ -27,25 +27,28 @@ internal sealed class CacheTransfers(Registries registries, IBuildClient client,
         }
     }
 
-    internal async Task<byte[]> ManifestAsync(CachePlace place, CancellationToken stop)
+    /// <summary>One manifest, or one for each platform.</summary>
+    internal async Task<List<byte[]>> ManifestsAsync(CachePlace place, CancellationToken stop)
     {
-        if (place.Kind == CacheKind.Registry)
-        {
-            await client.AllowAsync($"docker-image://{ImageReference.Parse(place.Name).Canonical}", stop);
-            return await (await RepositoryAsync(place, stop)).ManifestAsync(stop);
-        }
+        if (place.Kind == CacheKind.Folder)
+            return [await DocumentAsync(place, new() { Digest = place.Digest }, stop)];
+        await client.AllowAsync($"docker-image://{ImageReference.Parse(place.Name).Canonical}", stop);
+        return await (await RepositoryAsync(place, stop)).ManifestsAsync(stop);
+    }
 
-        await FetchAsync(place, new() { Digest = place.Digest }, stop);
-        var file = new FileInfo(Content.Blobs.PathOf(place.Digest));
+    internal async Task<byte[]> DocumentAsync(CachePlace place, Descriptor blob, CancellationToken stop)
+    {
+        await FetchAsync(place, blob, stop);
+        var file = new FileInfo(Content.Blobs.PathOf(blob.Digest));
         return file.Length <= RegistryAnswers.LongestDocument
             ? await File.ReadAllBytesAsync(file.FullName, stop)
-            : throw ImageException.Bad($"the cache's manifest is too large: {file.Length} bytes");
+            : throw ImageException.Bad($"the cache's document {blob.Digest} is too large: {file.Length} bytes");
     }
 
     /// <summary>Stores a blob of the cache on this host until the build ends, and checks its digest.</summary>
     internal async Task FetchAsync(CachePlace place, Descriptor blob, CancellationToken stop)
     {
-        if (blob.Digest is null || !Digests.IsValid(blob.Digest))
+        if (!Digests.IsValid(blob.Digest))
             throw ImageException.Bad($"the cache names an invalid digest: \"{blob.Digest}\"");
         Scope.Add(blob.Digest);
         if (Content.Blobs.Has(blob.Digest))
@@ -63,7 +66,8 @@ internal sealed class CacheTransfers(Registries registries, IBuildClient client,
 
     /// <summary>Writes the cache of <c>--cache-to</c>.</summary>
     /// <param name="results">Of all steps of the build, by their keys.</param>
-    internal Task ExportAsync(CachePlace place, IEnumerable<KeyValuePair<string, CachedStep>> results, StoredImage built, CancellationToken stop)
+    internal Task ExportAsync(
+        CachePlace place, IEnumerable<KeyValuePair<string, CachedStep>> results, StoredImage built, CancellationToken stop)
     {
         var inResult = built.Images.SelectMany(i => i.Document.Rootfs.DiffIds).ToHashSet(StringComparer.Ordinal);
         var (document, layers) = CacheDocument.Of(

@@ -27,7 +27,8 @@ internal sealed class StepMounts : IDisposable
     /// </summary>
     internal static string Key(RunMount mount, BuildFiles? files)
     {
-        var key = files is null ? "" : files.Key ?? ContentKey(mount, files);
+        // Reading a whole stage for each build would take long, so its layers stand for it.
+        var key = files is null ? "" : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files);
         return BuildCache.Key(
             key, mount.Kind.ToString(), mount.Source, mount.Target, mount.ReadOnly ? "ro" : "rw", mount.Id, mount.Variable ?? "");
     }
