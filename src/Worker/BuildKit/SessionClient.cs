@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Google.Protobuf;
 using Orchestrator.Files;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
@@ -92,8 +93,10 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
                 ? null
                 : throw new FormatException($"the client cannot forward the SSH agent {name}: {e.Detail}", e);
         }
-        var forwarder = new AgentForwarder(session, name, Directory.CreateDirectory(Path.Combine(folder, "ssh")).FullName);
-        return new(forwarder.Path, forwarder);
+        var call = new RpcCallOptions { Metadata = RpcMetadata.Empty.With("buildkit.ssh.id", name) };
+        return new(folder, (requests, ends) => session.Calls
+            .DuplexAsync(SessionMethods.ForwardAgent, requests.Select(r => new Chunk { Data = ByteString.CopyFrom(r) }), call, ends)
+            .Select(answer => answer.Data.ToByteArray()));
     }
 
     public async Task AllowAsync(string source, CancellationToken stop)
@@ -199,7 +202,7 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
             else
             {
                 await AllowAsync(url, stop);
-                source = await BuildContext.FetchAsync(url, request.DockerfilePath, top, blobs, stop);
+                source = await BuildContext.FetchAsync(url, this, request.DockerfilePath, top, blobs, stop);
             }
             return ((string?)top, source);
         });

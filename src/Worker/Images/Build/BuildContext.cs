@@ -53,7 +53,7 @@ internal sealed record BuildContext
         {
             await client.AllowAsync(url, stop);
             named.Add(new(name, StageFolders.New(folder, "context")));
-            await FetchAsync(url, request.DockerfilePath, named[^1].Value, blobs, stop);
+            await FetchAsync(url, client, request.DockerfilePath, named[^1].Value, blobs, stop);
         }
         return named;
     }
@@ -75,8 +75,13 @@ internal sealed record BuildContext
     }
 
     /// <summary>Fetches a repository, an archive, or a single file, which is then the Dockerfile.</summary>
-    internal static Task<Material> FetchAsync(string url, string dockerfile, string folder, BlobStore blobs, CancellationToken stop) =>
-        FetchAsync(url, RemoteSource.Demand(url), dockerfile, folder, blobs, stop);
+    internal static async Task<Material> FetchAsync(
+        string url, IBuildClient client, string dockerfile, string folder, BlobStore blobs, CancellationToken stop)
+    {
+        var source = RemoteSource.Demand(url);
+        using var agent = source.IsGit ? await client.AgentAsync("default", Path.GetDirectoryName(folder)!, stop) : null;
+        return await FetchAsync(url, source with { Agent = agent?.Address }, dockerfile, folder, blobs, stop);
+    }
 
     /// <param name="source">What the URL names, or a certain commit of it.</param>
     internal static async Task<Material> FetchAsync(

@@ -92,7 +92,9 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         var checksum = step.Flag("checksum") is { } sum ? expanded(sum) : null;
         if (remote.IsGit)
         {
-            var commit = await GitCheckout.FetchAsync(remote, place, checksum, step.Switch("keep-git-dir") ?? false, stop);
+            using var agent = await session.Client.AgentAsync("default", session.Folder, stop);
+            var commit = await GitCheckout.FetchAsync(
+                remote with { Agent = agent?.Address }, place, checksum, step.Switch("keep-git-dir") ?? false, stop);
             session.Materials.Add(new Material(path, Material.Commit, commit));
             return new(new([place]), remote.Folder.Length > 0 ? remote.Folder : ".");
         }

@@ -44,10 +44,3 @@ internal interface IBuildClient
     /// <param name="folders">Folders with their paths below that folder, in ordinal order; an empty path means the folder itself.</param>
     Task SendFilesAsync(int output, ImmutableArray<ViewNode> folders, CancellationToken stop);
 }
-
-/// <summary>A socket that leads to an SSH agent until it is disposed.</summary>
-/// <param name="Forwarding">Forwards the connections to the client; null: the agent itself listens on the socket.</param>
-internal sealed record AgentSocket(string Path, IDisposable? Forwarding) : IDisposable
-{
-    public void Dispose() => Forwarding?.Dispose();
-}

@@ -39,7 +39,7 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
         var top = StageFolders.New(folder, "context");
         Material? source = null;
         if (request.Remote is { } remote)
-            source = await BuildContext.FetchAsync(remote, request.DockerfilePath, top, blobs, stop);
+            source = await BuildContext.FetchAsync(remote, this, request.DockerfilePath, top, blobs, stop);
         else
             await BuildContext.UnpackAsync(request.Context, top, blobs, stop);
         var main = extras.Folders.Count == 0 ? top : Directory.CreateDirectory(Path.Combine(top, "0")).FullName;
@@ -98,7 +98,7 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
         if (!request.SshAgents.TryGetValue(name, out var socket))
             return Task.FromResult<AgentSocket?>(null);
         return FileOps.Status(socket) is { Kind: FileKind.Socket }
-            ? Task.FromResult<AgentSocket?>(new(socket, null))
+            ? Task.FromResult<AgentSocket?>(new(folder, (requests, ends) => AgentSocket.CallAsync(socket, requests, ends)))
             : throw new FormatException($"--ssh {name}: {socket} is not a socket on the daemon's host");
     }
 

@@ -28,7 +28,8 @@ internal sealed class StepMounts : IDisposable
     internal static string Key(RunMount mount, BuildFiles? files)
     {
         // Reading a whole stage for each build would take long, so its layers stand for it.
-        var key = files is null ? "" : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files);
+        var key = files is null ? ""
+            : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files);
         return BuildCache.Key(
             key, mount.Kind.ToString(), mount.Source, mount.Target, mount.ReadOnly ? "ro" : "rw", mount.Id, mount.Variable ?? "");
     }
@@ -133,6 +134,7 @@ internal sealed class StepMounts : IDisposable
             return;
         }
         held.Add(agent);
+        agent.Give(mount.Uid ?? 0, mount.Gid ?? 0, mount.Mode ?? 0x180);
         var place = target.Length > 0
             ? target
             : $"/run/buildkit/ssh_agent.{mounts.Count(m => m.Target.StartsWith("/run/buildkit/ssh_agent.", StringComparison.Ordinal))}";

@@ -20,7 +20,7 @@ internal static class GitCheckout
             : source.Reference.Length > 0 ? source.Reference : "HEAD";
         if (wanted.StartsWith('-') || source.Url.StartsWith('-') || source.Folder.Split('/').Contains(".."))
             throw ImageException.Invalid($"invalid Git reference: {source.Url}#{source.Reference}:{source.Folder}");
-        async Task<string> GitAsync(params string[] arguments) => await RunAsync(source.Url, folder, arguments, stop);
+        async Task<string> GitAsync(params string[] arguments) => await RunAsync(source, folder, arguments, stop);
         await GitAsync("init", "--quiet", ".");
         await GitAsync("remote", "add", "origin", source.Url);
         var version = "FETCH_HEAD";
@@ -59,7 +59,7 @@ internal static class GitCheckout
             throw ImageException.Invalid(
                 $"'{url}' is not a Git repository: expected https://HOST/NAME.git#BRANCH:FOLDER, or git:// or ssh://");
         var reference = source.Reference.Length > 0 ? source.Reference : "HEAD";
-        var found = await RunAsync(source.Url, folder, ["ls-remote", source.Url, reference], stop);
+        var found = await RunAsync(source, folder, ["ls-remote", source.Url, reference], stop);
         return Find(found, reference) ?? throw ImageException.Invalid($"{source.Url} has no branch or tag {reference}");
     }
 
@@ -73,18 +73,20 @@ internal static class GitCheckout
 
     private static bool IsCommit(string reference) => reference.Length is >= 7 and <= 64 && reference.All(char.IsAsciiHexDigitLower);
 
-    private static async Task<string> RunAsync(string url, string folder, string[] arguments, CancellationToken stop)
+    private static async Task<string> RunAsync(RemoteSource source, string folder, string[] arguments, CancellationToken stop)
     {
         var start = new ProcessStartInfo("git", ["-c", "core.hooksPath=/dev/null", "-c", "advice.detachedHead=false", .. arguments])
         {
             WorkingDirectory = folder, UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // The host's own settings and keys are not for builds, and nobody is there to answer questions.
+        // The host's own settings are not for builds, and nobody is there to answer questions. ssh still finds root's keys.
         foreach (var (name, value) in ((string, string)[])[
             ("HOME", "/dev/null"), ("GIT_CONFIG_NOSYSTEM", "1"), ("GIT_TERMINAL_PROMPT", "0"), ("GIT_ALLOW_PROTOCOL", "http:https:git:ssh"),
             ("GIT_SSH_COMMAND", "ssh -F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=accept-new")])
             start.Environment[name] = value;
+        if (source.Agent is { } agent)
+            start.Environment["SSH_AUTH_SOCK"] = agent;
         using var git = Start(start);
         git.StandardInput.Close();
         try
@@ -93,7 +95,7 @@ internal static class GitCheckout
             await git.WaitForExitAsync(stop);
             return git.ExitCode == 0
                 ? await output
-                : throw ImageException.Invalid($"git {arguments[0]} of {url} failed: {(await errors).Trim()}");
+                : throw ImageException.Invalid($"git {arguments[0]} of {source.Url} failed: {(await errors).Trim()}");
         }
         catch (OperationCanceledException)
         {

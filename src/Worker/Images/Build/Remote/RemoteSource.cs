@@ -19,6 +19,9 @@ internal sealed record RemoteSource(string Url, bool IsGit)
     /// <summary>Whether the folder <c>.git</c> stays; null: the instruction decides.</summary>
     public bool? KeepsHistory { get; init; }
 
+    /// <summary>The socket of the SSH agent for git; null: the build has none.</summary>
+    public string? Agent { get; init; }
+
     public bool HasSubmodules { get; init; } = true;
 
     /// <summary>The name of a downloaded file, as BuildKit chooses it.</summary>
