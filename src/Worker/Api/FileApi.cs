@@ -76,7 +76,7 @@ internal sealed class FileApi(EngineParts parts)
         var id = parts.Containers.Inspect(request.Argument("id")).Id;
         AllowBlocking(request);
         request.Http.Response.ContentType = "application/x-tar";
-        return parts.Containers.Content.ExportAsync(id, request.Http.Response.Body, request.Stop);
+        return parts.Containers.Content.ExportAsync(id, request.Http.Response.Body, request.Stop, imageOnly: request.Flag("image"));
     }
 
     private async Task CommitAsync(ApiRequest request)

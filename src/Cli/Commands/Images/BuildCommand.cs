@@ -22,7 +22,7 @@ internal static class BuildCommand
         var quiet = Flags.Quiet("Suppress the build output and print image ID on success");
         var iidFile = Flags.Text("--iidfile", "Write the image ID to the file");
         var compress = Flags.Switch("--compress", "Compress the build context using gzip");
-        var output = Flags.Text("--output", BuildResult.Words, "string", "-o");
+        var output = Flags.List("--output", BuildResult.Words, "stringArray", "-o");
         var progress = Flags.Text(
             "--progress", "Set type of progress output: auto, plain and tty are the same, quiet prints only the image ID");
         var (settings, extras) = (new BuildSettings(), new BuildExtrasFlags());
@@ -31,12 +31,13 @@ internal static class BuildCommand
             shell, [file, tag, arg, label, target, noCache, pull, quiet, iidFile, compress, output, progress, .. settings.All,
                 .. extras.All, folder], async (call, stop) =>
         {
-            var result = call.Get(output) is { } wanted ? BuildResult.Parse(wanted) : null;
-            if (result is { Type: "local" or "tar" } && settings.Platforms(call).Skip(1).Any())
-                throw new CommandException($"--output type={result.Type} writes the files for one platform: name one with --platform");
+            var results = (call.Get(output) ?? []).Select(BuildResult.Parse).ToList();
+            var keepsImage = results.Count == 0 || results.Exists(r => r.KeepsImage);
+            if (results.Find(r => r.Type is "local" or "tar") is { } files && settings.Platforms(call).Skip(1).Any())
+                throw new CommandException($"--output type={files.Type} writes the files for one platform: name one with --platform");
             var isQuiet = call.Get(quiet) || FlagValues.OneOf(call, progress, "auto", "plain", "tty", "quiet") == "quiet";
             var args = new Dictionary<string, string>(StringComparer.Ordinal);
-            foreach (var text in call.Get(arg) ?? [])
+            foreach (var text in (call.Get(arg) ?? []).Prepend("SOURCE_DATE_EPOCH")) // buildx, too, takes it from the environment
             {
                 var equals = text.IndexOf('=');
                 if (equals > 0)
@@ -52,14 +53,15 @@ internal static class BuildCommand
                     && Directory.Exists(Path.GetFullPath(call.Get(folder), shell.Folder)) ? path : call.Get(file),
                 Args = args,
                 Labels = FlagValues.Pairs(new Dictionary<string, string>(), call.Get(label)),
-                Tags = call.Get(tag) ?? [],
+                Tags = [.. call.Get(tag) ?? [], .. results.Select(r => r.Name).OfType<string>()],
                 Platforms = [.. settings.Platforms(call)],
                 Target = call.Get(target),
                 NoCache = call.Get(noCache),
                 Pull = call.Get(pull),
             };
             // With an archive on standard output, the progress must not be there.
-            var says = isQuiet ? TextWriter.Null : result is { Destination: null, KeepsImage: false } ? shell.Error : shell.Out;
+            var usesOutput = results.Exists(r => r is { Destination: null, KeepsImage: false });
+            var says = isQuiet ? TextWriter.Null : usesOutput ? shell.Error : shell.Out;
             var caches = extras.Caches(call);
             var source = await BuildSource.FindAsync(call, wish, extras.Inputs(call, caches), call.Get(compress), stop);
             using var body = source.Body;
@@ -67,11 +69,14 @@ internal static class BuildCommand
             if (id is null)
                 return 1;
             await caches.SaveAsync(stop);
-            if (result is not null)
+            foreach (var result in results)
                 await result.WriteAsync(call, id, wish.Tags, stop);
+            // An earlier build may have given the same image a name.
+            if (!keepsImage && (await call.Client.GetJsonAsync($"/images/{id}/json", stop)).GetProperty("RepoTags").GetArrayLength() == 0)
+                await call.Client.SendAsync(HttpMethod.Delete, $"/images/{id}", stop);
             if (call.Get(iidFile) is { } idFile)
                 await File.WriteAllTextAsync(Path.Combine(shell.Folder, idFile), id, stop);
-            if (isQuiet && result is null or { KeepsImage: true })
+            if (isQuiet && keepsImage && !usesOutput)
                 await shell.Out.WriteLineAsync(id);
             return 0;
         });

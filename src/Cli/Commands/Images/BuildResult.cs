@@ -14,6 +14,9 @@ internal sealed record BuildResult(string Type, string? Destination)
     /// <summary>Whether the image itself is wanted. If not, it is deleted after the files were written, unless it has a name.</summary>
     internal bool KeepsImage => Type == "image";
 
+    /// <summary>A name for the image, as with <c>--tag</c>.</summary>
+    internal string? Name { get; init; }
+
     internal static BuildResult Parse(string text)
     {
         if (!text.Contains('=', StringComparison.Ordinal))
@@ -27,10 +30,10 @@ internal sealed record BuildResult(string Type, string? Destination)
         if (type is not ("image" or "local" or "tar" or "docker" or "oci"))
             throw new CommandException($"--output {text}: unknown type '{type}' (image, local, tar, docker or oci)");
         if (fields.Keys.FirstOrDefault(k => k is not ("type" or "dest" or "push" or "name")) is { } unknown)
-            throw new CommandException($"--output {text}: '{unknown}' is not supported (type and dest are)");
+            throw new CommandException($"--output {text}: '{unknown}' is not supported (type, dest and name are)");
         return type == "local" && destination is null
             ? throw new CommandException($"--output {text}: dest is required for type local")
-            : new(type, destination);
+            : new(type, destination) { Name = fields.GetValueOrDefault("name") };
     }
 
     internal async Task WriteAsync(Invocation call, string image, IReadOnlyList<string> tags, CancellationToken stop)
@@ -45,8 +48,6 @@ internal sealed record BuildResult(string Type, string? Destination)
         {
             await FilesAsync(call, image, stop);
         }
-        if (!KeepsImage && tags.Count == 0)
-            await call.Client.SendAsync(HttpMethod.Delete, $"/images/{image}", stop);
     }
 
     /// <summary>Reads the files through a container that is never started.</summary>
@@ -57,7 +58,7 @@ internal sealed record BuildResult(string Type, string? Destination)
         try
         {
             Task<HttpResponseMessage> OpenAsync() =>
-                call.Client.OpenAsync(HttpMethod.Get, $"/containers/{container.Id}/export", null, stop);
+                call.Client.OpenAsync(HttpMethod.Get, $"/containers/{container.Id}/export?image=1", null, stop);
             if (Type == "tar")
             {
                 await SavedArchive.WriteAsync(call, Destination, OpenAsync, stop);

@@ -120,7 +120,8 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     }
 
     /// <summary>Writes the whole root file system as a tar, volumes left out.</summary>
-    internal async Task ExportAsync(string reference, Stream to, CancellationToken stop)
+    /// <param name="imageOnly">Leaves out what the container and the engine have added.</param>
+    internal async Task ExportAsync(string reference, Stream to, CancellationToken stop, bool imageOnly = false)
     {
         var container = index.Find(reference).Snapshot.Container;
         RootAccess.RefuseRemapped(container);
@@ -128,7 +129,8 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         await Task.Run(() =>
         {
             var (tar, ids) = (new TarComposer(to), new SeenIds(container.Remap));
-            foreach (var (entry, host) in ViewEntries.Of(new LayeredView([directory.Upper, .. layers]).Find("")!, ""))
+            var files = new LayeredView(imageOnly ? [.. layers, directory.MakeEmpty()] : [directory.Upper, .. layers]);
+            foreach (var (entry, host) in ViewEntries.Of(files.Find("")!, ""))
             {
                 stop.ThrowIfCancellationRequested();
                 if (entry.Name is "/" or "")
