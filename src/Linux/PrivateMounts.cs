@@ -22,9 +22,13 @@ public sealed partial class PrivateMounts : IDisposable
     /// <summary>Runs the function in a copy of our mount namespace. Its mounts are not visible outside.</summary>
     /// <param name="arrange">Mounts file systems and returns an open directory. It must not await: it runs on a thread of its own, which
     /// ends with it.</param>
-    public static PrivateMounts Make(Func<SafeFileHandle> arrange)
+    public static PrivateMounts Make(Func<SafeFileHandle> arrange) =>
+        Run(() => new PrivateMounts(Namespaces.Open("/proc/thread-self/ns/mnt"), arrange()));
+
+    /// <summary>As <see cref="Make"/>, but the namespace ends with the function.</summary>
+    internal static T Run<T>(Func<T> work) where T : class
     {
-        PrivateMounts? made = null;
+        T? made = null;
         ExceptionDispatchInfo? failure = null;
         var thread = new Thread(() =>
         {
@@ -33,7 +37,7 @@ public sealed partial class PrivateMounts : IDisposable
                 if (unshare(CloneNewNs) == -1)
                     throw LinuxException.Last("unshare mount namespace");
                 Mounts.Mount(null, "/", null, Mounts.RecursiveFlag | Mounts.PrivateFlag, null);
-                made = new PrivateMounts(Namespaces.Open("/proc/thread-self/ns/mnt"), arrange());
+                made = work();
             }
             catch (Exception e)
             {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Runtime;
@@ -49,6 +50,11 @@ public sealed record OverlayRoot
 
     /// <summary>Whether <see cref="Merged"/> already holds the complete root, as in an OCI bundle. Then there are no layers.</summary>
     public bool IsReady { get; init; }
+
+    public OverlayMount ToMount() => new(LowerLayers, Upper, Work);
+
+    /// <inheritdoc cref="OverlayMount.PlainOptions"/>
+    public string? PlainOptions() => ToMount().PlainOptions;
 }
 
 /// <summary>The format of a log's lines.</summary>

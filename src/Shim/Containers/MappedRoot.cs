@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
@@ -16,31 +15,15 @@ internal static class MappedRoot
     private const uint DirectoryMode = 0x1ed;
 
     /// <summary>Creates the overlay without attaching it to a directory.</summary>
-    internal static SafeFileHandle Overlay(
-        OverlayRoot root, SafeFileHandle user, OciLinux ids, ImmutableArray<KeyValuePair<string, string>> options)
+    internal static SafeFileHandle Overlay(OverlayRoot root, SafeFileHandle user, OciLinux ids)
     {
-        var layers = new List<SafeFileHandle>();
-        try
+        Give(root.Upper, "", ids, new OciUser());
+        return root.ToMount().Detached(root.Merged, layer =>
         {
-            foreach (var layer in root.LowerLayers)
-            {
-                layers.Add(MountTree.Copy(layer, recursive: false));
-                Map(layers[^1], user, layer);
-            }
-            Give(root.Upper, "", ids, new OciUser());
-            return MountTree.New(
-                "overlay",
-                [
-                    .. layers.Select(l => KeyValuePair.Create("lowerdir+", $"/proc/self/fd/{l.DangerousGetHandle()}")),
-                    KeyValuePair.Create("upperdir", root.Upper),
-                    KeyValuePair.Create("workdir", root.Work),
-                    .. options,
-                ]);
-        }
-        finally
-        {
-            layers.ForEach(l => l.Dispose());
-        }
+            using var mapped = MountTree.Copy(layer, recursive: false);
+            Map(mapped, user, layer);
+            MountTree.Attach(mapped, layer); // before Linux 6.15, a layer must be attached somewhere
+        });
     }
 
     /// <summary>

@@ -30,9 +30,9 @@ internal static class PlannedFiles
         if (request.Root.IsReady)
             files.Own(LaunchPlan.Overlay, MountTree.Copy(request.Root.Merged, recursive: true));
         else if (user is not null)
-            files.Own(LaunchPlan.Overlay, MappedRoot.Overlay(request.Root, user, request.Spec.Linux, plan.LongOverlay));
-        else if (!plan.LongOverlay.IsEmpty)
-            files.Own(LaunchPlan.Overlay, MountTree.New("overlay", plan.LongOverlay));
+            files.Own(LaunchPlan.Overlay, MappedRoot.Overlay(request.Root, user, request.Spec.Linux));
+        else if (plan.LongOverlay is { } root)
+            files.Own(LaunchPlan.Overlay, root.ToMount().Detached(root.Merged));
     }
 
     private static SafeFileHandle Detach(DetachedMount mount, SafeFileHandle? user, ICollection<string> warnings)

@@ -41,8 +41,8 @@ internal sealed record LaunchPlan
 
     public ImmutableArray<FilledTmpfs> Filled { get; init; } = [];
 
-    /// <summary>The overlay's options as keys and values for the new mount API, if they are too long for mount(2).</summary>
-    public ImmutableArray<KeyValuePair<string, string>> LongOverlay { get; init; } = [];
+    /// <summary>The root, if its paths are too long for mount(2) and the launching process has to create it.</summary>
+    public OverlayRoot? LongOverlay { get; init; }
 
     /// <summary>The path of the container's user namespace, if it has one. Everything created in advance then uses its ids.</summary>
     public string? UserPath { get; init; }

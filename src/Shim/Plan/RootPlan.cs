@@ -14,7 +14,6 @@ namespace Orchestrator.Shim.Plan;
 internal sealed class RootPlan(
     LaunchRequest request, LaunchFacts host, CgroupPlan cgroup, NamespacePlan namespaces, Func<string, PathKind> look)
 {
-    private const int MountDataLimit = 4095;
     private const int AtCwd = -100;
     private const int MoveEmptyPath = 4;
     private const int LazyUnmount = 2;
@@ -26,13 +25,6 @@ internal sealed class RootPlan(
     private const int FsCreate = 6;
     private const ulong SameAttributes = 0xf; // ro, nosuid, nodev, noexec
     private const string CgroupTmpfs = "mode=755,size=0k,nr_inodes=64";
-
-    /// <summary>
-    /// Overlay options that put every change completely into the upper directory, whatever the kernel's defaults, because it may become a
-    /// layer.
-    /// </summary>
-    private static readonly ImmutableArray<KeyValuePair<string, string>> WholeDifference =
-        [KeyValuePair.Create("redirect_dir", "off"), KeyValuePair.Create("metacopy", "off")];
 
     /// <summary>The files below /proc that may be mounted over, as in runc: lxcfs and similar programs replace them.</summary>
     private static readonly ImmutableArray<string> AllowedInProc =
@@ -50,7 +42,7 @@ internal sealed class RootPlan(
     /// <summary>Complete when <see cref="Steps"/> has been called.</summary>
     internal ImmutableArray<FilledTmpfs> Filled => filled.ToImmutable();
 
-    internal ImmutableArray<KeyValuePair<string, string>> LongOverlay { get; private set; } = [];
+    internal OverlayRoot? LongOverlay { get; private set; }
 
     internal ImmutableArray<LaunchStep> Steps()
     {
@@ -149,20 +141,11 @@ internal sealed class RootPlan(
         {
             // The launching process creates the overlay and names layers and directories by descriptors. It is attached to the current
             // directory, because a path to that leads through directories that the container's root may not enter.
-            LongOverlay = [.. WholeDifference];
             return AttachHere();
         }
-        var paths = root.LowerLayers.Append(root.Upper).Append(root.Work);
-        var options = $"lowerdir={string.Join(':', root.LowerLayers)},upperdir={root.Upper},workdir={root.Work},{string.Join(',', WholeDifference.Select(o => $"{o.Key}={o.Value}"))}";
-        if (System.Text.Encoding.UTF8.GetByteCount(options) <= MountDataLimit && !paths.Any(p => p.AsSpan().IndexOfAny(":,\\") >= 0))
+        if (root.PlainOptions() is { } options)
             return [Step.Mount("overlay", root.Merged, "overlay", 0, options)];
-        LongOverlay =
-        [
-            .. root.LowerLayers.Select(l => KeyValuePair.Create("lowerdir+", l)),
-            KeyValuePair.Create("upperdir", root.Upper),
-            KeyValuePair.Create("workdir", root.Work),
-            .. WholeDifference,
-        ];
+        LongOverlay = root;
         return [Attach(LaunchPlan.Overlay, "overlay", root.Merged)];
     }
 

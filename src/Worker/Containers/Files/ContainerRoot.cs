@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files;
 using Orchestrator.Linux;
@@ -24,8 +23,6 @@ internal enum RootChanges
 /// </summary>
 internal static class ContainerRoot
 {
-    private const int MountDataLimit = 4096; // a page, mount(2)
-
     /// <param name="lowers">Its image's layers, the topmost first.</param>
     /// <param name="mounts">Binds, in the order of their depth.</param>
     internal static PrivateMounts Mount(
@@ -42,7 +39,7 @@ internal static class ContainerRoot
             lowers = [directory.Upper, .. lowers];
         }
 
-        Overlay(lowers.IsEmpty ? [directory.MakeEmpty()] : lowers, upper, work, root);
+        new OverlayMount(lowers.IsEmpty ? [directory.MakeEmpty()] : lowers, upper, work).Mount(root);
         var opened = FileOps.OpenDirectory(root);
         var paths = new RootedPaths(opened);
         foreach (var mount in mounts)
@@ -51,24 +48,6 @@ internal static class ContainerRoot
             Mounts.Mount(null, root, null, Mounts.ReadOnlyFlag | Mounts.BindFlag | 32 /* MS_REMOUNT */, null);
         return opened;
     });
-
-    private static void Overlay(ImmutableArray<string> lowers, string upper, string work, string root)
-    {
-        var options = $"lowerdir={string.Join(':', lowers)},upperdir={upper},workdir={work},redirect_dir=off,metacopy=off";
-        if (Encoding.UTF8.GetByteCount(options) < MountDataLimit && !lowers.Append(upper).Any(p => p.AsSpan().IndexOfAny(":,\\") >= 0))
-        {
-            Mounts.Mount("overlay", root, "overlay", 0, options);
-            return;
-        }
-
-        using var tree = MountTree.New("overlay",
-        [
-            .. lowers.Select(l => KeyValuePair.Create("lowerdir+", l)),
-            KeyValuePair.Create("upperdir", upper), KeyValuePair.Create("workdir", work),
-            KeyValuePair.Create("redirect_dir", "off"), KeyValuePair.Create("metacopy", "off"),
-        ]);
-        MountTree.Attach(tree, root);
-    }
 
     private static void Bind(RootedPaths paths, OciMount mount)
     {

@@ -8,8 +8,6 @@ namespace Orchestrator.Worker.Images.Build.Mounts;
 /// </summary>
 internal sealed class MountedFolders : IDisposable
 {
-    private const int MountDataLimit = 4095;
-
     private MountedFolders(string path) => Path = path;
 
     internal string Path { get; }
@@ -23,17 +21,7 @@ internal sealed class MountedFolders : IDisposable
         string Made(string name) => Directory.CreateDirectory(System.IO.Path.Combine(scratch, name)).FullName;
         var (merged, work) = (Made("merged"), Made("work"));
         upper ??= Made("upper");
-        ImmutableArray<string> lowers = folders.IsEmpty ? [Made("empty")] : folders;
-        var options = $"lowerdir={string.Join(':', lowers)},upperdir={upper},workdir={work}";
-        if (System.Text.Encoding.UTF8.GetByteCount(options) <= MountDataLimit
-            && !lowers.Append(upper).Any(p => p.AsSpan().IndexOfAny(":,\\") >= 0))
-        {
-            Linux.Mounts.Mount("overlay", merged, "overlay", 0, options);
-            return new(merged);
-        }
-        using var tree = MountTree.New("overlay", [.. lowers.Select(l => KeyValuePair.Create("lowerdir+", l)),
-            KeyValuePair.Create("upperdir", upper), KeyValuePair.Create("workdir", work)]);
-        MountTree.Attach(tree, merged);
+        new OverlayMount(folders.IsEmpty ? [Made("empty")] : folders, upper, work).Mount(merged);
         return new(merged);
     }
 
