@@ -8,12 +8,12 @@ internal sealed record ImageDocument
 {
     [JsonPropertyName("created")] public DateTimeOffset? Created { get; init; }
     [JsonPropertyName("author")] public string? Author { get; init; }
-    [JsonPropertyName("architecture")] public string Architecture { get; init; } = "";
+    [JsonPropertyName("architecture")] public string Architecture { get; init => field = value ?? ""; } = "";
     [JsonPropertyName("variant")] public string? Variant { get; init; }
-    [JsonPropertyName("os")] public string Os { get; init; } = "";
+    [JsonPropertyName("os")] public string Os { get; init => field = value ?? ""; } = "";
     [JsonPropertyName("comment")] public string? Comment { get; init; }
     [JsonPropertyName("config")] public ImageConfig? Config { get; init; }
-    [JsonPropertyName("rootfs")] public ImageRootfs Rootfs { get; init; } = new();
+    [JsonPropertyName("rootfs")] public ImageRootfs Rootfs { get; init => field = value ?? new(); } = new();
     [JsonPropertyName("history")] public ImmutableArray<ImageHistoryEntry>? History { get; init; }
 }
 
@@ -55,8 +55,9 @@ public sealed record EmptyObject
 /// <summary>The uncompressed digests of an image's layers, bottom first.</summary>
 internal sealed record ImageRootfs
 {
-    [JsonPropertyName("type")] public string Type { get; init; } = "layers";
-    [JsonPropertyName("diff_ids")] public ImmutableArray<string> DiffIds { get => field.IsDefault ? [] : field; init; } = [];
+    [JsonPropertyName("type")] public string Type { get; init => field = value ?? "layers"; } = "layers";
+    [JsonPropertyName("diff_ids")]
+    public ImmutableArray<string> DiffIds { get; init => field = value.IsDefault ? [] : [.. value.Select(id => id ?? "")]; } = [];
 }
 
 /// <summary>One build step in an image's history, which begins with the oldest.</summary>

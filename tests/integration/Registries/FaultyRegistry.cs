@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Integration.Fixtures;
+using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
 
@@ -78,6 +79,17 @@ internal sealed class FaultyRegistry : IAsyncDisposable
         await call.Response.OutputStream.WriteAsync(whole.AsMemory(0, after));
         await call.Response.OutputStream.FlushAsync();
         call.Response.Abort();
+    }
+
+    /// <summary>Pulls the image into a new store, which must refuse it and keep nothing. Returns the reason.</summary>
+    internal async Task<string> RefusalAsync()
+    {
+        using var store = await StoreFixture.StartAsync();
+        var refusal = await Assert.ThrowsAsync<ImageException>(
+            () => store.Store.Registries.PullAsync(Image, RegistryAuth.Anonymous, store, default));
+        Assert.Empty(store.Files("content/blobs/sha256"));
+        Assert.Empty(Directory.GetDirectories($"{store.Root}/layers"));
+        return refusal.Message;
     }
 
     /// <summary>Adds a blob and returns its digest.</summary>

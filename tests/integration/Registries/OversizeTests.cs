@@ -1,6 +1,5 @@
 using System.Text;
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 
@@ -18,14 +17,15 @@ public sealed class OversizeTests
         var huge = new TarEntry { Name = "zeros", Kind = TarKind.Regular, Size = TenTerabytes };
         Assert.NotNull(Record.Exception(() => new TarComposer(tar).Write(huge, Stream.Null))); // after it has written the header
         await using var registry = new FaultyRegistry(tar.ToArray());
-        Assert.Contains($"zeros ({TenTerabytes} bytes) exceeds the limit of 100 GB", await RefusalAsync(registry), StringComparison.Ordinal);
+        Assert.Contains(
+            $"zeros ({TenTerabytes} bytes) exceeds the limit of 100 GB", await registry.RefusalAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_layer_that_goes_on_after_its_end_is_refused()
     {
         await using var registry = new FaultyRegistry(new byte[65 << 20]);
-        Assert.Contains("more than 64 MB after the end of its archive", await RefusalAsync(registry), StringComparison.Ordinal);
+        Assert.Contains("more than 64 MB after the end of its archive", await registry.RefusalAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class OversizeTests
         await using var registry = new FaultyRegistry();
         registry.Manifest = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(registry.Manifest)
             .Replace($"\"size\":{registry.Blob(registry.Layer).Length}", $"\"size\":{TenTerabytes}", StringComparison.Ordinal));
-        Assert.Contains("exceeds the limit of 100 GB", await RefusalAsync(registry), StringComparison.Ordinal);
+        Assert.Contains("exceeds the limit of 100 GB", await registry.RefusalAsync(), StringComparison.Ordinal);
         Assert.Equal(0, registry.AskedForLayer);
     }
 
@@ -59,15 +59,5 @@ public sealed class OversizeTests
         {
             await host.InsideAsync("umount", "-l", disk);
         }
-    }
-
-    private static async Task<string> RefusalAsync(FaultyRegistry registry)
-    {
-        using var store = await StoreFixture.StartAsync();
-        var refusal = await Assert.ThrowsAsync<ImageException>(
-            () => store.Store.Registries.PullAsync(registry.Image, RegistryAuth.Anonymous, store, default));
-        Assert.Empty(store.Files("content/blobs/sha256"));
-        Assert.Empty(Directory.GetDirectories($"{store.Root}/layers"));
-        return refusal.Message;
     }
 }

@@ -36,8 +36,8 @@ internal static class Annotations
 /// <summary>image-spec descriptor.md.</summary>
 internal sealed record Descriptor
 {
-    [JsonPropertyName("mediaType")] public string MediaType { get; init; } = "";
-    [JsonPropertyName("digest")] public string Digest { get; init; } = "";
+    [JsonPropertyName("mediaType")] public string MediaType { get; init => field = value ?? ""; } = "";
+    [JsonPropertyName("digest")] public string Digest { get; init => field = value ?? ""; } = "";
     [JsonPropertyName("size")] public long Size { get; init; }
 
     /// <summary>Where a layer that registries may not distribute can be downloaded.</summary>
@@ -46,13 +46,17 @@ internal sealed record Descriptor
     [JsonPropertyName("platform")] public OciPlatform? Platform { get; init; }
 
     [JsonIgnore] internal bool IsIndex => MediaType is MediaTypes.Index or MediaTypes.DockerList;
+
+    /// <summary>A list as JSON gave it. A null in it becomes a descriptor without a digest, which every reader refuses.</summary>
+    internal static ImmutableArray<Descriptor> All(ImmutableArray<Descriptor> read) =>
+        read.IsDefault ? [] : [.. read.Select(d => d ?? new())];
 }
 
 /// <summary>The platform of a manifest in an index.</summary>
 internal sealed record OciPlatform
 {
-    [JsonPropertyName("architecture")] public string Architecture { get; init; } = "";
-    [JsonPropertyName("os")] public string Os { get; init; } = "";
+    [JsonPropertyName("architecture")] public string Architecture { get; init => field = value ?? ""; } = "";
+    [JsonPropertyName("os")] public string Os { get; init => field = value ?? ""; } = "";
     [JsonPropertyName("variant")] public string? Variant { get; init; }
 
     public override string ToString() => string.IsNullOrEmpty(Variant) ? $"{Os}/{Architecture}" : $"{Os}/{Architecture}/{Variant}";
@@ -63,7 +67,8 @@ internal sealed record OciIndex
 {
     [JsonPropertyName("schemaVersion")] public int SchemaVersion { get; init; } = 2;
     [JsonPropertyName("mediaType")] public string? MediaType { get; init; }
-    [JsonPropertyName("manifests")] public ImmutableArray<Descriptor> Manifests { get => field.IsDefault ? [] : field; init; } = [];
+    [JsonPropertyName("manifests")]
+    public ImmutableArray<Descriptor> Manifests { get; init => field = Descriptor.All(value); } = [];
 }
 
 /// <summary>image-spec manifest.md.</summary>
@@ -71,14 +76,15 @@ internal sealed record OciManifest
 {
     [JsonPropertyName("schemaVersion")] public int SchemaVersion { get; init; } = 2;
     [JsonPropertyName("mediaType")] public string? MediaType { get; init; }
-    [JsonPropertyName("config")] public Descriptor Config { get; init; } = new();
-    [JsonPropertyName("layers")] public ImmutableArray<Descriptor> Layers { get => field.IsDefault ? [] : field; init; } = [];
+    [JsonPropertyName("config")] public Descriptor Config { get; init => field = value ?? new(); } = new();
+    [JsonPropertyName("layers")]
+    public ImmutableArray<Descriptor> Layers { get; init => field = Descriptor.All(value); } = [];
 }
 
 /// <summary>One image in the <c>manifest.json</c> of a docker-archive.</summary>
 internal sealed record DockerArchiveImage
 {
-    public string Config { get; init; } = "";
+    public string Config { get; init => field = value ?? ""; } = "";
     public ImmutableArray<string>? RepoTags { get; init; }
     public ImmutableArray<string> Layers { get => field.IsDefault ? [] : field; init; } = [];
 }

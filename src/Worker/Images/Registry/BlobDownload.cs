@@ -16,7 +16,14 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
     {
         using var writer = blobs.Writer(scope);
         await FillAsync(writer, blob, what, onProgress, stop);
-        await Task.Run(() => writer.Commit(blob.Digest), stop);
+        try
+        {
+            await Task.Run(() => writer.Commit(blob.Digest), stop);
+        }
+        catch (ImageException e)
+        {
+            throw ImageException.Bad($"{e.Message} ({what}, from {session.Endpoint.Name})", e);
+        }
     }
 
     /// <summary>As <see cref="RunAsync"/>, but leaves it to the caller to check and store what has arrived.</summary>
@@ -30,7 +37,7 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
                 await host.UntilReached.ExecuteAsync(
                     async token => await GoOnAsync(places[i], blob, what, writer, onProgress, token), stop);
             }
-            catch (ImageException e) when (e.Fault == ImageFault.NotFound && i + 1 < places.Length)
+            catch (ImageException e) when (e.Fault != ImageFault.BadContent && i + 1 < places.Length)
             {
                 i++;
             }
@@ -79,32 +86,15 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
         var buffer = new byte[Piece];
         while (writer.Length < blob.Size)
         {
-            var read = await ReadAsync(body, buffer, what, stop);
+            var read = await session.ReadAsync(body, buffer, what, stop);
+            if (read == 0)
+                throw session.Unreachable($"closed the connection before the end of {what}");
             var known = (int)Math.Min(skip, read);
             skip -= known;
             if (writer.Length + read - known > blob.Size)
                 throw ImageException.Bad($"{what} is longer than its {blob.Size} bytes at {session.Endpoint.Name}");
             writer.Write(buffer.AsSpan(known, read - known));
             onProgress(writer.Length);
-        }
-    }
-
-    private async Task<int> ReadAsync(Stream body, byte[] buffer, string what, CancellationToken stop)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(host.Silence);
-        try
-        {
-            var read = await body.ReadAsync(buffer, patience.Token);
-            return read > 0 ? read : throw session.Unreachable($"closed the connection before the end of {what}");
-        }
-        catch (Exception e) when (e is IOException or HttpRequestException)
-        {
-            throw session.Unreachable($"failed while sending {what}: {e.Message}", e);
-        }
-        catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
-        {
-            throw session.Unreachable($"sent nothing for {host.Silence.TotalSeconds} s during {what}", e);
         }
     }
 }

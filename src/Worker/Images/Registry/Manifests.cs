@@ -61,8 +61,10 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
         foreach (var unnamed in PlatformPlan.WithoutPlatform(index))
         {
             var manifest = await GetAsync(unnamed, stop);
-            if (PlatformPlan.Rank(wanted, await PlatformAsync(manifest, stop)) >= 0)
+            var platform = await PlatformAsync(manifest, stop);
+            if (PlatformPlan.Rank(wanted, platform) >= 0)
                 return manifest;
+            index = index with { Manifests = index.Manifests.Add(unnamed with { Platform = platform }) }; // for the message
         }
 
         throw PlatformPlan.Missing(index, wanted, name.Familiar);
@@ -76,7 +78,7 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
             OciContentJson.Default.OciManifest).Config.Digest;
         using var response = await session.SendAsync(HttpMethod.Get, $"v2/{name.Path}/blobs/{config}", null, stop);
         await session.CheckAsync(response, what, stop);
-        return RegistryAnswers.Parse(await response.BytesAsync(what, stop), what, OciContentJson.Default.OciPlatform);
+        return RegistryAnswers.Parse(await session.BytesAsync(response, what, stop), what, OciContentJson.Default.OciPlatform);
     }
 
     /// <summary>Uploads a manifest, whose content the registry must have.</summary>
@@ -102,7 +104,7 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
         using var response = await session.SendAsync(
             HttpMethod.Get, $"v2/{name.Path}/manifests/{reference}{(IsMembers ? $"?ns={name.Domain}" : "")}", Accept, stop);
         await session.CheckAsync(response, Subject, stop);
-        var bytes = await response.BytesAsync(Subject, stop);
+        var bytes = await session.BytesAsync(response, Subject, stop);
         var actual = Digests.Of(SHA256.HashData(bytes));
         if (digest is not null && actual != digest && !IsMembers)
             throw ImageException.Bad($"{Subject} does not match its digest: expected {digest}, but {session.Endpoint.Name} sent {actual}");

@@ -29,7 +29,7 @@ internal static class RedirectPlan
     /// </summary>
     internal static bool IsOwn(Uri registry, Uri address) =>
         address.Host == registry.Host
-        && (address.Port == registry.Port || address.AbsolutePath.Contains("/v2/", StringComparison.Ordinal))
+        && (address.Port == registry.Port || address.AbsolutePath.StartsWith("/v2/", StringComparison.Ordinal))
         && !IsDowngrade(registry, address);
 
     /// <summary>Whether a redirect gives up the encryption.</summary>

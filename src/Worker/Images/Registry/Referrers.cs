@@ -29,6 +29,6 @@ internal static class Referrers
         if (response.StatusCode == HttpStatusCode.NotFound)
             return null;
         await session.CheckAsync(response, what, stop);
-        return await response.BytesAsync(what, stop);
+        return await session.BytesAsync(response, what, stop);
     }
 }

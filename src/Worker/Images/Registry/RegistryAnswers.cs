@@ -14,11 +14,13 @@ internal static class RegistryAnswers
 
     private const int LongestComplaint = 300;
 
-    internal static async Task<byte[]> BytesAsync(this HttpResponseMessage response, string what, CancellationToken stop)
+    /// <exception cref="ImageException">The answer is too large, breaks off or stalls.</exception>
+    internal static async Task<byte[]> BytesAsync(
+        this RegistrySession session, HttpResponseMessage response, string what, CancellationToken stop)
     {
         await using var body = await response.Content.ReadAsStreamAsync(stop);
         var document = new ArrayBufferWriter<byte>();
-        while (await body.ReadAsync(document.GetMemory(64 * 1024), stop) is > 0 and var read)
+        while (await session.ReadAsync(body, document.GetMemory(64 * 1024), what, stop) is > 0 and var read)
         {
             document.Advance(read);
             if (document.WrittenCount > LongestDocument)
@@ -40,19 +42,24 @@ internal static class RegistryAnswers
     }
 
     /// <summary>Returns the error in an answer, for use in a message: the registry's own text or, without one, the status.</summary>
-    internal static async Task<string> ComplaintAsync(this HttpResponseMessage response, CancellationToken stop)
+    internal static async Task<string> ComplaintAsync(this RegistrySession session, HttpResponseMessage response, CancellationToken stop)
     {
         var status = $"{(int)response.StatusCode} {response.ReasonPhrase}".TrimEnd();
-        var bytes = await response.BytesAsync("the answer", stop);
+        var said = Said(await session.BytesAsync(response, $"the answer {status}", stop), response.Content.Headers.ContentType?.MediaType);
+        return said.Length == 0 ? status : $"{Plain(said)} ({status})";
+    }
+
+    private static string Said(byte[] body, string? type)
+    {
         try
         {
-            var errors = JsonSerializer.Deserialize(bytes, RegistryJson.Default.RegistryErrors)?.Errors ?? [];
-            var said = string.Join("; ", errors.Select(e => e.Message ?? e.Code).OfType<string>().Where(s => s.Length > 0));
-            return said.Length == 0 ? status : $"{Plain(said)} ({status})";
+            var answer = JsonSerializer.Deserialize(body, RegistryJson.Default.RegistryErrors);
+            var texts = (answer?.Errors ?? []).Select(e => e?.Message ?? e?.Code).Append(answer?.Description);
+            return string.Join("; ", texts.Where(text => !string.IsNullOrEmpty(text)));
         }
         catch (JsonException)
         {
-            return status; // for example a proxy's error page
+            return type == "text/plain" ? Encoding.UTF8.GetString(body).Trim() : ""; // not a proxy's error page
         }
     }
 

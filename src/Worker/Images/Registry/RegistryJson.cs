@@ -7,6 +7,9 @@ namespace Orchestrator.Worker.Images.Registry;
 internal sealed record RegistryErrors
 {
     [JsonPropertyName("errors")] public ImmutableArray<RegistryError>? Errors { get; init; }
+
+    /// <summary>A token service's sentence (RFC 6749, section 5.2).</summary>
+    [JsonPropertyName("error_description")] public string? Description { get; init; }
 }
 
 /// <summary>One error in such an answer.</summary>

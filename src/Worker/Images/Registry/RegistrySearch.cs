@@ -36,7 +36,7 @@ internal static class RegistrySearch
         await session.CheckAsync(response, $"search in {domain}", stop);
         try
         {
-            return ModelJson.Read<ImageSearchAnswer>(await response.BytesAsync($"the answer of {domain}", stop)).Results;
+            return ModelJson.Read<ImageSearchAnswer>(await session.BytesAsync(response, $"the answer of {domain}", stop)).Results;
         }
         catch (JsonException)
         {

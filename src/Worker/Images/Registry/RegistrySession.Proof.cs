@@ -57,11 +57,11 @@ internal sealed partial class RegistrySession
 
         var who = $"the token service {challenge.Realm!.Authority} of {Endpoint.Name}";
         if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
-            throw Denied(who, await response.ComplaintAsync(stop));
+            throw Denied(who, await this.ComplaintAsync(response, stop));
         if (!response.IsSuccessStatusCode)
-            throw Failed(response, $"{who} answered {await response.ComplaintAsync(stop)}");
+            throw Failed(response, $"{who} answered {await this.ComplaintAsync(response, stop)}");
         var reply = RegistryAnswers.Parse(
-            await response.BytesAsync("the token", stop), $"the answer of {who}", RegistryJson.Default.TokenReply);
+            await this.BytesAsync(response, "the token", stop), $"the answer of {who}", RegistryJson.Default.TokenReply);
         return reply.Token ?? reply.AccessToken ?? throw new ImageException(ImageFault.Refused, $"{who} returned no token");
     }
 

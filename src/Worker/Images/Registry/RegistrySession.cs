@@ -17,6 +17,7 @@ internal sealed partial class RegistrySession : IDisposable
     private readonly RegistryHost host;
     private readonly RegistryAuth credentials;
     private readonly HttpClient http;
+    private readonly IWebProxy? proxy;
     private readonly SemaphoreSlim asking = new(1);
     private readonly ResiliencePipeline<HttpResponseMessage> untilFree;
     private readonly ImmutableArray<string> scopes;
@@ -31,7 +32,9 @@ internal sealed partial class RegistrySession : IDisposable
             this.host) = (endpoint, scopes, endpoint.IsMirror ? RegistryAuth.Anonymous : credentials, host);
         if (this.credentials.RegistryToken is { Length: > 0 } token)
             proof = new("Bearer", token);
-        http = new HttpClient(Handler(endpoint, host)) { Timeout = Timeout.InfiniteTimeSpan };
+        var handler = Handler(endpoint, host);
+        proxy = handler.UseProxy ? handler.Proxy : null;
+        http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         untilFree = UntilFree();
         http.DefaultRequestHeaders.UserAgent.Add(new ProductInfoHeaderValue("orch", null));
     }
@@ -51,7 +54,10 @@ internal sealed partial class RegistrySession : IDisposable
     internal async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, Action<HttpRequestMessage>? shape, CancellationToken stop)
     {
-        return await untilFree.ExecuteAsync(async token => await SendOnceAsync(method, path, shape, token), stop);
+        // The registry itself answers sooner than a mirror that asks to wait.
+        return Endpoint is { IsMirror: true, Member: null, Cluster: null }
+            ? await SendOnceAsync(method, path, shape, stop)
+            : await untilFree.ExecuteAsync(async token => await SendOnceAsync(method, path, shape, token), stop);
     }
 
     /// <summary>Like <see cref="SendAsync"/>, but does not repeat the call.</summary>
@@ -65,6 +71,26 @@ internal sealed partial class RegistrySession : IDisposable
             return response;
         response.Dispose();
         return (await AskAsync(method, address, shape, stop)).Response;
+    }
+
+    /// <summary>Reads the next bytes of an answer. Every body is read here, so that none can stall a call for ever.</summary>
+    /// <exception cref="ImageException"><see cref="ImageFault.Unreachable"/>.</exception>
+    internal async Task<int> ReadAsync(Stream body, Memory<byte> buffer, string what, CancellationToken stop)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        patience.CancelAfter(host.Silence);
+        try
+        {
+            return await body.ReadAsync(buffer, patience.Token);
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException)
+        {
+            throw Unreachable($"failed while sending {what}: {e.Message}", e);
+        }
+        catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
+        {
+            throw Unreachable($"sent nothing for {host.Silence.TotalSeconds} s during {what}", e);
+        }
     }
 
     /// <summary>Whether the address may be asked: if the endpoint's certificate is checked, only encrypted ones are.</summary>
@@ -123,9 +149,11 @@ internal sealed partial class RegistrySession : IDisposable
     {
         if (response.IsSuccessStatusCode)
             return;
-        var said = await response.ComplaintAsync(stop);
+        var said = await this.ComplaintAsync(response, stop);
         throw response.StatusCode switch
         {
+            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden when response.RequestMessage?.RequestUri is { } at && !IsOwn(at) =>
+                new ImageException(ImageFault.Denied, $"{subject}: {Endpoint.Name} refers to {at.Authority}, which answered {said}"),
             HttpStatusCode.NotFound => new ImageException(ImageFault.NotFound, $"{subject} not found: {Endpoint.Name} answered {said}"),
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => Denied(subject, said),
             HttpStatusCode.RequestEntityTooLarge => new(
@@ -193,6 +221,8 @@ internal sealed partial class RegistrySession : IDisposable
 
     private async Task<HttpResponseMessage> AnswerAsync(HttpRequestMessage request, CancellationToken stop)
     {
+        if (request.RequestUri is { Scheme: not ("http" or "https") } other)
+            throw new ImageException(ImageFault.Refused, $"{Endpoint.Name} refers to an address with {other.Scheme}:, which is not HTTP");
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var limit = request.Content is null or BlobContent ? host.Silence : host.ToStore;
         patience.CancelAfter(limit);
@@ -222,6 +252,8 @@ internal sealed partial class RegistrySession : IDisposable
 
     private ImageException Unreachable(HttpRequestException e) => e.InnerException switch
     {
+        not AuthenticationException when proxy?.GetProxy(Endpoint.Address) is { } through =>
+            Unreachable($"cannot be reached through the proxy {through.Authority}: {(e.InnerException ?? e).Message}", e),
         _ when e.HttpRequestError == HttpRequestError.NameResolutionError =>
             Unreachable("cannot be reached: this host cannot resolve its name", e),
         { } cause when Endpoint.Member is not null => Unreachable($"cannot be reached: {cause.Message}", e),
