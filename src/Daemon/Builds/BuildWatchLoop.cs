@@ -12,7 +12,7 @@ internal sealed record BranchWork(
     Func<string, CancellationToken, Task<string>> HeadAsync,
     Func<BuildWatch, string, CancellationToken, Task<(string State, string Log)>> BuildAsync);
 
-/// <summary>Builds the watched branches that this manager looks after when they move, one after the other.</summary>
+/// <summary>Builds the watched branches that this manager looks after when they move. No watch waits for another.</summary>
 internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> managers, BranchWork branches, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(15);
@@ -20,45 +20,74 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
     /// <summary>How often a build looks whether it is still wanted.</summary>
     private static readonly TimeSpan Glance = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a Git server may take to name a branch's commit.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    /// <summary>The looks and builds in progress, by config.</summary>
+    private readonly Dictionary<string, Task> busy = new(StringComparer.Ordinal);
+
     private readonly LoopWork work = new("watched branches", time, log);
 
     internal async Task RunAsync(CancellationToken stop)
     {
-        while (true)
-        {
-            await TurnAsync(stop);
-            await Task.Delay(Pause, time, stop);
-        }
-    }
-
-    internal async Task TurnAsync(CancellationToken stop)
-    {
-        foreach (var id in cluster.Current.Configs.Values.Where(c => BuildWatch.Of(c.Spec) is not null).Select(c => c.Id).ToList())
-        {
-            // The state is read for each watch, because the build before may have taken long.
-            var state = cluster.Current;
-            if (state.Configs.GetValueOrDefault(id) is { } config && BuildWatch.Of(config.Spec) is { } watch
-                && WatchPlan.IsOwn(watch, managers(), state.Nodes))
-                await work.TryAsync($"config {config.Spec.Name}", () => LookAsync(config, watch, stop), stop);
-        }
-    }
-
-    private async Task LookAsync(Config config, BuildWatch watch, CancellationToken stop)
-    {
-        string head;
         try
         {
-            head = await branches.HeadAsync(watch.Source, stop);
+            while (true)
+            {
+                Begin(stop);
+                await Task.Delay(Pause, time, stop);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(busy.Values);
+        }
+    }
+
+    /// <summary>Begins to look at each branch that is not being built, and returns these looks.</summary>
+    internal List<Task> Begin(CancellationToken stop)
+    {
+        foreach (var ended in busy.Where(look => look.Value.IsCompleted).ToList())
+            busy.Remove(ended.Key);
+        var (state, begun) = (cluster.Current, new List<Task>());
+        foreach (var config in state.Configs.Values.Where(c => !busy.ContainsKey(c.Id)))
+        {
+            if (BuildWatch.Of(config.Spec) is { } watch && WatchPlan.IsOwn(watch, managers(), state.Nodes))
+                begun.Add(busy[config.Id] = work.TryAsync($"config {config.Spec.Name}", () => LookAsync(config, watch, stop), stop));
+        }
+
+        return begun;
+    }
+
+    private async Task<(string? Head, string Problem)> HeadAsync(BuildWatch watch, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(Patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            return (await branches.HeadAsync(watch.Source, either.Token), "");
         }
         catch (ImageException failure)
         {
-            if (watch.Log != failure.Message)
-                await TellAsync(config, watch with { Builder = "", State = "the branch can't be read", Log = failure.Message }, stop);
+            return (null, failure.Message);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return (null, $"the Git server did not answer within {Patience.TotalSeconds} s");
+        }
+    }
+
+    private async Task LookAsync(Config config, BuildWatch before, CancellationToken stop)
+    {
+        var (head, problem) = await HeadAsync(before, stop);
+        var watch = before with { Builder = "", Problem = problem };
+        if (head is null || head == watch.Commit)
+        {
+            if (watch != before)
+                await TellAsync(config, watch, stop);
             return;
         }
 
-        if (head == watch.Commit)
-            return;
         var begun = watch with { Builder = managers().Self.Value, State = $"building {Short(head)}", Log = "" };
         if (await TellAsync(config, begun, stop) is not { } version)
             return; // somebody has changed or removed the watch
@@ -73,7 +102,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
         // There may be no leader now. A result that is lost would mean another build of the same commit.
         await work.UntilDoneAsync($"the result of config {config.Spec.Name}", () => TellAsync(
             config with { Version = new(version) },
-            watch with { Builder = "", Commit = head, State = $"{built.State} {Short(head)}", Log = built.Log }, stop), stop);
+            watch with { Commit = head, State = $"{built.State} {Short(head)}", Log = built.Log }, stop), stop);
     }
 
     /// <summary>Builds for as long as the config is the one that announced it. Null: it has changed, so the build was stopped.</summary>

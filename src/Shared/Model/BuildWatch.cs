@@ -40,6 +40,9 @@ public sealed record BuildWatch
     /// <summary>How it went, in a few words.</summary>
     public string State { get => field ?? ""; init; } = "";
 
+    /// <summary>Why the branch cannot be read now; empty: it can.</summary>
+    public string Problem { get => field ?? ""; init; } = "";
+
     /// <summary>When the state changed.</summary>
     public DateTimeOffset? At { get; init; }
 
@@ -54,7 +57,7 @@ public sealed record BuildWatch
         {
             Name = spec.Name[ConfigPrefix.Length..], Source = Encoding.UTF8.GetString(spec.Data ?? []), Tag = Label("tag"),
             Stack = Label("stack"), Push = Label("push") == "true",
-            Commit = Label("commit"), Builder = Label("builder"), State = Label("state"), Log = Label("log"),
+            Commit = Label("commit"), Builder = Label("builder"), State = Label("state"), Log = Label("log"), Problem = Label("problem"),
             At = DateTimeOffset.TryParse(Label("at"), CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind, out var at) ? at : null,
         };
     }
@@ -67,7 +70,7 @@ public sealed record BuildWatch
         {
             [Marker] = Tag, [Prefix + "stack"] = Stack, [Prefix + "push"] = Push ? "true" : "false", [Prefix + "commit"] = Commit,
             [Prefix + "builder"] = Builder, [Prefix + "state"] = State, [Prefix + "at"] = At?.ToString("O", CultureInfo.InvariantCulture)
-                ?? "", [Prefix + "log"] = Log,
+                ?? "", [Prefix + "log"] = Log, [Prefix + "problem"] = Problem,
         },
     };
 

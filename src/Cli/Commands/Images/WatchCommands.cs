@@ -60,7 +60,8 @@ internal static class WatchCommands
         var name = Flags.One("WATCH");
         return new Command("logs", "Show the end of what the last build printed").Does(shell, [name], async (call, stop) =>
         {
-            await call.Shell.Out.WriteLineAsync(BuildWatch.Of((await FindAsync(call, call.Get(name), stop)).Spec)!.Log);
+            var watch = BuildWatch.Of((await FindAsync(call, call.Get(name), stop)).Spec)!;
+            await call.Shell.Out.WriteLineAsync(string.Join('\n', new[] { watch.Log, watch.Problem }.Where(text => text.Length > 0)));
             return 0;
         });
     }
@@ -103,7 +104,7 @@ internal static class WatchCommands
             new("Tag", "IMAGE", w => w.Tag),
             new("Stack", "STACK FILE", w => w.Stack),
             new("Commit", "COMMIT", w => w.Commit),
-            new("State", "STATE", w => w.State.Length > 0 ? w.State : "waiting"),
+            new("State", "STATE", w => w.Problem.Length > 0 ? "the branch can't be read" : w.State.Length > 0 ? w.State : "waiting"),
             new("At", "SINCE", w => w.At is { } at ? Humanized.Ago(at, now) : ""),
         ],
         ["Name", "Source", "Tag", "State", "At"]);

@@ -13,6 +13,7 @@ public sealed class BuildWatchTests
 {
     private readonly PlayedCluster cluster = new() { Rules = ApplyRules.Newest };
     private readonly List<string> begun = [];
+    private Task<string> head = Task.FromResult("c0ffee");
     private NodeId leader = Scene.NodeOf(1).Id;
     private readonly TaskCompletionSource<(string State, string Log)> result = new();
 
@@ -31,12 +32,12 @@ public sealed class BuildWatchTests
     [Fact]
     public async Task A_commit_is_built_once_although_another_manager_leads_before_the_build_ends()
     {
-        var first = Loop(1).TurnAsync(default);
+        var first = TurnAsync(1);
         leader = Scene.NodeOf(2).Id;
-        await Loop(2).TurnAsync(default);
+        await TurnAsync(2);
         result.SetResult(("pushed", "last line"));
         await first;
-        await Loop(2).TurnAsync(default);
+        await TurnAsync(2);
         Assert.Equal(["node-1"], begun);
         Assert.Equal(("c0ffee", "pushed c0ffee", "last line", ""), (Watch.Commit, Watch.State, Watch.Log, Watch.Builder));
     }
@@ -44,10 +45,10 @@ public sealed class BuildWatchTests
     [Fact]
     public async Task The_leader_builds_anew_what_a_lost_manager_began()
     {
-        var lost = Loop(1).TurnAsync(default);
+        var lost = TurnAsync(1);
         leader = Scene.NodeOf(2).Id;
         cluster.Do(new SetNodeState(Scene.NodeOf(1).Id, NodeState.Down, "heartbeat failure") { At = Scene.Start });
-        var next = Loop(2).TurnAsync(default);
+        var next = TurnAsync(2);
         await lost; // it was only cut off, and stops when it sees that another manager builds
         result.SetResult(("pushed", "last line"));
         await next;
@@ -58,15 +59,44 @@ public sealed class BuildWatchTests
     [Fact]
     public async Task A_build_ends_when_its_watch_is_removed()
     {
-        var turn = Loop(1).TurnAsync(default);
+        var turn = TurnAsync(1);
         cluster.Do(new RemoveConfig("c1") { At = Scene.Start });
         await turn;
         Assert.Equal(["node-1"], begun);
     }
 
+    [Fact]
+    public async Task A_silent_server_is_a_problem_until_it_answers_and_the_last_build_stays()
+    {
+        result.SetResult(("pushed", "last line"));
+        await TurnAsync(1);
+        var late = new TaskCompletionSource<string>();
+        head = late.Task;
+        await TurnAsync(1);
+        Assert.Equal("the Git server did not answer within 60 s", Watch.Problem);
+        late.SetResult("c0ffee");
+        await TurnAsync(1);
+        Assert.Equal(("", "pushed c0ffee", "last line"), (Watch.Problem, Watch.State, Watch.Log));
+    }
+
+    [Fact]
+    public async Task A_build_that_hangs_holds_up_no_other_watch()
+    {
+        using var stop = new CancellationTokenSource();
+        var loop = Loop(1);
+        var first = Assert.Single(loop.Begin(stop.Token));
+        cluster.Do(new CreateConfig("c2", (Watch with { Name = "other" }).ToConfig()) { At = Scene.Start });
+        var second = Assert.Single(loop.Begin(stop.Token));
+        Assert.Equal(["node-1", "node-1"], begun);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(first, second));
+    }
+
+    private Task TurnAsync(int node) => Task.WhenAll(Loop(node).Begin(default));
+
     private BuildWatchLoop Loop(int node) => new(
         cluster, () => new(Scene.NodeOf(node).Id, leader, []),
-        new((_, _) => Task.FromResult("c0ffee"), (_, _, stop) =>
+        new((_, stop) => head.WaitAsync(stop), (_, _, stop) =>
         {
             begun.Add(Scene.NodeOf(node).Id.Value);
             return result.Task.WaitAsync(stop);
