@@ -95,11 +95,11 @@ internal sealed class KeepLoop(KeptContent content, NodeCopies copies, RegistryP
         if (idle.IsEmpty)
             return;
         var still = named.Blobs.IntersectBy(idle, b => b.Digest, StringComparer.Ordinal).ToList();
-        if (still.Count > 0)
-            await copies.SpreadAsync(still, stop);
-        foreach (var digest in idle)
-            content.Delete(digest);
-        parts.Log.Released(idle.Length, idle.Sum(d => have[d]));
+        var spread = await copies.SpreadAsync(still, stop);
+        var spare = idle.Except(still.Select(b => b.Digest).Where(d => !spread.CanSpare(parts.Self, d)), StringComparer.Ordinal).ToList();
+        spare.ForEach(content.Delete);
+        if (spare.Count > 0)
+            parts.Log.Released(spare.Count, spare.Sum(d => have[d]));
     }
 
     /// <summary>The nodes that are up, and those that have been down for a short time only.</summary>

@@ -55,7 +55,8 @@ internal sealed class ManifestCalls(KeptContent content, FreshBlobs fresh, NodeC
         {
             var own = new RegistryBlob { Digest = digest, Size = bytes.Length };
             await Task.Run(() => content.Blobs.Put(new MemoryStream(bytes), digest, scope), stop);
-            await copies.SpreadAsync([own, .. manifest.Blobs], stop);
+            if ((await copies.SpreadAsync([own, .. manifest.Blobs], stop)).Shortage is { } shortage)
+                throw RegistryFault.Unavailable(shortage);
             var change = await parts.Book.PutAsync(new() { Repository = repository, Manifest = manifest, Tags = tags }, stop);
             if (change.Refusal is { } refusal)
                 throw RegistryFault.Invalid("MANIFEST_INVALID", refusal);

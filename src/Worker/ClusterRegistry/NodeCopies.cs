@@ -85,10 +85,11 @@ internal sealed class NodeCopies(KeptContent content, RegistryParts parts) : IDi
             $"no node that answers has {blob.Digest}{(failures.Count > 0 ? $" ({string.Join("; ", failures)})" : "")}");
     }
 
-    /// <summary>Completes when the stated number of nodes has all of the content, or as many as there are.</summary>
-    internal async Task SpreadAsync(IReadOnlyList<RegistryBlob> blobs, CancellationToken stop)
+    /// <summary>Completes when the stated number of nodes has all of the content, or as many as take it.</summary>
+    internal async Task<Spread> SpreadAsync(IReadOnlyList<RegistryBlob> blobs, CancellationToken stop)
     {
         var nodes = Nodes().Where(n => n.Up || n.Id == parts.Self).ToDictionary(n => n.Id);
+        var up = nodes.Count;
         var copies = parts.Table()?.Spec?.Copies ?? 1;
         var held = blobs.Select(b => (Node: parts.Self, b.Digest)).ToList();
         while (SpreadPlan.Next(blobs, [.. nodes.Keys], copies, held.ToLookup(h => h.Node, h => h.Digest)) is { Count: > 0 } next)
@@ -103,6 +104,8 @@ internal sealed class NodeCopies(KeptContent content, RegistryParts parts) : IDi
                     nodes.Remove(node); // the next node in the order takes its part
             }
         }
+
+        return new([.. nodes.Keys], up, copies);
     }
 
     private async Task<bool> TryKeepAsync(RegistryNode node, KeepRequest request, CancellationToken stop)

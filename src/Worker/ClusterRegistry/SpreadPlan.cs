@@ -3,6 +3,21 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
+/// <summary>Where content is after it has been spread.</summary>
+/// <param name="Nodes">The nodes that are up and have not failed to take it.</param>
+/// <param name="Up">How many nodes are up.</param>
+internal sealed record Spread(IReadOnlyList<NodeId> Nodes, int Up, int Copies)
+{
+    /// <summary>Null: there are as many copies as stated, or as nodes are up.</summary>
+    internal string? Shortage => Math.Min(Copies, Up) is var wanted && Nodes.Count < wanted
+        ? $"only {Nodes.Count} of {wanted} copies could be stored: 'orch registry status' shows the nodes that fail"
+        : null;
+
+    /// <summary>Whether the stated number of other nodes has confirmed the content.</summary>
+    internal bool CanSpare(NodeId node, string digest) =>
+        KeepPlan.Rank(digest, Nodes).Take(Copies).Count(keeper => keeper != node) == Copies;
+}
+
 /// <summary>Decides which other nodes have to take which content, so that the stated number of nodes has each piece.</summary>
 internal static class SpreadPlan
 {

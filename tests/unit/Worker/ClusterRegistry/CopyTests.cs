@@ -28,6 +28,31 @@ public sealed class CopyTests
     }
 
     [Fact]
+    public async Task A_push_is_refused_while_nodes_that_are_up_do_not_take_their_copies()
+    {
+        await using var world = await RegistryWorld.StartAsync(nodes: 3, copies: 3);
+        world.Silent.Add(new("n2"));
+        var refusal = await Record.ExceptionAsync(() => world.PushAsync("n1", "app:1", layer));
+        Assert.Contains("only 2 of 3 copies could be stored", refusal?.Message, StringComparison.Ordinal);
+        Assert.Equal(404, (await world.CallAsync("n1", "GET", "/v2/app/manifests/1")).Status);
+    }
+
+    [Fact]
+    public async Task A_node_keeps_its_copy_while_the_node_that_should_have_it_does_not_confirm_that()
+    {
+        await using var world = await RegistryWorld.StartAsync(nodes: 2, copies: 1);
+        world.Silent.Add(new("n2"));
+        var digests = new List<string>();
+        for (byte i = 0; i < 6; i++)
+            digests.Add((await world.PushAsync("n1", $"app:{i}", [i, 1])).Layer);
+        Assert.Contains(digests, d => KeepPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value == "n2");
+        await TurnAsync(world);
+        world.Time.Advance(TimeSpan.FromHours(3));
+        await TurnAsync(world);
+        Assert.All(digests, d => Assert.Contains("n1", world.Having(d)));
+    }
+
+    [Fact]
     public async Task A_pull_goes_on_when_the_node_that_serves_it_dies()
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 4, copies: 2);
