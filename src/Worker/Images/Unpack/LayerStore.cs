@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Archives;
@@ -17,6 +18,7 @@ internal sealed class LayerStore(string root, Pins pins)
     private const string TemporaryPrefix = "tmp-";
 
     private readonly Lock gate = new();
+    private readonly Lock restoring = new();
     private readonly Dictionary<string, Task> unpacking = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> sizes = new(StringComparer.Ordinal);
     private int next;
@@ -37,8 +39,11 @@ internal sealed class LayerStore(string root, Pins pins)
     /// on top: overlayfs refuses a directory that is named twice, and the upper one hides everything of the lower one.
     /// </summary>
     /// <param name="diffIds">Bottom layer first.</param>
-    internal ImmutableArray<string> DirectoriesOf(IEnumerable<string> diffIds) =>
-        [.. diffIds.Reverse().Distinct(StringComparer.Ordinal).Select(DiffOf)];
+    internal ImmutableArray<string> DirectoriesOf(IEnumerable<string> diffIds)
+    {
+        ImmutableArray<string> diffs = [.. diffIds.Reverse().Distinct(StringComparer.Ordinal).Select(DiffOf)];
+        return diffs.SkipLast(1).Any(ImpliedFolders.Any) && Restoring(diffs) is { } top ? [top, .. diffs] : diffs;
+    }
 
     internal bool Has(string diffId) => Directory.Exists(FolderOf(diffId));
 
@@ -115,6 +120,39 @@ internal sealed class LayerStore(string root, Pins pins)
             FileTree.Delete(path);
     }
 
+    /// <summary>
+    /// The layer of <see cref="ImpliedFolders"/> for an image; null: it needs none. It is made once and stored in the top layer's folder,
+    /// with which it is deleted.
+    /// </summary>
+    private string? Restoring(ImmutableArray<string> diffs)
+    {
+        var place = $"{diffs[0]}-{Convert.ToHexStringLower(SHA256.HashData(FileNames.Bytes(string.Join(':', diffs))), 0, 16)}";
+        if (!Directory.Exists(place))
+        {
+            lock (restoring)
+            {
+                if (!Directory.Exists(place))
+                    MakeRestoring(diffs, place);
+            }
+        }
+
+        return FileTree.Names(place).Count > 0 ? place : null;
+    }
+
+    private void MakeRestoring(ImmutableArray<string> diffs, string place)
+    {
+        var entries = ImpliedFolders.Restoring(diffs);
+        var temporary = Directory.CreateDirectory(Temporary()).FullName;
+        using (var unpacker = new LayerUnpacker(temporary, WhiteoutUse.Keep))
+        {
+            entries.ForEach(entry => unpacker.Apply(entry, Stream.Null));
+            unpacker.Finish();
+        }
+        if (entries.Count > 0)
+            FileOps.SyncFileSystem(temporary);
+        Directory.Move(temporary, place);
+    }
+
     private void Unpack(string diffId, Func<Stream> openBlob)
     {
         var temporary = Temporary();
@@ -152,6 +190,7 @@ internal sealed class LayerStore(string root, Pins pins)
         using var unpacker = new LayerUnpacker(diff, WhiteoutUse.Convert);
         unpacker.Unpack(new(hashing), CancellationToken.None);
         hashing.Drain();
+        ImpliedFolders.Note(diff, unpacker.Implied);
         var actual = hashing.Digest();
         return actual == diffId
             ? unpacker.Size

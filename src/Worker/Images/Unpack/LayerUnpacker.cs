@@ -21,6 +21,7 @@ internal sealed class LayerUnpacker : IDisposable
     private readonly SafeFileHandle root;
     private readonly ParentFolders parents;
     private readonly List<TarEntry> directories = [];
+    private readonly Dictionary<string, bool> isNamed = new(StringComparer.Ordinal);
     private readonly byte[] buffer = new byte[CopyBuffer.Size];
 
     internal LayerUnpacker(string directory, WhiteoutUse whiteouts)
@@ -33,6 +34,9 @@ internal sealed class LayerUnpacker : IDisposable
 
     /// <summary>Bytes of regular files written so far.</summary>
     internal long Size { get; private set; }
+
+    /// <summary>The directories that have entries below them, but no entry of their own.</summary>
+    internal List<string> Implied => [.. isNamed.Where(folder => !folder.Value).Select(folder => folder.Key)];
 
     /// <summary>Unpacks all entries of <paramref name="tar"/>.</summary>
     /// <exception cref="ImageException">The archive is damaged or too large.</exception>
@@ -88,6 +92,10 @@ internal sealed class LayerUnpacker : IDisposable
         }
         var (parentPath, leaf) = EntryPath.Split(path);
         var parent = parents.Open(parentPath);
+        for (var above = parentPath; above.Length > 0 && isNamed.TryAdd(above, false);)
+            above = EntryPath.Split(above).Parent;
+        if (entry.Kind == TarKind.Directory)
+            isNamed[path] = true;
         if (whiteouts == WhiteoutUse.Convert && Whiteouts.Of(leaf) is { Kind: not WhiteoutKind.None } whiteout)
         {
             Hide(parent, whiteout.Kind, whiteout.Hidden);
