@@ -81,6 +81,7 @@ internal sealed class BuildQuery
                 .. Caches(CachePlace.From),
             ],
             CacheTo = [.. Caches(CachePlace.To)],
+            IsClassic = !hasSession && request.Query("classic") != "0",
             NoCache = request.Flag("nocache"),
             Quiet = request.Flag("q"),
             Pull = request.Flag("pull"),

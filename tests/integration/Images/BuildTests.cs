@@ -73,7 +73,8 @@ public sealed class BuildTests
             ENV PATH=$PATH:/opt/x
             """;
         await store.BuildAsync(
-            text, new ChrootRunner(), new() { Context = Stream.Null, Tags = ["habits"] }, TestImages.TextFile("package.json", "1"));
+            text, new ChrootRunner(), new() { Context = Stream.Null, Tags = ["habits"], IsClassic = true },
+            TestImages.TextFile("package.json", "1"));
         Assert.Equal("1234:55 0:0 1000:0 later", await store.InOverlayAsync(
             "habits", "cd $M; printf '%s %s %s ' $(stat -c %u:%g copied/f app/package.json own); test $(stat -c %Y app) -gt 315532800 && printf later"));
         Assert.Contains("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/x",

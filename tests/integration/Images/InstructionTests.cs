@@ -21,6 +21,7 @@ public sealed class InstructionTests
     [InlineData("COPY --parents --exclude=**/2.md d/*.md /p/", "ls /p/d", "1.md")]
     [InlineData("RUN echo app:x:7:9::/: >> /etc/passwd\nCOPY --chown=app d/1.md /a", "stat -c %u:%g /a", "7:9")]
     [InlineData("COPY --chown=7: d/1.md /a", "stat -c %u:%g /a", "7:7")]
+    [InlineData("VOLUME /data", "mkdir /data && echo new", "new")]
     [InlineData("WORKDIR /my app", "pwd", "/my app")]
     [InlineData("RUN mkdir -m 1777 /implied\nADD a.tar /", "stat -c %a /implied", "1777")]
     [InlineData("RUN ln -s etc /implied\nADD a.tar /", "echo $(readlink /implied) /etc/deep/*", "etc /etc/deep/new")]

@@ -111,6 +111,7 @@ internal static class BuildCommand
             ("contexts", Json(source.Contexts)),
             ("ssh", Json(source.Agents)),
             .. settings,
+            ("classic", "0"),
         ]);
         var logins = RegistryHeader.Of(
             await call.Logins().AllAsync(warning => call.Shell.Error.WriteLine($"WARNING: {warning}"), stop));

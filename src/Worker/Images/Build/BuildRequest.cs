@@ -43,6 +43,9 @@ internal sealed record BuildRequest
     /// </summary>
     public ProvenanceWish? Provenance { get; init; }
 
+    /// <summary>The client expects Docker's classic builder, where VOLUME creates its directory. With BuildKit it does not.</summary>
+    public bool IsClassic { get; init; }
+
     /// <summary>Run every step, even if the cache has its result.</summary>
     public bool NoCache { get; init; }
 

@@ -102,7 +102,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             "RUN" => await new RunStep(session, stage, stages, log).PrepareAsync(step, state, stop),
             "COPY" or "ADD" => await new CopyStep(session, stage, stages).PrepareAsync(step, state, Lookup, stop),
             "WORKDIR" => Workdir(step, stop),
-            "VOLUME" => Volume(step, stop),
+            "VOLUME" when session.Request.IsClassic => Volume(step, stop),
             "ARG" => Declare(step),
             "MAINTAINER" => new(state.Config, NoOp(step)) { Author = step.Rest, Reads = [step.Rest] },
             _ => new(ConfigChanges.Apply(state.Config, step, Lookup, hasOwnCmd), NoOp(step)),
