@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Integration.Fixtures;
+using Orchestrator.Tests.Integration.Registries;
 using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Integration.Images;
@@ -20,7 +21,8 @@ public sealed class InstructionTests
     [InlineData("COPY d/1.md d/2.md /etc", "echo /etc/*.md", "/etc/1.md /etc/2.md")]
     [InlineData("COPY --parents --exclude=**/2.md d/*.md /p/", "ls /p/d", "1.md")]
     [InlineData("RUN echo app:x:7:9::/: >> /etc/passwd\nCOPY --chown=app d/1.md /a", "stat -c %u:%g /a", "7:9")]
-    [InlineData("COPY --chown=7: d/1.md /a", "stat -c %u:%g /a", "7:7")]
+    [InlineData("COPY --chown=7 d/1.md /a", "stat -c %u:%g /a", "7:7")]
+    [InlineData("COPY --chown=7: d/1.md /a", "stat -c %u:%g /a", "7:0")]
     [InlineData("VOLUME /data", "mkdir /data && echo new", "new")]
     [InlineData("WORKDIR /my app", "pwd", "/my app")]
     [InlineData("RUN mkdir -m 1777 /implied\nADD a.tar /", "stat -c %a /implied", "1777")]
@@ -31,7 +33,8 @@ public sealed class InstructionTests
         using var store = await StoreFixture.WithBusyboxAsync();
         await store.BuildAsync(
             $"FROM busybox AS one\n{instructions}\nRUN ({command}) > /seen\n", new ChrootRunner(), web, TestImages.TextFile("d/1.md", ""),
-            TestImages.TextFile("d/2.md", ""), TestImages.BinaryFile("a.tar", TestImages.Tar([TestImages.TextFile("implied/deep/new", "")])));
+            TestImages.TextFile("d/2.md", ""), TestImages.BinaryFile(
+                "a.tar", TestImages.Tar([TestImages.TextFile("implied/deep/new", "")])));
         Assert.Equal(expected + "\n", await store.InOverlayAsync("web", "cat $M/seen"));
     }
 
@@ -52,6 +55,23 @@ public sealed class InstructionTests
             TestImages.BinaryFile("packed", await File.ReadAllBytesAsync($"{store.Root}/packed")),
             TestImages.BinaryFile("text", await File.ReadAllBytesAsync($"{store.Root}/text")));
         Assert.Equal($"{usual}\n50000\n", await store.InOverlayAsync("web", "cd $M; ls usual; test -f asked/text; tail -n 1 asked/inner"));
+    }
+
+    [Fact]
+    public async Task Add_sends_the_password_of_a_url_and_does_not_show_it()
+    {
+        string? sent = null;
+        await using var server = new FaultyRegistry();
+        server.Fault = (call, _) =>
+        {
+            sent = call.Request.Headers["Authorization"];
+            return Task.FromResult(false);
+        };
+        using var store = await StoreFixture.StartAsync();
+        var refusal = await Assert.ThrowsAsync<ImageException>(
+            () => store.BuildAsync($"FROM scratch\nARG P=hunter2\nADD http://eve:$P@{server.Address}/x /\n", new ChrootRunner()));
+        Assert.Equal($"Basic {Convert.ToBase64String("eve:hunter2"u8)}", sent);
+        Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

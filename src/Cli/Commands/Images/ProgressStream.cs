@@ -14,7 +14,14 @@ internal static class ProgressStream
         HttpResponseMessage response, TextWriter to, CancellationToken stop, bool isTerminal = false)
     {
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
-        return await WriteAsync(stream, to, stop, isTerminal);
+        try
+        {
+            return await WriteAsync(stream, to, stop, isTerminal);
+        }
+        catch (HttpIOException)
+        {
+            throw new CommandException("the daemon closed the connection before its answer ended: repeat the command when it is back");
+        }
     }
 
     /// <inheritdoc cref="WriteAsync(HttpResponseMessage, TextWriter, CancellationToken, bool)"/>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Content;
@@ -23,7 +24,15 @@ internal static class WebFile
         client.DefaultRequestHeaders.UserAgent.ParseAdd("orch");
         try
         {
-            using var response = await client.GetAsync(new Uri(url), HttpCompletionOption.ResponseHeadersRead, stop);
+            var address = new Uri(url);
+            if (address.UserInfo.Length > 0)
+            {
+                var login = Uri.UnescapeDataString(address.UserInfo) + (address.UserInfo.Contains(':') ? "" : ":");
+                client.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
+                url = address.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped); // messages do not show the password
+            }
+
+            using var response = await client.GetAsync(address, HttpCompletionOption.ResponseHeadersRead, stop);
             if (!response.IsSuccessStatusCode)
                 throw ImageException.Invalid($"{url}: the server answered {(int)response.StatusCode} {response.ReasonPhrase}");
             await using var body = await response.Content.ReadAsStreamAsync(stop);
