@@ -22,8 +22,8 @@ internal static class RpcEnd
                 break;
             case var cause:
                 // The expected server is not at this address, but may be at another one. <see cref="RpcStatus.Unauthenticated"/> is kept
-                // for a server that rejects the caller.
-                if (Causes(cause).Any(c => c is AuthenticationException))
+                // for a server that rejects the caller. .NET reports a server that answers no keep-alive ping as PROTOCOL_ERROR.
+                if (Causes(cause).Any(c => c is AuthenticationException or HttpProtocolException { ErrorCode: 1 }))
                     status = RpcStatus.Unavailable;
                 detail = Causes(cause).Last().Message;
                 break;

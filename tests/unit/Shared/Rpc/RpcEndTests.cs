@@ -33,6 +33,11 @@ public sealed class RpcEndTests
             "outer", new AuthenticationException("see inner", new InvalidOperationException("no TLS there"))));
 
     [Fact]
+    public void A_server_that_answers_no_ping_is_unavailable() => Expect(
+        RpcStatus.Unavailable, "no answer (HttpProtocolError)", StatusCode.Internal, new HttpRequestException(
+            "outer", new HttpProtocolException(1, "no answer", null)));
+
+    [Fact]
     public void A_cancellation_that_was_nobodys_is_a_lost_connection() => Expect(
         RpcStatus.Unavailable, "the connection was lost", StatusCode.Cancelled, new OperationCanceledException());
 
