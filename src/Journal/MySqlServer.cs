@@ -27,7 +27,7 @@ internal sealed class MySqlServer(MySqlUri uri, TimeProvider time) : IAsyncDispo
             created BIGINT NOT NULL, tags VARCHAR(100) NULL, message LONGBLOB NOT NULL, identifier INT NULL, manifest VARCHAR(500) NULL,
             UNIQUE KEY {Table}_number (persistence_id, sequence_number)) ENGINE=InnoDB;
         CREATE TABLE IF NOT EXISTS {FormatTable} (version INT NOT NULL PRIMARY KEY) ENGINE=InnoDB;
-        INSERT INTO {FormatTable} SELECT {Format} FROM DUAL WHERE NOT EXISTS (SELECT * FROM {FormatTable})
+        INSERT IGNORE INTO {FormatTable} SELECT {Format} FROM DUAL WHERE NOT EXISTS (SELECT * FROM {FormatTable})
         """;
 
     private (string Connection, EventLog Log)? events;
@@ -163,6 +163,8 @@ internal sealed class MySqlServer(MySqlUri uri, TimeProvider time) : IAsyncDispo
         }
 
         await using var read = new MySqlCommand($"SELECT MAX(version) FROM {FormatTable}", session);
+        if (await read.ExecuteScalarAsync() is DBNull)
+            await ExecuteAsync(session, Schema); // the first opening was interrupted: the server commits each CREATE by itself
         if (await read.ExecuteScalarAsync() is not Format and var version)
             throw new JournalException(
                 $"it has format {version}, but this version of orch reads {Format}; start the version that wrote it");

@@ -167,6 +167,15 @@ public abstract class CompanionJournalClaims : JournalClaims
     }
 
     [Fact]
+    public async Task Tables_whose_creation_was_interrupted_are_completed()
+    {
+        await ReopenAsync();
+        server.Execute("journal", "DELETE FROM orch_journal_format");
+        await WriteThreeAsync();
+        Assert.Equal(3, (await ReopenAsync()).Entries.Count);
+    }
+
+    [Fact]
     public async Task A_server_that_may_lose_what_it_acknowledged_is_refused()
     {
         server.Execute("", "SET GLOBAL innodb_flush_log_at_trx_commit = 2");
