@@ -160,7 +160,11 @@ public sealed class ManagerHost : IAsyncDisposable
         .. presence?.Failure is { } reason
             ? [$"WARNING: this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}"]
             : Array.Empty<string>(),
+        .. JournalProblem is { } outage ? [$"WARNING: {outage}"] : Array.Empty<string>(),
     ];
+
+    /// <summary>Why writes wait for the journal's server; null: they do not.</summary>
+    public string? JournalProblem => options.Outage.Reason;
 
     /// <summary>Counts the tasks that fail.</summary>
     public TaskFailures Failures { get; } = new();
@@ -198,6 +202,7 @@ public sealed class ManagerHost : IAsyncDisposable
         UnlockKey = options.UnlockKey,
         SyncDirectory = options.SyncDirectory,
         Commits = options.Commits,
+        Outage = options.Outage,
         Log = options.Logs.CreateLogger("Orchestrator.Manager.Raft.Storage.Journal"),
     };
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Presence;
+using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Metrics;
@@ -79,6 +80,8 @@ public sealed record ManagerOptions
 
     /// <summary>Receives how long the journal's transactions take.</summary>
     internal Durations Commits { get; init; } = new(Durations.OfDisk);
+
+    internal JournalOutage Outage { get; } = new();
 
     internal RandomFill Random { get; init; } = RandomNumberGenerator.Fill;
 

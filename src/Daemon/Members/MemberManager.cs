@@ -75,6 +75,7 @@ internal sealed class MemberManager(
         {
             Managers = manager.Managers,
             Room = Room(parts.Options),
+            JournalProblem = () => manager.JournalProblem,
         };
         Use(manager);
         locked = false;

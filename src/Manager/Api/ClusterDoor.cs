@@ -37,6 +37,9 @@ public sealed class ClusterDoor(ISwarmNode node, TimeProvider time)
     {
         var manager = Manager;
         manager.Room?.Demand(command);
+        // From three managers on, the others are a majority without this one's journal.
+        if (manager.JournalProblem() is { } problem && manager.Managers.View.Members.Count(m => m.Votes) < 3)
+            throw new ApiException(503, $"{problem}. Nothing was changed");
         var outcome = await manager.Cluster.ProposeAsync(
             command with { By = request.Http.Features.Get<ICallerFeature>()?.Name }, request.Stop);
         return outcome.Refusal is { } refusal ? throw Refused(refusal) : outcome;

@@ -30,7 +30,7 @@ public sealed class HealthApi
         {
             Problem = view.Leader is null ? "this manager knows no leader"
                 : reachable <= voters.Count / 2 ? $"only {reachable} of {voters.Count} managers can be reached, which is not a majority"
-                : "",
+                : manager.JournalProblem() ?? "",
             Managers =
             [
                 .. manager.Cluster.Current.Nodes.Values.Where(n => n.ManagerStatus is not null)

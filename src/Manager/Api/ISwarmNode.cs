@@ -54,4 +54,7 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
 
     /// <summary>Null if the journal is on a database server and not on this host's disk.</summary>
     public JournalRoom? Room { get; init; }
+
+    /// <summary>Returns why writes wait for the journal's server; null: they do not.</summary>
+    public Func<string?> JournalProblem { get; init; } = () => null;
 }

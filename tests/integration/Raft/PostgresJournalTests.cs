@@ -1,5 +1,6 @@
 using Npgsql;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
@@ -112,6 +113,28 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
         await journal.WriteAsync(Write(Entry(1, 1)));
         Tamper("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'orch'");
         await journal.WriteAsync(Write(Entry(2, 1)));
+    }
+
+    [Fact]
+    public async Task An_outage_has_a_reason_until_the_server_is_back()
+    {
+        var options = Options with { ServerPatience = Shell.Patience };
+        await using var journal = Journals.Open(options);
+        await journal.OpenAsync(default);
+        server.Crash();
+        var write = journal.WriteAsync(Write(Entry(1, 1)));
+        try
+        {
+            await Shell.EventuallyAsync("the outage", () => Task.FromResult(options.Outage.Reason), reason => reason is not null);
+            Assert.EndsWith("check its database server", options.Outage.Reason, StringComparison.Ordinal);
+        }
+        finally
+        {
+            server.Start();
+        }
+
+        await write;
+        Assert.Null(options.Outage.Reason);
     }
 
     [Fact]

@@ -20,6 +20,8 @@ public sealed record JournalOptions
     /// <summary>Receives how long each transaction takes, with its sync to disk.</summary>
     internal Durations Commits { get; init; } = new(Durations.OfDisk);
 
+    internal JournalOutage Outage { get; init; } = new();
+
     /// <summary><c>postgres://…</c> or <c>mysql://…</c>; null: SQLite in the directory. It may hold a password: never shown.</summary>
     internal string? Server { get; init; }
 

@@ -26,6 +26,7 @@ internal sealed class ServerWait(JournalOptions options, string name, Func<Excep
             try
             {
                 var result = work();
+                options.Outage.Reason = null;
                 if (lost != 0)
                     options.Log.ServerBack(name, options.Time.GetElapsedTime(lost));
                 return result;
@@ -33,6 +34,8 @@ internal sealed class ServerWait(JournalOptions options, string name, Func<Excep
             catch (Exception e) when (e is SocketException or IOException or TimeoutException or JournalInUseException || isTemporary(e))
             {
                 disconnect();
+                if (lost != 0) // one broken connection is no outage
+                    options.Outage.Reason = $"the journal {name} takes no writes ({e.Message.TrimEnd('.')}): check its database server";
                 if (lost == 0)
                 {
                     lost = options.Time.GetTimestamp();
