@@ -35,6 +35,7 @@ internal sealed class CompanionProcess : IDisposable
     /// <summary>Why a journal on MySQL or MariaDB cannot be kept here, and what to do; or null.</summary>
     internal static string? Obstacle => Find() is not null ? null
         : $"a journal on MySQL or MariaDB needs the program {ProgramName}, which is neither beside {Environment.ProcessPath} nor on PATH: "
+        + "install its package, or "
         + $"build it with './orch --with-journal --version' in orch's source, and copy build/journal/{ProgramName} beside orch";
 
     /// <param name="directory">The journal's directory, which only its owner can enter.</param>
