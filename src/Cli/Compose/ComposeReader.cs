@@ -48,12 +48,21 @@ internal static class ComposeReader
         var fromFile = new Dictionary<string, string>(StringComparer.Ordinal);
         if (inputs.ReadText(path, ".env", problems) is { } text)
         {
-            foreach (var (name, value) in EnvFile.Parse(".env", text, n => inputs.Environment.GetValueOrDefault(n), problems))
+            foreach (var (name, value) in EnvFile.Parse(".env", text, OfShell, problems))
             {
                 if (value is not null)
                     fromFile[name] = value;
             }
         }
-        return name => inputs.Environment.GetValueOrDefault(name) ?? fromFile.GetValueOrDefault(name);
+        return name => OfShell(name) ?? fromFile.GetValueOrDefault(name);
+
+        // .NET has replaced the bytes that are not UTF-8 before the program sees them.
+        string? OfShell(string name)
+        {
+            var value = inputs.Environment.GetValueOrDefault(name);
+            if (value?.IndexOf('\uFFFD') is >= 0 and { } at)
+                problems.Add(new Place($"${name}", 1, at + 1), "the variable is not UTF-8: convert it, for example with iconv -f latin1");
+            return value;
+        }
     }
 }

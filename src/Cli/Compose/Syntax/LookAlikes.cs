@@ -31,13 +31,16 @@ internal static class LookAlikes
 
     /// <summary>
     /// The first look-alike that is probably a mistake in a text without quotes: a special space, an invisible character, or a quote at the
-    /// beginning. Null if the text has other letters beyond ASCII, because people who write such letters use these characters on purpose.
+    /// beginning of a word. Null if the text has other letters beyond ASCII, because people who write such letters use these characters on
+    /// purpose.
     /// </summary>
     internal static (int Index, LookAlike Found)? Slip(string text) =>
         Ascii.IsValid(text) || text.Any(c => !char.IsAscii(c) && !Known.ContainsKey(c))
         ? null
-        : Find(text).Where(l => l.Found.Instead is "" or " " || (l.Index == 0 && l.Found.Instead is "\"" or "'")).Cast<(int, LookAlike)?>()
-            .FirstOrDefault();
+        : Find(text).Where(l => l.Found.Instead is "" or " " || (BeginsWord(text, l.Index) && l.Found.Instead is "\"" or "'"))
+            .Cast<(int, LookAlike)?>().FirstOrDefault();
+
+    private static bool BeginsWord(string text, int at) => at == 0 || text[at - 1] is '=' or ' ';
 
     private static IEnumerable<LookAlike> All()
     {

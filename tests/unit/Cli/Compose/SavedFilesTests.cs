@@ -55,6 +55,21 @@ public sealed class SavedFilesTests
     }
 
     [Fact]
+    public void A_variable_of_the_shell_in_another_encoding_is_refused_if_it_is_used()
+    {
+        var shell = new Dictionary<string, string> { ["L"] = "Gr\uFFFDn", ["UNUSED"] = "\uFFFD" };
+        var result = Read(Encoding.UTF8.GetBytes("services: {web: {image: x, environment: [P=$L, L]}}"), shell: shell);
+        Assert.StartsWith("$L:1:3: the variable is not UTF-8", Assert.Single(result.Problems).ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("environment: [A=“b”]")]
+    [InlineData("command: sh -c “echo hi”")]
+    public void A_typographic_quote_inside_a_value_gives_a_warning(string line) => Assert.Contains(
+        "U+201C", Assert.Single(Read(Encoding.UTF8.GetBytes($"services:\n  web:\n    image: x\n    {line}\n")).Warnings),
+        StringComparison.Ordinal);
+
+    [Fact]
     public void What_is_no_text_is_refused()
     {
         Assert.Equal("stack.yml:1:6: a NUL character: this is not a text file", Problem([.. "name:"u8, 0, 1, 2, 3]));
@@ -159,10 +174,12 @@ public sealed class SavedFilesTests
 
     private static string Problem(byte[] text) => Assert.Single(Read(text).Problems).ToString();
 
-    private static ComposeResult Read(byte[] text, Func<string, byte[]?>? files = null) => ComposeReader.Read(new ComposeInputs
+    private static ComposeResult Read(
+        byte[] text, Func<string, byte[]?>? files = null, Dictionary<string, string>? shell = null) => ComposeReader.Read(new ComposeInputs
     {
         Files = [new ComposeText("stack.yml", text, "/stack/stack.yml")],
         Folder = "/stack",
+        Environment = shell ?? [],
         ReadFile = files ?? (static _ => null),
     });
 }
