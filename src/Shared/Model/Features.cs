@@ -28,6 +28,7 @@ public static class Features
     private static readonly Version Fourth = new(0, 4, 0);
     private static readonly Version Fifth = new(0, 5, 0);
     private static readonly Version Eighth = new(0, 8, 0);
+    private static readonly Version Ninth = new(0, 9, 0);
 
     /// <summary>A node that does not know it would publish the port on all of its addresses.</summary>
     public static Feature PortsOnOneAddress { get; } = new(
@@ -48,6 +49,9 @@ public static class Features
             Fifth,
             spec => spec.TaskTemplate.LogDriver is { Name: LogOptions.Syslog } log && RemoteLogOptions.IsEncrypted(log.Options)),
         new("the log driver fluentd", Eighth, spec => spec.TaskTemplate.LogDriver?.Name == LogOptions.Fluentd),
+        new("a constraint on node.ip", Ninth,
+            spec => spec.TaskTemplate.Placement?.Constraints
+                .Any(c => PlacementConstraint.Parse(c, out _)?.Key == NodeAttributes.Address) == true),
         new("a volume of a plugin", Fifth, spec => VolumeDrivers.PluginsOf(spec.TaskTemplate).Any()),
         OfContainers("a privileged service", own => own.Privileged),
         OfContainers("a service with devices of its host", own => own.Devices.Count + own.DeviceCgroupRules.Count > 0),

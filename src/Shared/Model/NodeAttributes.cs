@@ -5,10 +5,12 @@ namespace Orchestrator.Shared.Model;
 /// </summary>
 public static class NodeAttributes
 {
+    public const string Address = "node.ip";
+
     private const string NodeLabel = "node.labels.";
     private const string EngineLabel = "engine.labels.";
 
-    private static readonly string[] Keys = ["node.id", "node.hostname", "node.role", "node.platform.os", "node.platform.arch"];
+    private static readonly string[] Keys = ["node.id", "node.hostname", "node.role", "node.platform.os", "node.platform.arch", Address];
 
     /// <summary>All names, for error messages.</summary>
     public static string Words { get; } = $"{string.Join(", ", Keys)}, {NodeLabel}NAME or {EngineLabel}NAME";
@@ -30,6 +32,7 @@ public static class NodeAttributes
             "node.role" => node.Spec.Role == NodeRole.Manager ? "manager" : "worker",
             "node.platform.os" => description.Platform.Os,
             "node.platform.arch" => description.Platform.Architecture,
+            Address => node.Status.Addr,
             _ when key.StartsWith(NodeLabel, StringComparison.Ordinal) => node.Spec.Labels.GetValueOrDefault(key[NodeLabel.Length..]),
             _ => description.Engine.Labels.GetValueOrDefault(key[EngineLabel.Length..]),
         };

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Orchestrator.Shared.Model;
 
 /// <summary>A placement constraint: <c>key==value</c> or <c>key!=value</c>. As in Swarm, letter case does not matter in values.</summary>
@@ -37,14 +39,28 @@ public sealed record PlacementConstraint(string Key, bool Equal, string Value)
             return null;
         }
 
+        if (known == NodeAttributes.Address && Range(value) is null)
+        {
+            problem = $"constraint '{text}' can never hold: node.ip is an address or a range such as 10.0.0.0/24";
+            return null;
+        }
+
         problem = "";
         return new(known, at == equal, value);
     }
 
     /// <summary>Whether the node satisfies the constraint. A missing label differs from every value.</summary>
-    public bool Holds(Node node) => string.Equals(NodeAttributes.Of(node, Key), Value, StringComparison.OrdinalIgnoreCase) == Equal;
+    public bool Holds(Node node) => Matches(NodeAttributes.Of(node, Key)) == Equal;
 
     /// <summary>Whether the node satisfies every constraint of a placement. No node satisfies one that cannot be parsed.</summary>
     public static bool AllHold(Placement? placement, Node node) =>
         placement is null || placement.Constraints.All(c => Parse(c, out _) is { } constraint && constraint.Holds(node));
+
+    private bool Matches(string? value) => Key == NodeAttributes.Address
+        ? AddressText.TryRead(value ?? "", out var address) && Range(Value)?.Contains(address) == true
+        : string.Equals(value, Value, StringComparison.OrdinalIgnoreCase);
+
+    private static IPNetwork? Range(string text) => AddressText.TryRead(text, out var one)
+        ? new(one, one.GetAddressBytes().Length * 8)
+        : IPNetwork.TryParse(text, out var range) ? range : null;
 }

@@ -36,6 +36,16 @@ public sealed class ConstraintTests
         Assert.Equal(2, Running());
     }
 
+    [Theory]
+    [InlineData("node.ip==10.0.0.7", true)]
+    [InlineData("node.ip==10.0.0.70", false)]
+    [InlineData("node.ip == 10.0.0.0/24", true)]
+    [InlineData("node.ip!=10.0.0.0/24", false)]
+    [InlineData("node.ip!=2001:db8::/32", true)]
+    [InlineData("node.ip==ten", null)]
+    public void A_nodes_address_is_compared_with_an_address_or_a_range(string constraint, bool? holds) => Assert.Equal(
+        holds, PlacementConstraint.Parse(constraint, out _)?.Holds(Scene.NodeOf(1) with { Status = new() { Addr = "10.0.0.7" } }));
+
     [Fact]
     public void A_task_that_another_node_may_run_moves_there()
     {
