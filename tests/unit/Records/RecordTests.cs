@@ -14,9 +14,7 @@ namespace Orchestrator.Tests.Unit.Records;
 /// </summary>
 public sealed class RecordTests
 {
-    private static readonly Assembly[] Product =
-        [typeof(ModelJson).Assembly, typeof(ClusterState).Assembly, typeof(Orchestrator.Worker.WorkerHost).Assembly,
-            typeof(Orchestrator.Cli.Program).Assembly];
+    private static readonly Assembly[] Product = [.. Architecture.OwnTypes.All.Select(type => type.Assembly).Distinct()];
 
     /// <summary>Every serialiser of the product.</summary>
     public static TheoryData<string> Contexts =>
