@@ -53,10 +53,9 @@ internal static class BuildBench
     {
         var steps = Context(folder, "steps", "FROM busybox\nCOPY first /first\n"
             + string.Concat(Enumerable.Range(3, Steps - 3).Select(i => Run($"echo {i} > /{i}"))) + "COPY last /last\n");
-        var stages = Context(
-            folder, "stages",
-            string.Concat(Enumerable.Range(1, 4)
-                .Select(i => $"FROM busybox AS s{i}\nCOPY first /first\n{Run($"/bin/busybox sleep 0.5; echo {i} > /{i}")}"))
+        string Stages(string name, string work) => Context(
+            folder, name,
+            string.Concat(Enumerable.Range(1, 4).Select(i => $"FROM busybox AS s{i}\nCOPY first /first\n{Run($"{work}echo {i} > /{i}")}"))
             + "FROM scratch\n" + string.Concat(Enumerable.Range(1, 4).Select(i => $"COPY --from=s{i} /{i} /{i}\n")));
         var large = Context(folder, "large", "FROM busybox\nCOPY . /all\n");
         for (var i = 0; i < files; i++)
@@ -71,7 +70,8 @@ internal static class BuildBench
             ($"{Steps} steps, nothing in the cache", steps, c => Change(c, "first")),
             ($"{Steps} steps, all in the cache", steps, _ => { }),
             ("one changed file in the last step", steps, c => Change(c, "last")),
-            ("four independent stages of half a second", stages, c => Change(c, "first")),
+            ("four independent stages of half a second", Stages("slow", "/bin/busybox sleep 0.5; "), c => Change(c, "first")),
+            ("four independent stages that only write a file", Stages("quick", ""), c => Change(c, "first")),
             ($"a context of {files} files, unchanged", large, _ => { }),
         ];
     }
