@@ -24,8 +24,13 @@ internal sealed class Wire(ManagerLife peer, Func<CancellationToken, IAsyncEnume
 
     /// <summary>The next frame; null after the last one.</summary>
     /// <exception cref="OperationCanceledException">The wire was ended here.</exception>
-    internal async Task<ReadOnlyMemory<byte>?> ReadAsync() =>
-        await (incoming ??= read(ending.Token)).MoveNextAsync() ? incoming.Current : null;
+    internal async Task<ReadOnlyMemory<byte>?> ReadAsync()
+    {
+        // Not one conditional expression: its null would be converted, as an array, to an empty frame.
+        if (await (incoming ??= read(ending.Token)).MoveNextAsync())
+            return incoming.Current;
+        return null;
+    }
 
     /// <summary>False if there is no room, or the wire has ended.</summary>
     internal bool TryWrite(ReadOnlyMemory<byte> frame) => outgoing.Writer.TryWrite(frame);
