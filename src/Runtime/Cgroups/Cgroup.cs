@@ -57,6 +57,13 @@ public sealed partial class Cgroup
         }
     }
 
+    /// <summary>A sentence if the kernel has taken a limit and dropped it. New kernels keep only the file of v1's soft limit.</summary>
+    public IEnumerable<string> DroppedLimits() => plan.Writes
+        .Where(w => w.File.EndsWith("/memory.soft_limit_in_bytes", StringComparison.Ordinal)
+            && ulong.TryParse(w.Value, CultureInfo.InvariantCulture, out var asked)
+            && ulong.TryParse(KernelFile.ReadOrNull(w.File), CultureInfo.InvariantCulture, out var kept) && kept > asked)
+        .Select(_ => "This kernel has no soft limit on cgroup v1: the memory reservation is not enforced.");
+
     /// <summary>Returns the existing cgroups that a plan names.</summary>
     public static Cgroup Adopt(CgroupPlan plan) => new(plan);
 

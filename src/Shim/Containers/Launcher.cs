@@ -70,7 +70,7 @@ internal sealed partial class Launcher : IDisposable
             var (output, input) = OpenStdio(request, plan, files, logFailed, undo);
             undo.Push(output.Dispose);
 
-            var warnings = plan.Warnings.ToList();
+            var warnings = plan.Warnings.Concat(cgroup.DroppedLimits()).ToList();
             var process = Run(request, plan, cgroup, files, warnings);
             undo.Push(() => End(process));
             var started = new StartedNote(process.Pid, ProcessStat.Read(process.Pid)?.StartTime ?? 0, time.GetUtcNow());

@@ -38,11 +38,28 @@ public sealed class CgroupTests
                     .. Layout.UnifiedSwap ? ["memory.swap.max=33554432"] : Array.Empty<string>()]
                 : (string[])
                 [
-                    "memory.limit_in_bytes=67108864", "memory.soft_limit_in_bytes=33554432",
+                    "memory.limit_in_bytes=67108864",
                     .. Layout.SwapAccounting ? ["memory.memsw.limit_in_bytes=100663296"] : Array.Empty<string>(),
                 ],
         ];
         Assert.Equal(asked, asked.Select(a => a.Split('=')[0]).Select(file => $"{file}={Read(host, "all", file)}"));
+    }
+
+    [Fact]
+    public async Task A_reservation_on_v1_is_held_or_said_to_be_dropped()
+    {
+        Assert.SkipWhen(Layout.LegacyMount("memory") is null, "the memory controller is on cgroup v2");
+        await using var host = new RuntimeHost();
+        var request = Limited(host, "soft", new OciResources { Memory = new OciMemory { Reservation = 32 * Mebi } });
+        await host.StartAsync(request);
+        var plan = CgroupPlan.For(Layout, request.Spec.Linux.CgroupsPath!, request.Spec.Linux.Resources!);
+        var (held, warnings) = (Read(host, "soft", "memory.soft_limit_in_bytes"), Cgroup.Adopt(plan).DroppedLimits().Count());
+
+        // The test asks the kernel itself whether it keeps such a limit.
+        var file = plan.Writes.Single(w => w.File.EndsWith("soft_limit_in_bytes", StringComparison.Ordinal)).File;
+        await File.WriteAllTextAsync(file, "33554432");
+        var possible = Read(host, "soft", "memory.soft_limit_in_bytes");
+        Assert.Equal((possible, possible == "33554432" ? 0 : 1), (held, warnings));
     }
 
     [Fact]
