@@ -27,9 +27,22 @@ internal sealed class PresenceLoop(
     private volatile IManagerPresence? present;
     private volatile string? failure;
     private volatile bool leaves;
+    private volatile Sighting last = new([], []);
 
     /// <summary>The managers that are seen now. Empty while there is no presence.</summary>
-    internal ImmutableArray<ManagerSight> Seen => present is { } life ? PresencePlan.Sights(life.Lives) : ManagerSight.None;
+    internal ImmutableArray<ManagerSight> Seen
+    {
+        get
+        {
+            if (present?.Lives is not { } lives)
+                return ManagerSight.None;
+            // Every write asks, and the lives seldom change.
+            var known = last;
+            if (known.Lives != lives)
+                last = known = new(lives, PresencePlan.Sights(lives));
+            return known.Sights;
+        }
+    }
 
     /// <summary>Why this manager does not see the others; null if it does, or is alone.</summary>
     internal string? Failure => failure;
@@ -125,4 +138,6 @@ internal sealed class PresenceLoop(
 
         return now;
     }
+
+    private sealed record Sighting(ImmutableArray<SeenLife> Lives, ImmutableArray<ManagerSight> Sights);
 }

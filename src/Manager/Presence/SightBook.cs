@@ -1,13 +1,16 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>The managers that are seen. One thread writes them, and many read them.</summary>
 internal sealed class SightBook(TimeProvider time)
 {
-    private ImmutableDictionary<ManagerLife, SeenLife> lives = ImmutableDictionary<ManagerLife, SeenLife>.Empty;
+    private readonly Dictionary<ManagerLife, SeenLife> lives = [];
+    private volatile SeenLife[] published = [];
 
-    internal ImmutableArray<SeenLife> Lives => [.. Volatile.Read(ref lives).Values];
+    /// <summary>The same array until something changes.</summary>
+    internal ImmutableArray<SeenLife> Lives => ImmutableCollectionsMarshal.AsImmutableArray(published);
 
     /// <param name="heard">Null: unchanged.</param>
     internal void Write(ManagerLife life, bool? heard, bool leaving, string release)
@@ -16,8 +19,13 @@ internal sealed class SightBook(TimeProvider time)
         var isHeard = heard ?? known?.Heard ?? true;
         if (known is not null && known.Heard == isHeard && known.Leaving == leaving)
             return;
-        Volatile.Write(ref lives, lives.SetItem(life, new(life, isHeard, leaving, time.GetUtcNow(), release)));
+        lives[life] = new(life, isHeard, leaving, time.GetUtcNow(), release);
+        published = [.. lives.Values];
     }
 
-    internal void Forget(ManagerLife life) => Volatile.Write(ref lives, lives.Remove(life));
+    internal void Forget(ManagerLife life)
+    {
+        lives.Remove(life);
+        published = [.. lives.Values];
+    }
 }
