@@ -6,6 +6,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Daemon;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Daemon;
 
@@ -67,7 +68,7 @@ public sealed class ApiTlsTests : IDisposable
         var files = new TlsFiles(Root(), Path.Combine(folder, "cert.pem"), Path.Combine(folder, "key.pem"));
         File.CreateSymbolicLink(files.Certificate, certificate);
         File.CreateSymbolicLink(files.Key, key);
-        var certificates = new ApiCertificates(files, files.Read([], Now)!, new StandingClock(Now), NullLogger.Instance);
+        var certificates = new ApiCertificates(files, files.Read([], Now)!, new SetClock { Now = Now }, NullLogger.Instance);
         string Subject() => certificates.Current.Own.TargetCertificate.Subject;
         Assert.Equal("CN=first", Subject());
 
@@ -80,11 +81,6 @@ public sealed class ApiTlsTests : IDisposable
         Assert.Equal("CN=second", Subject());
         File.Delete(files.Key);
         Assert.Equal("CN=second", Subject());
-    }
-
-    private sealed class StandingClock(DateTimeOffset now) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => now;
     }
 
     [Theory]

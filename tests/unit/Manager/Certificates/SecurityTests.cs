@@ -19,7 +19,7 @@ public sealed class SecurityTests
 
     public SecurityTests()
     {
-        service = new(cluster, new StandingClock(), NullLogger.Instance);
+        service = new(cluster, new SetClock { Now = Now }, NullLogger.Instance);
         cluster.Do(new InitSwarm(new() { Id = "cluster" },
             new() { Id = new("first"), Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = "a:1" } })
         {
@@ -215,10 +215,5 @@ public sealed class SecurityTests
     {
         using var request = SigningRequest.Create();
         return await service.IssueAsync(new() { Csr = request.Der, Token = token, Address = "10.0.0.9:2377" }, Stop);
-    }
-
-    private sealed class StandingClock : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }
