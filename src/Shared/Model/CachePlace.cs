@@ -2,7 +2,7 @@ namespace Orchestrator.Shared.Model;
 
 public enum CacheKind
 {
-    /// <summary>An image that the daemon's host has.</summary>
+    /// <summary>An image that the daemon's host has, or the one that is being built (<c>type=inline</c>).</summary>
     Image,
 
     Registry,
@@ -36,10 +36,7 @@ public sealed record CachePlace(CacheKind Kind, string Name)
         return fields;
     }
 
-    /// <summary>
-    /// Null after a problem, and for <c>type=inline</c>: every image is such a cache, because its history has the key of each step.
-    /// Like BuildKit, this passes over unknown fields.
-    /// </summary>
+    /// <summary>Null: a problem was added, or there is nothing to read. Like BuildKit, this passes over unknown fields.</summary>
     /// <param name="flag"><see cref="From"/> or <see cref="To"/>.</param>
     public static CachePlace? Read(string flag, string? type, IReadOnlyDictionary<string, string> fields, ICollection<Problem> problems)
     {
@@ -47,7 +44,7 @@ public sealed record CachePlace(CacheKind Kind, string Name)
         var naming = type == "registry" ? "ref" : flag == To ? "dest" : "src";
         var (name, mode) = (fields.GetValueOrDefault(naming, ""), fields.GetValueOrDefault("mode", "min"));
         if (type == "inline")
-            return null;
+            return flag == To ? new(CacheKind.Image, "") : null;
         if (type is not ("registry" or "local"))
             problems.Add(new(flag, $"type={type} is not supported: the types are registry, local and inline"));
         else if (name.Length == 0)

@@ -58,6 +58,31 @@ public sealed class InstructionTests
     }
 
     [Fact]
+    public async Task For_the_classic_builder_an_env_wins_and_args_end_with_their_stage()
+    {
+        using var store = await StoreFixture.WithBusyboxAsync();
+        await store.BuildAsync(
+            "FROM busybox AS one\nARG A=1\nFROM one\nENV V=env\nARG V=arg\nRUN echo $A$V > /seen\n", new ChrootRunner(),
+            web with { IsClassic = true });
+        Assert.Equal("env\n", await store.InOverlayAsync("web", "cat $M/seen"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_image_that_is_to_be_reproduced_names_its_steps_only_on_request(bool isAsked)
+    {
+        using var store = await StoreFixture.StartAsync();
+        await store.BuildAsync("FROM scratch\nCOPY . /\n", new ChrootRunner(), web with
+        {
+            BuildArgs = web.BuildArgs.Add("SOURCE_DATE_EPOCH", "1"), CacheTo = isAsked ? [new(CacheKind.Image, "")] : [],
+        });
+        Assert.Equal(isAsked, (await store.Store.InspectAsync("web", default)).History[0].Step is not null);
+        await store.BuildAsync("FROM scratch\nCOPY . /\n", new ChrootRunner(), web with { CacheFrom = [new(CacheKind.Image, "web")] });
+        Assert.Equal(!isAsked, store.Text.Contains("names no steps", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Add_sends_the_password_of_a_url_and_does_not_show_it()
     {
         string? sent = null;

@@ -68,7 +68,7 @@ internal sealed class BuildCaches
         var fields = CachePlace.Fields(text);
         if (CachePlace.Read(flag, fields.GetValueOrDefault("type"), fields, problems) is not { } place)
             return;
-        if (place.Kind == CacheKind.Registry)
+        if (place.Kind != CacheKind.Folder)
         {
             Query.Add((flag, text));
             return;

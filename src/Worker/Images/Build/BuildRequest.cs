@@ -43,7 +43,9 @@ internal sealed record BuildRequest
     /// </summary>
     public ProvenanceWish? Provenance { get; init; }
 
-    /// <summary>The client expects Docker's classic builder, where VOLUME creates its directory. With BuildKit it does not.</summary>
+    /// <summary>
+    /// The client expects Docker's classic builder: VOLUME creates its directory, ENV wins over a later ARG, and no stage inherits ARGs.
+    /// </summary>
     public bool IsClassic { get; init; }
 
     /// <summary>Run every step, even if the cache has its result.</summary>

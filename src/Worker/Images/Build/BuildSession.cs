@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Orchestrator.Files.Archives;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
@@ -60,6 +61,12 @@ internal sealed record BuildSession
 
     /// <summary>The results of all steps so far by their keys, for <c>--cache-to</c>.</summary>
     internal ConcurrentDictionary<string, CachedStep> Results { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Whether the image has the keys of its steps. A key can differ although the files are the same, so an image that is to be reproduced
+    /// has them only on request.
+    /// </summary>
+    internal bool NamesSteps => Latest is null || Request.CacheTo.Any(place => place.Kind == CacheKind.Image);
 
     /// <summary>Where an instruction is, for error messages.</summary>
     internal string PlaceOf(Instruction instruction) => $"{Request.DockerfilePath}:{instruction.Line}";

@@ -50,7 +50,7 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
             if (unused.Count > 0)
                 Say(request)($"[Warning] One or more build-args [{string.Join(' ', unused)}] were not consumed\n");
             var image = await new ImageResult(content, request, started).WriteAsync(platforms.Built, context.Dockerfile, stop);
-            foreach (var place in request.CacheTo)
+            foreach (var place in request.CacheTo.Where(c => c.Kind != CacheKind.Image))
                 await caches.ExportAsync(place, session.Results, image, stop);
             return await FinishAsync(session, image, tags, stop);
         }

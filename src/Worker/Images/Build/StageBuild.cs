@@ -82,6 +82,8 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             state = await stages.FindAsync(name, stage, stage.From, platform);
         }
 
+        if (session.Request.IsClassic)
+            state = state with { Args = state.Args.Clear() };
         var triggers = state.Config.OnBuild ?? [];
         // As with BuildKit, every image has the variable PATH.
         var env = ConfigChanges.EnvOf(state.Config, "PATH") is null
@@ -117,6 +119,8 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     {
         foreach (var (name, value) in BuildArguments.Declared(step, Lookup))
         {
+            if (session.Request.IsClassic && ConfigChanges.EnvOf(state.Config, name) is not null)
+                continue;
             if ((session.Request.BuildArgs.GetValueOrDefault(name) ?? value ?? Global(name)) is { } given)
                 state = state with { Args = state.Args.SetItem(name, given) };
         }
@@ -175,8 +179,11 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             Author = prepared.Author ?? state.Author,
             Created = created,
             Layers = layer is { } made ? state.Layers.Add(made) : state.Layers,
-            History = state.History.Add(
-                new() { Created = created, CreatedBy = prepared.CreatedBy, EmptyLayer = layer is null ? true : null, Step = resultKey }),
+            History = state.History.Add(new()
+            {
+                Created = created, CreatedBy = prepared.CreatedBy, EmptyLayer = layer is null ? true : null,
+                Step = session.NamesSteps ? resultKey : null,
+            }),
         };
     }
 

@@ -120,7 +120,7 @@ public sealed class SolveTests
         };
         solve.Cache.Exports.Add(new TypedAttributes { Type = "local", Attributes = { ["dest"] = "out", ["mode"] = "max" } });
         Assert.Equal(
-            [new(CacheKind.Registry, "shop/cache"), new(CacheKind.Folder, "out") { HasAllStages = true }],
+            [new(CacheKind.Image, ""), new(CacheKind.Registry, "shop/cache"), new(CacheKind.Folder, "out") { HasAllStages = true }],
             SolveOutputs.Read(solve).Caches.ToList());
         solve.Cache.Exports.Add(new TypedAttributes { Type = "local", Attributes = { ["mode"] = "all" } });
         Assert.Equal(

@@ -13,17 +13,19 @@ internal sealed class CacheImports(CacheTransfers transfers, List<(CachePlace Pl
 {
     internal static async Task<CacheImports> OpenAsync(ImmutableArray<CachePlace> places, CacheTransfers transfers, CancellationToken stop)
     {
-        var caches = new List<(CachePlace, Dictionary<string, CachedStep>)>();
+        var caches = new List<(CachePlace Place, Dictionary<string, CachedStep> Steps)>();
         foreach (var place in places)
         {
             await transfers.TryAsync($"importing cache manifest from {place.Name}", async () =>
             {
-                if (place.Kind != CacheKind.Folder && transfers.Content.Catalog.State.ImageOf(place.Name) is { } here)
-                    caches.AddRange(here.Images.Select(image => (place, CacheDocument.Steps(image.Document, image.Layers))));
-                if (place.Kind == CacheKind.Image)
+                var here = place.Kind == CacheKind.Folder ? null : transfers.Content.Catalog.State.ImageOf(place.Name);
+                if (place.Kind == CacheKind.Image && here is null)
                     return;
-                foreach (var manifest in await transfers.ManifestsAsync(place, stop))
+                caches.AddRange((here?.Images ?? []).Select(image => (place, CacheDocument.Steps(image.Document, image.Layers))));
+                foreach (var manifest in place.Kind == CacheKind.Image ? [] : await transfers.ManifestsAsync(place, stop))
                     caches.Add((place, await StepsAsync(place, manifest, transfers, stop)));
+                if (!caches.Exists(cache => cache.Place == place && cache.Steps.Count > 0))
+                    throw ImageException.Bad("it names no steps of orch's builder");
             });
         }
 
@@ -47,9 +49,7 @@ internal sealed class CacheImports(CacheTransfers transfers, List<(CachePlace Pl
     {
         var manifest = RegistryAnswers.Parse(bytes, "the cache's manifest", OciContentJson.Default.OciManifest);
         var config = manifest.Config.Digest.Length > 0 ? await transfers.DocumentAsync(place, manifest.Config, stop) : "{}"u8.ToArray();
-        var steps = CacheDocument.Steps(
-            RegistryAnswers.Parse(config, "the cache's config", ImageJson.Default.ImageDocument), manifest.Layers);
-        return steps.Count > 0 ? steps : throw ImageException.Bad("it names no steps of orch's builder");
+        return CacheDocument.Steps(RegistryAnswers.Parse(config, "the cache's config", ImageJson.Default.ImageDocument), manifest.Layers);
     }
 
     private Task<bool> TryFetchAsync(CachePlace place, BuiltLayer layer, CancellationToken stop) =>
