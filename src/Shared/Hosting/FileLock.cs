@@ -13,4 +13,21 @@ public static class FileLock
 #pragma warning disable RS0030 // the one place that wants the lock
     public static FileStream Take(string path) => new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
 #pragma warning restore RS0030
+
+    /// <summary>As <see cref="Take"/>, but waits for another holder.</summary>
+    /// <exception cref="IOException">The lock is still held after that time, or the file cannot be opened.</exception>
+    public static async Task<FileStream> WaitAsync(string path, TimeSpan patience, TimeProvider time, CancellationToken stop)
+    {
+        for (var began = time.GetTimestamp(); ;)
+        {
+            try
+            {
+                return Take(path);
+            }
+            catch (IOException) when (File.Exists(path) && time.GetElapsedTime(began) < patience)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(20), time, stop);
+            }
+        }
+    }
 }

@@ -88,5 +88,10 @@ public sealed class ExportedCacheTests
         Assert.Equal(0, await RunsAsync());
         await File.WriteAllTextAsync($"{cache}/index.json", "{");
         Assert.Equal(2, await RunsAsync());
+
+        var failed = await host.OrchAsync(
+            "build", "--network", "none", "--cache-to", $"type=local,dest={cache}", "--cache-to", "127.0.0.1:1/away", context);
+        Assert.Contains("127.0.0.1:1", failed.Error, StringComparison.Ordinal);
+        Assert.Equal("busybox\n", (await host.OrchAsync("images", "--format", "{{.Repository}}")).Output);
     }
 }

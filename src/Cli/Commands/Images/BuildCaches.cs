@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Images;
@@ -6,7 +7,7 @@ namespace Orchestrator.Cli.Commands.Images;
 /// <c>--cache-from</c> and <c>--cache-to</c> of one build. The daemon calls registries itself. A folder to read goes with the context, and
 /// a cache for a folder comes back as an image with a temporary name.
 /// </summary>
-internal sealed class BuildCaches
+internal sealed class BuildCaches : IAsyncDisposable
 {
     private readonly Invocation call;
     private readonly List<(string Image, CacheFolder Folder, bool IsOptional)> exports = [];
@@ -33,27 +34,36 @@ internal sealed class BuildCaches
     /// <summary>The folders to send, by their names in the request.</summary>
     internal Dictionary<string, string> Folders { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Moves the new caches from the daemon into their folders, after the build has succeeded.</summary>
+    /// <summary>Copies the new caches from the daemon into their folders, after the build has succeeded.</summary>
     internal async Task SaveAsync(CancellationToken stop)
     {
-        try
+        foreach (var (image, folder, isOptional) in exports)
+            await SaveAsync(image, folder, isOptional, stop);
+    }
+
+    /// <summary>Removes the temporary images, also after a build that has failed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var (image, _, _) in exports)
         {
-            foreach (var (image, folder, isOptional) in exports)
-                await SaveAsync(image, folder, isOptional, stop);
-        }
-        finally
-        {
-            foreach (var (image, _, _) in exports)
+            try
+            {
                 await call.Client.SendAsync(HttpMethod.Delete, $"/images/{image}", CancellationToken.None);
+            }
+            catch (EngineException e) when (e.Status == 404)
+            {
+                // The build ended before it had made this cache.
+            }
         }
     }
 
     private async Task SaveAsync(string image, CacheFolder folder, bool isOptional, CancellationToken stop)
     {
-        using var response = await call.Client.OpenAsync(HttpMethod.Get, $"/images/get?names={image}", null, stop);
-        await using var archive = await response.Content.ReadAsStreamAsync(stop);
         try
         {
+            await using var alone = await folder.LockAsync(call.Shell.Time, stop);
+            using var response = await call.Client.OpenAsync(HttpMethod.Get, $"/images/get?names={image}", null, stop);
+            await using var archive = await response.Content.ReadAsStreamAsync(stop);
             await Task.Run(() => folder.Add(archive, stop), stop);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

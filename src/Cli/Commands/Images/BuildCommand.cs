@@ -62,7 +62,7 @@ internal static class BuildCommand
             // With an archive on standard output, the progress must not be there.
             var usesOutput = results.Exists(r => r is { Destination: null, KeepsImage: false });
             var says = isQuiet ? TextWriter.Null : usesOutput ? shell.Error : shell.Out;
-            var caches = extras.Caches(call);
+            await using var caches = extras.Caches(call);
             var source = await BuildSource.FindAsync(call, wish, extras.Inputs(call, caches), call.Get(compress), stop);
             using var body = source.Body;
             var id = await SendAsync(call, wish, source, [.. settings.Query(call), .. caches.Query], says, stop);

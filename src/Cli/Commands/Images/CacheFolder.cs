@@ -21,10 +21,16 @@ internal sealed record CacheFolder(string Root, string Tag)
     /// <summary>The digest of the tag's manifest; null: the folder does not have the tag.</summary>
     internal string? Find() => Descriptors(Index).Find(HasTag)?["digest"]?.ToString();
 
+    /// <summary>Waits until no other build writes here, which could lose this tag or delete its new blobs.</summary>
+    internal Task<FileStream> LockAsync(TimeProvider time, CancellationToken stop)
+    {
+        Directory.CreateDirectory(Path.Combine(Root, Blobs));
+        return FileLock.WaitAsync(Path.Combine(Root, "orch.lock"), TimeSpan.FromMinutes(10), time, stop);
+    }
+
     /// <summary>Stores the cache of a saved image. The index is replaced last, so a broken transfer leaves the former cache.</summary>
     internal void Add(Stream archive, CancellationToken stop)
     {
-        Directory.CreateDirectory(Path.Combine(Root, Blobs));
         var tar = new TarScanner(archive);
         JsonNode? added = null;
         while (tar.Next() is { } entry)

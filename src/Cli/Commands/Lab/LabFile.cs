@@ -56,22 +56,14 @@ internal sealed class LabFile : IDisposable
     private static async Task<FileStream> HoldAsync(LabPlace place, TimeProvider time, CancellationToken stop)
     {
         Directory.CreateDirectory(place.Root);
-        var began = time.GetTimestamp();
-        while (true)
+        try
         {
-            try
-            {
-                return FileLock.Take(place.LockFile);
-            }
-            catch (IOException) when (File.Exists(place.LockFile) && time.GetElapsedTime(began) < Timeout)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(20), time, stop);
-            }
-            catch (IOException e) when (File.Exists(place.LockFile))
-            {
-                throw new CommandException(
-                    $"another 'orch lab' command has been changing lab '{place.Name}' for {Timeout.TotalMinutes:F0} minutes: {e.Message}");
-            }
+            return await FileLock.WaitAsync(place.LockFile, Timeout, time, stop);
+        }
+        catch (IOException e) when (File.Exists(place.LockFile))
+        {
+            throw new CommandException(
+                $"another 'orch lab' command has been changing lab '{place.Name}' for {Timeout.TotalMinutes:F0} minutes: {e.Message}");
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class CacheTransfers(Registries registries, IBuildClient client,
             await events.RunAsync(title, title, transfer);
             return true;
         }
-        catch (ImageException e)
+        catch (Exception e) when (e is ImageException or IOException)
         {
             say($"[Warning] {title} failed: {e.Message}\n");
             return false;
