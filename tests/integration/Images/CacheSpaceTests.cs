@@ -12,7 +12,8 @@ public sealed class CacheSpaceTests
         async Task<int> RunsAsync(string name)
         {
             var runner = new ChrootRunner();
-            await store.BuildAsync($"FROM busybox\nRUN truncate -s 1M /{name}\n", runner, new() { Context = Stream.Null, Tags = [name] });
+            await store.BuildAsync(
+                $"FROM busybox\nRUN truncate -s 1M /{name}\nUSER 1\n", runner, new() { Context = Stream.Null, Tags = [name] });
             return runner.Runs;
         }
 
@@ -23,5 +24,6 @@ public sealed class CacheSpaceTests
         Assert.Equal(0, await store.Store.TrimBuildCacheAsync(default, default));
         Assert.InRange(await store.Store.TrimBuildCacheAsync(new(0, 1_500_000, 0), default), 1 << 20, 1_500_000);
         Assert.Equal((0, 1, 0), (await RunsAsync("image"), await RunsAsync("older"), await RunsAsync("newer")));
+        Assert.Equal(4, store.Store.Count); // the image has kept its ID
     }
 }

@@ -105,9 +105,9 @@ internal sealed class BuildCache(string root, TimeProvider time)
         steps[key] = step with { Used = time.GetUtcNow() };
     }
 
-    internal void Clear(Func<CachedStep, bool> goes)
+    internal void Clear(Func<string, CachedStep, bool> goes)
     {
-        foreach (var key in steps.Where(step => goes(step.Value)).Select(step => step.Key))
+        foreach (var key in steps.Where(step => goes(step.Key, step.Value)).Select(step => step.Key))
         {
             if (steps.TryRemove(key, out _))
                 File.Delete(PathOf(key));

@@ -17,9 +17,9 @@ public readonly record struct CacheLimits(long Reserved, long Most, long Free)
     internal DateTimeOffset Until(IReadOnlyCollection<CacheEntry> cache, long available)
     {
         var own = cache.Where(e => !e.IsShared).OrderByDescending(e => e.Used).ToList();
-        var most = Most > 0 || Reserved > 0 ? Most : long.MaxValue;
+        var most = Most == 0 && Free > 0 ? long.MaxValue : Most;
         if (Free > available)
-            most = Math.Min(most > 0 ? most : long.MaxValue, own.Sum(e => e.Size) - (Free - available));
+            most = Math.Min(most, own.Sum(e => e.Size) - (Free - available));
         var left = Math.Max(most, Reserved);
         foreach (var entry in own)
         {

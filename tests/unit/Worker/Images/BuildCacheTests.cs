@@ -20,10 +20,10 @@ public sealed class BuildCacheTests : IDisposable
         clock.Now += TimeSpan.FromHours(1);
         Assert.NotNull(cache.Find("used"));
         cache = Open();
-        cache.Clear(step => step.Used <= begin);
+        cache.Clear((_, step) => step.Used <= begin);
         Assert.Null(cache.Find("old"));
         Assert.Equal(begin, cache.Find("used")?.Created);
-        cache.Clear(step => step.Used <= clock.Now);
+        cache.Clear((_, step) => step.Used <= clock.Now);
         Assert.Empty(Directory.GetFiles(root));
     }
 

@@ -16,6 +16,7 @@ public sealed class CacheLimitsTests
     [InlineData(0, 29, 0, 100, 3)]
     [InlineData(50, 29, 0, 100, 1)]
     [InlineData(0, 0, 100, 100, 0)]
+    [InlineData(30, 0, 100, 100, 0)]
     [InlineData(0, 0, 101, 100, 1)]
     [InlineData(0, 0, 111, 100, 2)]
     [InlineData(0, 30, 101, 100, 2)]

@@ -8,7 +8,7 @@ internal sealed class CacheSpace(ImageContent content)
     /// <summary>The oldest step first.</summary>
     internal IReadOnlyList<CacheEntry> List()
     {
-        var shared = LayersOfImages();
+        var shared = PartsOfImages();
         CacheEntry Step(string key, CachedStep step) =>
             new(key, "regular", "", content.Layers.SizeOf(step.DiffId!))
             {
@@ -30,7 +30,7 @@ internal sealed class CacheSpace(ImageContent content)
 
     /// <summary>
     /// Removes the entries that no build uses and that were last used until then. Returns the freed bytes. With limits, it removes only as
-    /// much as they demand: the least recently used entry first, and no step whose layer an image has.
+    /// much as they demand: the least recently used entry first, and no step that an image has.
     /// </summary>
     internal long Prune(DateTimeOffset until, CacheLimits limits)
     {
@@ -40,10 +40,10 @@ internal sealed class CacheSpace(ImageContent content)
             var fitting = limits.Until(List(), new DriveInfo(content.Blobs.Root).AvailableFreeSpace);
             if (fitting == DateTimeOffset.MinValue)
                 return 0;
-            (until, staying) = (fitting < until ? fitting : until, LayersOfImages());
+            (until, staying) = (fitting < until ? fitting : until, PartsOfImages());
         }
 
-        content.Cache.Clear(step => step.Used <= until && !staying.Contains(step.DiffId ?? ""));
+        content.Cache.Clear((key, step) => step.Used <= until && !staying.Contains(key) && !staying.Contains(step.DiffId ?? ""));
         return content.Contexts.Clear(until) + content.CacheMounts.Clear(until) + content.Collect();
     }
 
@@ -55,6 +55,8 @@ internal sealed class CacheSpace(ImageContent content)
         return limits == default ? 0 : Prune(DateTimeOffset.MaxValue, limits); // some file systems do not report a size
     }
 
-    private HashSet<string> LayersOfImages() =>
-        content.Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds).ToHashSet(StringComparer.Ordinal);
+    /// <summary>Diff IDs and keys of steps. Without a step's time, the same build would give an image with another ID.</summary>
+    private HashSet<string> PartsOfImages() => content.Catalog.State.Images.Values.SelectMany(i => i.Images)
+        .SelectMany(i => i.Document.Rootfs.DiffIds.Concat((i.Document.History ?? []).Select(entry => entry?.Step).OfType<string>()))
+        .ToHashSet(StringComparer.Ordinal);
 }
