@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
@@ -12,9 +13,11 @@ internal sealed record BranchWork(
     Func<string, CancellationToken, Task<string>> HeadAsync,
     Func<BuildWatch, string, CancellationToken, Task<(string State, string Log)>> BuildAsync);
 
-/// <summary>Builds the watched branches that this manager looks after when they move. No watch waits for another.</summary>
+/// <summary>Builds the watched branches that this manager looks after when they move. A few builds run at the same time.</summary>
 internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> managers, BranchWork branches, TimeProvider time, ILogger log)
 {
+    private const int MostBuilds = 3;
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(15);
 
     /// <summary>How often a build looks whether it is still wanted.</summary>
@@ -25,6 +28,9 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
 
     /// <summary>The looks and builds in progress, by config.</summary>
     private readonly Dictionary<string, Task> busy = new(StringComparer.Ordinal);
+
+    /// <summary>The tags being built. A push and a deploy go by the tag, so two builds must not share one.</summary>
+    private ImmutableHashSet<string> building = [];
 
     private readonly LoopWork work = new("watched branches", time, log);
 
@@ -88,6 +94,20 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
             return;
         }
 
+        if (!ImmutableInterlocked.Update(ref building, tags => tags.Count < MostBuilds ? tags.Add(watch.Tag) : tags))
+            return; // a later turn builds it
+        try
+        {
+            await BuildAndTellAsync(config, watch, head, stop);
+        }
+        finally
+        {
+            ImmutableInterlocked.Update(ref building, tags => tags.Remove(watch.Tag));
+        }
+    }
+
+    private async Task BuildAndTellAsync(Config config, BuildWatch watch, string head, CancellationToken stop)
+    {
         var begun = watch with { Builder = managers().Self.Value, State = $"building {Short(head)}", Log = "" };
         if (await TellAsync(config, begun, stop) is not { } version)
             return; // somebody has changed or removed the watch

@@ -79,17 +79,20 @@ public sealed class BuildWatchTests
         Assert.Equal(("", "pushed c0ffee", "last line"), (Watch.Problem, Watch.State, Watch.Log));
     }
 
-    [Fact]
-    public async Task A_build_that_hangs_holds_up_no_other_watch()
+    [Theory]
+    [InlineData("shop", 1)]
+    [InlineData("a b c", 3)]
+    public async Task A_build_that_hangs_leaves_room_for_two_more_with_other_tags(string tags, int builds)
     {
         using var stop = new CancellationTokenSource();
         var loop = Loop(1);
         var first = Assert.Single(loop.Begin(stop.Token));
-        cluster.Do(new CreateConfig("c2", (Watch with { Name = "other" }).ToConfig()) { At = Scene.Start });
-        var second = Assert.Single(loop.Begin(stop.Token));
-        Assert.Equal(["node-1", "node-1"], begun);
+        foreach (var tag in tags.Split(' '))
+            cluster.Do(new CreateConfig(tag, (Watch with { Name = $"other-{tag}", Tag = tag }).ToConfig()) { At = Scene.Start });
+        var others = loop.Begin(stop.Token);
+        Assert.Equal(builds, begun.Count);
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(first, second));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll([first, .. others]));
     }
 
     private Task TurnAsync(int node) => Task.WhenAll(Loop(node).Begin(default));
