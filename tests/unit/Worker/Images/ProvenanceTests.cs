@@ -65,7 +65,7 @@ public sealed class ProvenanceTests
     private static JsonNode Write(ProvenanceWish wish)
     {
         var materials = new BuildMaterials();
-        materials.Add(new Material("https://a.example/x.git#main", "sha1", "c0ffee"));
+        materials.Add(new Material("https://eve:hunter2@a.example/x.git#main", "sha1", "c0ffee"));
         materials.Add(RunMount.Parse("type=secret,id=npm"));
         return JsonNode.Parse(Provenance.Write(
             new()

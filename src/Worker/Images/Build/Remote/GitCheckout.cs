@@ -95,7 +95,7 @@ internal static class GitCheckout
             await git.WaitForExitAsync(stop);
             return git.ExitCode == 0
                 ? await output
-                : throw ImageException.Invalid($"git {arguments[0]} of {source.Url} failed: {(await errors).Trim()}");
+                : throw ImageException.Invalid($"git {arguments[0]} of {RemoteSource.Shown(source.Url)} failed: {(await errors).Trim()}");
         }
         catch (OperationCanceledException)
         {

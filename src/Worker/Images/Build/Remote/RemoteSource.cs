@@ -24,6 +24,12 @@ internal sealed record RemoteSource(string Url, bool IsGit)
 
     public bool HasSubmodules { get; init; } = true;
 
+    /// <summary>A URL without the password or token before its host, for messages and statements.</summary>
+    internal static string Shown(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var address) && address is { Scheme: "http" or "https", UserInfo.Length: > 0 }
+            ? address.GetComponents(UriComponents.AbsoluteUri & ~UriComponents.UserInfo, UriFormat.UriEscaped)
+            : url;
+
     /// <summary>The name of a downloaded file, as BuildKit chooses it.</summary>
     internal string FileName => Uri.TryCreate(Url, UriKind.Absolute, out var uri)
         && Path.GetFileName(Uri.UnescapeDataString(uri.AbsolutePath)) is { Length: > 0 } name and not ("." or "..")

@@ -29,7 +29,7 @@ internal static class WebFile
             {
                 var login = Uri.UnescapeDataString(address.UserInfo) + (address.UserInfo.Contains(':') ? "" : ":");
                 client.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
-                url = address.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped); // messages do not show the password
+                url = RemoteSource.Shown(url);
             }
 
             using var response = await client.GetAsync(address, HttpCompletionOption.ResponseHeadersRead, stop);

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Build.Mounts;
+using Orchestrator.Worker.Images.Build.Remote;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build.Results;
@@ -74,7 +75,7 @@ internal static class Provenance
         foreach (var material in materials)
         {
             json.WriteStartObject();
-            json.WriteString("uri", material.Uri);
+            json.WriteString("uri", RemoteSource.Shown(material.Uri));
             WriteDigest(json, material.Algorithm, material.Hex);
             json.WriteEndObject();
         }
@@ -89,7 +90,7 @@ internal static class Provenance
         json.WriteStartObject("configSource");
         if (request.Remote is { } remote)
         {
-            json.WriteString("uri", remote);
+            json.WriteString("uri", RemoteSource.Shown(remote));
             if (facts.Materials.All.FirstOrDefault(m => m.Uri == remote) is { Uri: not null } source)
                 WriteDigest(json, source.Algorithm, source.Hex);
         }
