@@ -118,6 +118,9 @@ public sealed record ImageRootFs
 public sealed record ImageMetadata
 {
     public DateTimeOffset LastTagTime { get; init; }
+
+    /// <summary>orch's own: the image got a name on this host, but not by a build. Otherwise it is left out.</summary>
+    public bool? NotBuiltHere { get; init; }
 }
 
 /// <summary>One line of the answer of <c>DELETE /images/{name}</c>.</summary>

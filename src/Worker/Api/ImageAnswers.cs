@@ -37,7 +37,7 @@ internal static class ImageAnswers
         Variant = string.IsNullOrEmpty(image.Variant) ? null : image.Variant,
         Size = image.Size,
         VirtualSize = VirtualSize(image, version),
-        Metadata = new ImageMetadata { LastTagTime = image.Tagged ?? default },
+        Metadata = new ImageMetadata { LastTagTime = image.Tagged ?? default, NotBuiltHere = image.NotBuiltHere ? true : null },
         RootFs = new ImageRootFs { Layers = image.DiffIds },
         Config = Config(image.Config),
         ContainerConfig = version.CompareTo(NoContainerConfig) < 0 ? new() : null, // images do not say which container they were made from

@@ -21,7 +21,7 @@ internal sealed class ContainerCommit(ImageContent content)
             scope.Add(blob);
         var image = await Task.Run(() => Write(request, config, below, scope, stop), stop);
         await content.UnpackAsync(image, scope, stop);
-        await Task.Run(() => content.Publish([(image, names)], content.Now), stop);
+        await Task.Run(() => content.Publish([(image with { NotBuiltHere = true }, names)], content.Now), stop);
         content.Tell("commit", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
         return image.Id;
     }

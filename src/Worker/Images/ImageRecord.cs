@@ -28,6 +28,9 @@ public sealed record ImageRecord
     /// <summary>When the image last got a name on this host; null: its names came with it from a registry or an archive.</summary>
     public DateTimeOffset? Tagged { get; init; }
 
+    /// <summary>It has been <see cref="Tagged"/> here, but not built.</summary>
+    public bool NotBuiltHere { get; init; }
+
     /// <summary>Bytes of the layers unpacked, as Docker counts: sum of regular files' lengths.</summary>
     public long Size { get; init; }
 

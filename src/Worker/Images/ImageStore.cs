@@ -221,8 +221,12 @@ public sealed class ImageStore : IImageLayers, IDisposable
         await Task.Run(
             () => content.Catalog.Update(state =>
                 state.ImageOf(source) is { } found
-                    ? new CatalogState(
-                        state.Names.SetItem(name.Canonical, found.Id), state.Images.SetItem(found.Id, found with { Tagged = content.Now }))
+                    ? new CatalogState(state.Names.SetItem(name.Canonical, found.Id), state.Images.SetItem(found.Id, found with
+                    {
+                        Tagged = content.Now,
+                        // Names without a time came with the image.
+                        NotBuiltHere = found.NotBuiltHere || (found.Tagged is null && state.Names.ContainsValue(found.Id)),
+                    }))
                     : throw ImageException.NotFound(source)),
             stop);
         content.Tell("tag", content.Catalog.State.Names[name.Canonical], name.Familiar);

@@ -9,6 +9,17 @@ namespace Orchestrator.Tests.Integration.Images;
 public sealed class LoadTests
 {
     [Fact]
+    public async Task Another_name_does_not_make_a_loaded_image_a_built_one()
+    {
+        using var store = await StoreFixture.WithBusyboxAsync();
+        await store.Store.TagAsync("busybox", "loaded", default);
+        await store.Store.TagAsync(await store.BuildAsync("FROM busybox\nUSER 1\n", new ChrootRunner()), "built", default);
+        await store.RestartAsync();
+        Assert.True((await store.Store.InspectAsync("loaded", default)).NotBuiltHere);
+        Assert.False((await store.Store.InspectAsync("built", default)).NotBuiltHere);
+    }
+
+    [Fact]
     public async Task A_loaded_image_is_found_by_every_kind_of_name()
     {
         using var store = await StoreFixture.StartAsync();

@@ -97,13 +97,13 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     }
 
     /// <summary>
-    /// Whether a deploy builds an image that this host has: one that got its name here, and whose Dockerfile is here. An image from a
+    /// Whether a deploy builds an image that this host has: one that was built here, and whose Dockerfile is here. An image from a
     /// registry or an archive is used as it is. The build cache makes the build of an unchanged image short, and the result is the same
     /// image.
     /// </summary>
     private static bool IsBuiltAgain(ComposeService service, ComposeBuild build, ImageInspect here) =>
         service.Pull == PullPolicy.Unsaid && here.Metadata.LastTagTime > default(DateTimeOffset) && build.Obstacles.Count == 0
-        && File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile"));
+        && here.Metadata.NotBuiltHere != true && File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile"));
 
     private async Task<bool> IsInRegistryAsync(string image, PullPolicy policy, CancellationToken stop)
     {

@@ -19,7 +19,7 @@ internal sealed class RootfsImporter(ImageContent content, OciPlatform platform)
         using var spool = await Spool.ReceiveAsync(rootfs, content.Blobs, "the root file system", stop);
         var image = await Task.Run(() => Write(spool, config, message, scope), stop);
         await content.UnpackAsync(image, scope, stop);
-        await Task.Run(() => content.Publish([(image, names)], content.Now), stop);
+        await Task.Run(() => content.Publish([(image with { NotBuiltHere = true }, names)], content.Now), stop);
         content.Tell("import", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
         return image.Id;
     }

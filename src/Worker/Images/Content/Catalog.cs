@@ -34,6 +34,7 @@ internal sealed class Catalog(BlobStore blobs, SetAside unreadable)
                 var image = Read(descriptor with { Annotations = null }) with
                 {
                     Tagged = TimeOf(descriptor.Annotations?.GetValueOrDefault(Annotations.Tagged)),
+                    NotBuiltHere = descriptor.Annotations?.ContainsKey(Annotations.NotBuiltHere) == true,
                 };
                 images.TryAdd(image.Id, image);
                 if (name is not null)

@@ -15,6 +15,9 @@ internal sealed record StoredImage(string Id, Descriptor Manifest, ImmutableArra
     /// </summary>
     internal DateTimeOffset? Tagged { get; init; }
 
+    /// <summary>It has been <see cref="Tagged"/> here, but comes from a registry, an archive or a container.</summary>
+    internal bool NotBuiltHere { get; init; }
+
     /// <summary>
     /// The images of an index, each for its platform, and the statements about them. Empty: this is one image. In everything else, an index
     /// equals the one of its images that this host runs, or the first if it runs none.
@@ -95,6 +98,7 @@ internal sealed record CatalogState(
         {
             Annotations = Images[n.Value].Tagged is { } tagged
                 ? Name(n.Key).Add(Annotations.Tagged, tagged.ToString("O", CultureInfo.InvariantCulture))
+                    .AddRange(Images[n.Value].NotBuiltHere ? [new(Annotations.NotBuiltHere, "true")] : [])
                 : Name(n.Key),
         });
         var used = Names.Values.ToHashSet(StringComparer.Ordinal);

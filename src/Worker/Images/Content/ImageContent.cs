@@ -126,7 +126,8 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
             {
                 var known = all.GetValueOrDefault(image.Id);
                 if (known is null || (tagged is not null && !references.IsEmpty))
-                    all = all.SetItem(image.Id, (known ?? image) with { Tagged = references.IsEmpty ? null : tagged });
+                    all = all.SetItem(
+                        image.Id, (known ?? image) with { Tagged = references.IsEmpty ? null : tagged, NotBuiltHere = image.NotBuiltHere });
                 names = names.SetItems(references.Select(r => KeyValuePair.Create(r.Canonical, image.Id)));
             }
             return names == state.Names && all == state.Images ? state : new(names, all);
@@ -213,6 +214,7 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
             Comment = document.Comment ?? "",
             Created = document.Created,
             Tagged = image.Tagged,
+            NotBuiltHere = image.NotBuiltHere,
             Size = document.Rootfs.DiffIds.Sum(Layers.SizeOf),
             DiffIds = document.Rootfs.DiffIds,
             History = document.History ?? [],

@@ -31,6 +31,7 @@ internal static class Annotations
 
     /// <summary>orch's own, in the index of a host's images.</summary>
     internal const string Tagged = "orch.image.tagged";
+    internal const string NotBuiltHere = "orch.image.not-built-here";
 }
 
 /// <summary>image-spec descriptor.md.</summary>

@@ -7,6 +7,7 @@ public sealed class StackImageTests
     private const string Distribution = $$"""{"Descriptor":{"MediaType":"m","Digest":"{{Digest}}","Size":1},"Platforms":[]}""";
     private const string Nowhere = """{"message":"no such image"}""";
     private const string BuiltHere = """{"Id":"sha256:0","Metadata":{"LastTagTime":"2026-01-01T00:00:00Z"}}""";
+    private const string Renamed = """{"Id":"sha256:0","Metadata":{"LastTagTime":"2026-01-01T00:00:00Z","NotBuiltHere":true}}""";
     private const string Loaded = """{"Id":"sha256:0","Metadata":{"LastTagTime":"0001-01-01T00:00:00Z"}}""";
 
     [Fact]
@@ -33,6 +34,7 @@ public sealed class StackImageTests
     [InlineData("image: shop:1, build: ., pull_policy: never", Nowhere)]
     [InlineData("image: shop:1, build: .", BuiltHere)]
     [InlineData("image: shop:1, build: ., pull_policy: build", Loaded)]
+    [InlineData("image: shop:1, build: .", Renamed, false)]
     [InlineData("image: shop:1, build: .", Loaded, false)]
     [InlineData("image: shop:1, build: ., pull_policy: missing", BuiltHere, false)]
     [InlineData("image: shop:1, build: {context: ., dockerfile: Elsewhere}", BuiltHere, false)]
