@@ -44,10 +44,12 @@ publish() {
         options=(-p:PublishAot=false --self-contained false)
     fi
     rm -rf "$out"
-    # Without the analyzers, which ./test runs: a user who wants to run orch need not wait for them. Each kind has its own folder for the compiler's files,
-    # so that both can be built at the same time.
+    # A user who wants to run orch need not wait for the analyzers. ./test has run them already, and a build without them would make its next run
+    # compile everything again.
+    [ -n "${ORCH_ANALYZED-}" ] || options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
+    # Each kind has its own folder for the compiler's files, so that both can be built at the same time.
     if ! dotnet publish "$root/src/Cli/Cli.csproj" -c Release -o "$out" -p:UseArtifactsOutput=true -p:ArtifactsPath="$root/build/$1.parts" -v quiet -nologo \
-        -p:NuGetAudit=false -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false "${options[@]}" >"$log" 2>&1 </dev/null; then
+        -p:NuGetAudit=false "${options[@]}" >"$log" 2>&1 </dev/null; then
         cat "$log" >&2
         say "the build failed; its output is above and in $log"
         exit 1
