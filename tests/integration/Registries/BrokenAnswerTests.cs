@@ -33,7 +33,9 @@ public sealed class BrokenAnswerTests
     public async Task A_manifest_that_breaks_off_names_registry_and_image()
     {
         await using var registry = Answering(call => FaultyRegistry.CutAsync(call, new byte[500], 50));
-        Assert.Contains($"failed while sending manifest for {registry.Image}", await registry.RefusalAsync(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"registry {registry.Address} at http://{registry.Address}/ failed while sending manifest for {registry.Image}",
+            await registry.RefusalAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ internal sealed record RegistryCall(
             {
                 failures.Add(e.Message);
             }
-            catch (ImageException e) when (e.Fault == ImageFault.Unreachable && failures.Count > 0)
+            catch (ImageException e) when (e.Fault == ImageFault.Unreachable && failures.Count > 0 && !session.HasAnswered)
             {
                 throw new ImageException(e.Fault, string.Join("; ", failures.Append(e.Message)), e);
             }

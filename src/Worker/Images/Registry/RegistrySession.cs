@@ -41,6 +41,9 @@ internal sealed partial class RegistrySession : IDisposable
 
     internal RegistryEndpoint Endpoint { get; }
 
+    /// <summary>Whether the endpoint has answered any call.</summary>
+    internal bool HasAnswered { get; private set; }
+
     public void Dispose()
     {
         http.Dispose();
@@ -109,6 +112,7 @@ internal sealed partial class RegistrySession : IDisposable
             if (method == HttpMethod.Get)
                 request.Content = null; // a redirect can turn an upload into a question
             var response = await AnswerAsync(request, stop);
+            HasAnswered = true;
             if (RedirectPlan.Next(method, address, response.StatusCode, response.Headers.Location) is not { } next)
                 return (response, ownProof);
             response.Dispose();
