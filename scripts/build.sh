@@ -4,6 +4,9 @@
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the same in one file for arm64 hosts, on any machine
 
+# The compiler runs too briefly to gain from profiling itself, which costs it a third of its time.
+export DOTNET_TieredPGO=0
+
 # A digest of the names, sizes and times of all files from which the binary is built. It also changes when a file is deleted.
 fingerprint() {
     (cd "$root" && find src packaging examples/stacks/hello.yml examples/images/hello Directory.Build.props Directory.Packages.props BannedSymbols.txt .editorconfig \
