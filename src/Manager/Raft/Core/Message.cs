@@ -66,6 +66,12 @@ public sealed record Message
     internal bool Transfer { get; init; }
 
     /// <summary>
+    /// The append only carries the commit index, so the leader needs an answer only if it is rejected. Releases before 0.10.0 always
+    /// answer.
+    /// </summary>
+    internal bool Notice { get; init; }
+
+    /// <summary>
     /// In a heartbeat and its answer: the round that confirms reads, or zero. In messages about reads: the newest of the follower's reads
     /// that is covered.
     /// </summary>

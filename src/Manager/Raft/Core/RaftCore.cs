@@ -222,7 +222,8 @@ internal sealed partial class RaftCore
         log.Merge(m.Entries);
         var lastNew = m.LogIndex + (ulong)m.Entries.Count;
         log.CommitTo(Math.Min(m.Commit, lastNew));
-        Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = lastNew });
+        if (!m.Notice)
+            Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = lastNew });
     }
 
     private void OnSnapshot(Message m)

@@ -58,7 +58,7 @@ internal sealed class Replication
     }
 
     /// <summary>Some followers are no longer members.</summary>
-    internal bool HasStrangers => followers.Keys.Any(p => !log.Membership.Peers.Contains(p));
+    internal bool HasStrangers => followers.Keys.Any(p => !log.Membership.IsMember(p));
 
     internal void ForgetStrangers()
     {
@@ -120,7 +120,7 @@ internal sealed class Replication
         foreach (var (peer, follower) in followers)
         {
             if (commitNews && follower.MaySend && follower.Next > log.Last)
-                SendAppend(peer, follower); // no entries are due that would carry it
+                SendCommit(peer, follower); // no entries are due that would carry it
             while (follower.MaySend && follower.Next <= log.Last)
                 SendAppend(peer, follower);
         }
@@ -145,6 +145,21 @@ internal sealed class Replication
             Kind = MessageKind.Append, To = peer, LogIndex = previous, LogTerm = term, Entries = entries, Commit = log.Commit,
         });
         follower.Sent(entries.Count > 0 ? entries[^1].Index : previous, entries);
+    }
+
+    /// <summary>A follower that is probed has to answer. Another one would only repeat its answer to the last entries.</summary>
+    private void SendCommit(PeerId peer, Progress follower)
+    {
+        if (follower.Pace != Pace.Replicate || log.TermAt(log.Last) is not { } term)
+        {
+            SendAppend(peer, follower);
+            return;
+        }
+
+        outbox.Send(new()
+        {
+            Kind = MessageKind.Append, To = peer, LogIndex = log.Last, LogTerm = term, Commit = log.Commit, Notice = true,
+        });
     }
 
     /// <summary>Sends the pieces of a snapshot again whose answers have not come.</summary>

@@ -15,11 +15,12 @@ internal sealed class MessageCodec : RpcCodec<Message>
     internal static readonly MessageCodec Instance = new();
 
     private const byte Version = 3;
-    private const byte Rejects = 1, Transfers = 2, HasSnapshot = 4;
+    private const byte Rejects = 1, Transfers = 2, HasSnapshot = 4, Notices = 8;
 
     public override void Write(Message value, IBufferWriter<byte> target)
     {
-        var flags = (value.Reject ? Rejects : 0) | (value.Transfer ? Transfers : 0) | (value.Snapshot is null ? 0 : HasSnapshot);
+        var flags = (value.Reject ? Rejects : 0) | (value.Transfer ? Transfers : 0) | (value.Snapshot is null ? 0 : HasSnapshot)
+            | (value.Notice ? Notices : 0);
         target.Write([Version, (byte)value.Kind, (byte)flags]);
         Number(target, value.From.Value);
         Number(target, value.To.Value);
@@ -68,6 +69,7 @@ internal sealed class MessageCodec : RpcCodec<Message>
             Kind = kind,
             Reject = (flags & Rejects) != 0,
             Transfer = (flags & Transfers) != 0,
+            Notice = (flags & Notices) != 0,
             From = new(Number(ref reader)),
             To = new(Number(ref reader)),
             Term = Number(ref reader),

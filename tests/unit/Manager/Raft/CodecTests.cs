@@ -11,7 +11,7 @@ public sealed class CodecTests
     {
         Kind = MessageKind.Snapshot, From = new(1), To = new(ulong.MaxValue), Term = 300, LogIndex = 1 << 20, LogTerm = 2,
         Commit = 127, Hint = 128,
-        HintTerm = 3, Reject = true, Transfer = true,
+        HintTerm = 3, Reject = true, Transfer = true, Notice = true,
         Entries = [new(5, 2, EntryKind.Command, "text"u8.ToArray()), new(6, 3, EntryKind.Empty, default)],
         Snapshot = new(9, 3, new([new(1), new(2)], [new(2), new(3)], [new(4)])), SnapshotData = "state"u8.ToArray(),
         Context = 1ul << 60, Silent = [new(3), new(5)], Offset = 262144, Length = long.MaxValue, Digest = "digest"u8.ToArray(),
@@ -22,7 +22,7 @@ public sealed class CodecTests
     {
         var back = MessageCodec.Instance.Read(new(Bytes(Full)));
         Assert.Equal(Bytes(Full), Bytes(back));
-        Assert.Equal((Full.To, Full.LogIndex, true, true), (back.To, back.LogIndex, back.Reject, back.Transfer));
+        Assert.Equal((Full.To, Full.LogIndex, true, true, true), (back.To, back.LogIndex, back.Reject, back.Transfer, back.Notice));
         Assert.Equal("text"u8, back.Entries[0].Data.Span);
         Assert.Equal((Full.Context, Full.Offset, Full.Length), (back.Context, back.Offset, back.Length));
         Assert.Equal([new PeerId(3), new PeerId(5)], back.Silent);
