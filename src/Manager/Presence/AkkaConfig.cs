@@ -18,7 +18,7 @@ internal static class AkkaConfig
             serializers.json = "Orchestrator.Manager.Presence.NoSerializer, Orchestrator.Manager"
             serialization-identifiers."Orchestrator.Manager.Presence.NoSerializer, Orchestrator.Manager" = 1
           }
-          scheduler.tick-duration = 500ms             # how often a thread wakes
+          scheduler.tick-duration = 1s                # how often a thread wakes
           coordinated-shutdown {
             run-by-clr-shutdown-hook = off            # the manager decides when
             run-by-actor-system-terminate = off
@@ -42,8 +42,9 @@ internal static class AkkaConfig
             downing-provider-class = "Akka.Cluster.NoDowning, Akka.Cluster"   # only Raft removes managers
             run-coordinated-shutdown-when-down = off
             allow-weakly-up-members = 1s              # a new manager is seen even while another is away
+            gossip-interval = 2s                      # news of a manager that leaves is sent at once
             retry-unsuccessful-join-after = 2s
-            scheduler.tick-duration = 500ms           # if it were shorter than the one above, it would need another thread
+            scheduler.tick-duration = 1s              # if it were shorter than the one above, it would need another thread
             failure-detector {
               heartbeat-interval = 2s
               acceptable-heartbeat-pause = 2s

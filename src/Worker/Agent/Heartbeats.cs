@@ -59,24 +59,16 @@ internal sealed class Heartbeats(IDispatcher dispatcher, AgentOptions options, N
         }
     }
 
+    /// <summary>The timer beats the pulse: a cancellation would cost an idle node an exception for each heartbeat.</summary>
     private async Task DueAsync(TimeSpan period, CancellationToken stop)
     {
-        using var over = new CancellationTokenSource(period.Held(), time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(over.Token, stop);
-        var next = news.NextAsync(ends.Token);
+        var next = news.NextAsync(stop);
+        using var over = time.CreateTimer(static pulse => ((Pulse)pulse!).Beat(), news, period.Held(), Timeout.InfiniteTimeSpan);
+        bool due;
         lock (guard)
-        {
-            if (isDue)
-                ends.Cancel();
-        }
-
-        try
-        {
-            await next;
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            // The period is over, or a heartbeat was already due.
-        }
+            due = isDue;
+        if (due)
+            news.Beat();
+        await next;
     }
 }

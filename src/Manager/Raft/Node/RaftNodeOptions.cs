@@ -17,18 +17,18 @@ internal sealed record RaftNodeOptions
     /// <summary>Makes this node the only member, over whatever the journal holds: for a cluster whose majority is gone for good.</summary>
     internal bool BeginAnew { get; init; }
 
-    internal RaftOptions Raft { get; init; } = new() { ElectionTicks = 5 };
+    internal RaftOptions Raft { get; init; } = new() { ElectionTicks = 3 };
 
     /// <summary>
-    /// An election timeout has five ticks, so one of two followers that lose their leader starts an election after about a second.
-    /// Followers tick at different moments, so shorter ticks would not spread them further, and ticks are most of what an idle manager
-    /// computes.
+    /// An election timeout has three to five ticks, so one of two followers starts an election about a second after the last heartbeat.
+    /// Followers tick at different moments, so shorter ticks would not spread them further, and ticks with their heartbeats are most of
+    /// what an idle manager computes.
     /// </summary>
     internal TimeSpan Tick
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
-    } = TimeSpan.FromMilliseconds(160);
+    } = TimeSpan.FromMilliseconds(320);
 
     /// <summary>A snapshot is taken after this many entries, whatever <see cref="IReplicatedMachine.SnapshotInterval"/> says…</summary>
     internal ulong? SnapshotEntries
