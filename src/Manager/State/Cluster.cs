@@ -4,6 +4,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Raft;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
 
@@ -19,6 +20,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
     private readonly ConcurrentDictionary<ulong, Waiter> waiting = new();
     private readonly ChangeBroadcast broadcast = new();
     private volatile ClusterState current = ClusterState.Empty;
+    private volatile JudgedRules? judged;
     private IProposer? proposer;
     private Forwarding? forwarding;
     private Func<ClusterState, Command, Refusal?>? guard;
@@ -107,7 +109,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         var door = proposer ?? throw new ClusterUnavailableException("this node is not part of a cluster: run \"orch swarm init\" first");
         var number = Interlocked.Increment(ref proposals);
         var tag = new ProposalTag(process, number);
-        command = command with { Rules = ApplyRules.InForce(seen, sights()) };
+        command = command with { Rules = RulesInForce(seen) };
         var waiter = new Waiter(json is null ? null : command);
         waiting[number] = waiter;
         try
@@ -122,6 +124,15 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         {
             waiting.TryRemove(number, out _);
         }
+    }
+
+    /// <summary>Every write asks. Finding the answer means looking at every node, and nodes seldom change.</summary>
+    private int RulesInForce(ClusterState state)
+    {
+        var now = sights();
+        if (judged is not { } known || !ReferenceEquals(known.Nodes, state.Nodes) || known.Sights != now)
+            judged = known = new(state.Nodes, now, ApplyRules.InForce(state, now));
+        return known.Rules;
     }
 
     public IAsyncEnumerable<StateChange> WatchAsync(CancellationToken stop) => broadcast.Subscribe(() => current, stop);
@@ -165,6 +176,8 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         current = restored;
         broadcast.Restored(restored);
     }
+
+    private sealed record JudgedRules(ImmutableSortedDictionary<NodeId, Node> Nodes, ImmutableArray<ManagerSight> Sights, int Rules);
 
     /// <param name="asRead">The command as read from the entry's JSON. Null if the entry was written from a command object, which may hold
     /// more than its JSON.</param>
