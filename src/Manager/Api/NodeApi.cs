@@ -42,8 +42,10 @@ internal sealed class NodeApi(ClusterDoor door)
                 Leader = view.Leader == node.Id,
                 Reachability = view.Of(node.Id) switch
                 {
-                    { Reachable: true } =>
-                        view.SightOf(node.Id) is { State: SightState.Unreachable } ? Reachability.Unreachable : Reachability.Reachable,
+                    // A sight is "unreachable" as soon as any manager misses this one. While there is a leader, its word counts.
+                    { Reachable: true } when view.Leader is null && view.SightOf(node.Id) is { State: SightState.Unreachable } =>
+                        Reachability.Unreachable,
+                    { Reachable: true } => Reachability.Reachable,
                     { Reachable: false } => Reachability.Unreachable,
                     null => Reachability.Unknown, // it has not been admitted yet
                 },

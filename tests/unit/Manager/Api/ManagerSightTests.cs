@@ -11,10 +11,10 @@ public sealed class ManagerSightTests
     [Theory]
     [InlineData(true, null, "reachable", null)]
     [InlineData(true, SightState.Reachable, "reachable", "reachable")]
-    [InlineData(true, SightState.Unreachable, "unreachable", "unreachable")]
+    [InlineData(true, SightState.Unreachable, "reachable", "unreachable")] // it and a third manager have lost only each other
     [InlineData(true, SightState.Leaving, "reachable", "leaving")]
     [InlineData(false, SightState.Reachable, "unreachable", "reachable")]
-    public async Task A_manager_is_reachable_when_the_leader_and_the_others_hear_it(
+    public async Task A_manager_is_reachable_when_the_leader_hears_it(
         bool leaderHears, SightState? sight, string reachability, string? seen)
     {
         var status = (await Node(leaderHears, sight).SendAsync("GET", "/nodes/other")).Json.GetProperty("ManagerStatus");
@@ -22,6 +22,15 @@ public sealed class ManagerSightTests
         Assert.Equal(seen, status.TryGetProperty("Seen", out var shown) ? shown.GetProperty("State").GetString() : null);
         if (seen is not null)
             Assert.Equal("0.3.0", shown.GetProperty("Release").GetString());
+    }
+
+    [Fact]
+    public async Task Without_a_leader_a_manager_that_the_others_miss_is_unreachable()
+    {
+        var node = Node(leaderHears: true, SightState.Unreachable);
+        node.View = node.View with { Leader = null };
+        var status = (await node.SendAsync("GET", "/orch/health")).Json.GetProperty("Managers")[0].GetProperty("ManagerStatus");
+        Assert.Equal("unreachable", status.GetProperty("Reachability").GetString());
     }
 
     [Fact]
