@@ -34,6 +34,9 @@ internal static partial class DaemonLog
     [LoggerMessage(10, LogLevel.Warning, "This node's manager is locked: {Reason}")]
     public static partial void ManagerLocked(this ILogger log, string reason);
 
+    [LoggerMessage(45, LogLevel.Error, "This node's manager rests, and starts again by itself: {Reason}")]
+    public static partial void ManagerRests(this ILogger log, string reason);
+
     [LoggerMessage(11, LogLevel.Warning,
         "The managers could not be informed that this node leaves: {Reason}. Remove the node on a manager with \"orch node rm --force\"")]
     public static partial void FarewellUnheard(this ILogger log, string reason);

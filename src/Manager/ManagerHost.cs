@@ -180,8 +180,11 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>The addresses of the other managers.</summary>
     internal PeerBook Book => peers;
 
-    /// <summary>Fails when the manager cannot go on and its daemon has to stop. Otherwise it never completes.</summary>
+    /// <summary>Fails when the manager cannot go on. Otherwise it never completes.</summary>
     public Task Failed => failed.Task;
+
+    /// <summary>Why the manager has failed, if its journal's server is the cause. Another one can follow when the server is back.</summary>
+    public string? LostServer => JournalAwayException.In(failed.Task.Exception)?.Message;
 
     /// <summary>Whether there is a manager's data under this data root, so that the daemon starts the manager again.</summary>
     public static bool Exists(string dataRoot) => Directory.Exists(JournalDirectory(dataRoot));

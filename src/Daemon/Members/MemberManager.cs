@@ -23,6 +23,10 @@ internal sealed class MemberManager(
     private volatile ManagerHost? host;
     private volatile RunningManager? shown;
     private volatile bool locked;
+    private volatile string? outage;
+
+    /// <summary>The unlock key of a manager that rests: the operator need not enter it again.</summary>
+    private byte[]? keptKey;
 
     /// <summary>Receives each manager that has started.</summary>
     internal required Action<ManagerHost> Started { get; init; }
@@ -31,28 +35,52 @@ internal sealed class MemberManager(
     internal ManagerHost? Host => host;
 
     /// <summary>What the API uses of the manager; null while none runs here.</summary>
-    internal RunningManager? Shown => host is null ? null : shown;
+    internal RunningManager? Shown => host is { LostServer: null } ? shown : null;
 
     /// <summary>Whether this node is a manager whose journal needs the unlock key.</summary>
     internal bool Locked => locked;
+
+    /// <summary>Why the manager rests until its journal's server is back; null: it does not.</summary>
+    internal string? Outage => host?.LostServer ?? outage;
 
     /// <summary>Tells gRPC's standard tools whether a manager runs here.</summary>
     internal MemberHealth Health { get; } = new();
 
     /// <summary>
-    /// Like <see cref="StartAsync"/> without a key, but a locked journal is only logged: the node is a member without its manager then.
+    /// Like <see cref="StartAsync"/> without a key, but a journal that is locked, or whose server is away, is only logged: the node is a
+    /// member without its manager then. Replaces a manager that has lost its server.
     /// </summary>
     internal async Task ResumeAsync(CancellationToken stop)
     {
+        if (host is { LostServer: { } lost } former)
+        {
+            keptKey = former.UnlockKey;
+            Rest(lost);
+            Use(null);
+            await former.DisposeAsync();
+        }
+
         try
         {
-            await StartAsync(unlockKey: null, stop);
+            await StartAsync(keptKey, stop);
         }
         catch (JournalLockedException e)
         {
-            locked = true;
+            (locked, outage) = (true, null);
             log.ManagerLocked(e.Message);
         }
+        // A server that comes back may still hold the former session's lock, or have other rows: the operator has to read that, too.
+        catch (JournalException e) when (outage is not null || JournalAwayException.In(e) is not null)
+        {
+            Rest((JournalAwayException.In(e) ?? e).Message);
+        }
+    }
+
+    private void Rest(string reason)
+    {
+        if (reason != outage)
+            log.ManagerRests(reason);
+        outage = reason;
     }
 
     /// <summary>Starts the manager as this node's identity says. Also finishes <c>--force-new-cluster</c>, if that was begun.</summary>
@@ -78,7 +106,7 @@ internal sealed class MemberManager(
             JournalProblem = () => manager.JournalProblem,
         };
         Use(manager);
-        locked = false;
+        (locked, outage, keptKey) = (false, null, null);
         Started(manager);
         if (own.BeginsAnew)
             await FinishBeginningAnewAsync(manager, stop);
@@ -92,7 +120,7 @@ internal sealed class MemberManager(
     /// <summary>Stops the manager, if one runs here. Its journal stays.</summary>
     internal async Task StopAsync()
     {
-        locked = false;
+        (locked, outage, keptKey) = (false, null, null);
         if (host is not { } former)
             return;
         Use(null);

@@ -25,6 +25,7 @@ internal sealed class Membership
     internal string Obstacle => damage ?? member switch
     {
         { Manager.Locked: true } => "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it.",
+        { Manager.Outage: { } outage } => $"This manager rests, and starts again by itself: {outage}. Containers keep running.",
         { Ready: true } member =>
             "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote the current node to a manager."
             + (member.Managers.Others is { Count: > 0 } others
@@ -50,7 +51,7 @@ internal sealed class Membership
     /// <summary>The manager's warnings for the operator.</summary>
     internal IReadOnlyList<string> Warnings() =>
     [
-        .. member?.Manager.Host?.Warnings ?? [],
+        .. member?.Manager.Outage is null ? member?.Manager.Host?.Warnings ?? [] : [$"WARNING: {Obstacle}"],
         .. Backups?.Invoke() is { Problem: { Length: > 0 } problem }
             ? [$"WARNING: the swarm could not be backed up: {problem}"]
             : Array.Empty<string>(),

@@ -10,10 +10,15 @@ namespace Orchestrator.Daemon.Members;
 /// Brings this node into the role that the cluster gives it. A step that failed or was interrupted is repeated, so each one can run again.
 /// </summary>
 internal sealed class RoleChanges(
-    MemberFiles files, MemberIdentity identity, MemberManager manager, CertificateRenewal renewal, ILogger log)
+    MemberFiles files, MemberIdentity identity, MemberManager manager, CertificateRenewal renewal, LoopServices services)
 {
+    /// <summary>The pauses between attempts to start a manager that rests. Each attempt may start <c>orch-journal</c>.</summary>
+    private static readonly Backoff Resting = new() { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromSeconds(20) };
+
+    private readonly ILogger log = services.Log;
     private readonly Mailbox<bool> news = new(1, WhenFull.DropNewest);
     private NodeRole? wanted;
+    private int rests;
 
     /// <summary>Notes the role in a message of the agent's session. <see cref="StepAsync"/> acts on it later.</summary>
     internal void Hear(Assignments message)
@@ -21,13 +26,19 @@ internal sealed class RoleChanges(
         if (message.Role is { } role)
             wanted = role;
         if (message.Role is not null || message.Managers is not null)
-            news.TrySend(true);
+            Wake();
     }
 
-    /// <summary>Waits for a message about the role or the managers; false when there will be none.</summary>
+    /// <summary>Another step may be due.</summary>
+    internal void Wake() => news.TrySend(true);
+
+    /// <summary>Waits until another step may be due; false when there will be none.</summary>
     internal async Task<bool> WaitAsync(CancellationToken stop)
     {
-        if (!await news.Reader.WaitToReadAsync(stop))
+        rests = manager.Outage is null ? 0 : rests + 1;
+        if (rests > 0)
+            await Task.Delay(Resting.Delay(rests, services.Jitter()), services.Time, stop);
+        else if (!await news.Reader.WaitToReadAsync(stop))
             return false;
         while (news.Reader.TryRead(out _))
         {
@@ -53,6 +64,7 @@ internal sealed class RoleChanges(
         Certificate = renewal.Role,
         ManagerRuns = manager.Host is not null,
         Locked = manager.Locked,
+        Rests = manager.Outage is not null,
         HasJournal = files.HasJournal,
     };
 

@@ -26,6 +26,9 @@ internal readonly record struct RoleTraces
     /// <summary>Whether the manager's journal waits for the unlock key.</summary>
     public required bool Locked { get; init; }
 
+    /// <summary>Whether the manager waits for its journal's server.</summary>
+    public bool Rests { get; init; }
+
     public required bool HasJournal { get; init; }
 }
 
@@ -36,6 +39,7 @@ internal static class RoleStepPlan
     {
         NodeRole.Manager when now.Identity == NodeRole.Worker => RoleStep.Promote,
         NodeRole.Manager when now is { ManagerRuns: false, Locked: false } => RoleStep.StartManager,
+        not NodeRole.Worker when now.Rests => RoleStep.StartManager, // the only manager of a cluster hears no role while it rests
         NodeRole.Worker when now.Identity == NodeRole.Manager || now.ManagerRuns || now.HasJournal => RoleStep.Demote,
         NodeRole.Worker when now.Certificate == NodeRole.Manager => RoleStep.RenewCertificate,
         _ => RoleStep.None,

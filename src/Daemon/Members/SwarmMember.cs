@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Reach;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -53,7 +54,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         renewal = new(Credentials, files.Credentials, authority, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
         book = new(Manager, Managers);
         Registry = new(parts, Credentials, book);
-        roles = new(files, Identity, Manager, renewal, log);
+        roles = new(files, Identity, Manager, renewal, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
     }
 
     internal MemberIdentity Identity { get; }
@@ -204,9 +205,17 @@ internal sealed class SwarmMember : IAsyncDisposable
 
         WithManager("cluster events", stop => ClusterEvents.RunAsync(manager.Cluster, manager.Failures, parts.Worker.Events.Publish, stop));
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
-        loops.Start(
-            "manager",
-            stop => Task.WhenAny(manager.Failed, Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, stop)).Unwrap(), WhenLoopFails.FailHost);
+        loops.Start("manager", async stop =>
+        {
+            try
+            {
+                await manager.Failed.WaitAsync(stop);
+            }
+            catch (JournalException) when (manager.LostServer is not null)
+            {
+                roles.Wake(); // its loop starts another manager when the server is back
+            }
+        }, WhenLoopFails.FailHost);
     }
 
     private async Task WatchAsync(TaskCompletionSource failed)

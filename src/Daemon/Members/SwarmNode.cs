@@ -237,6 +237,8 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
 
         var member = membership.Member ?? throw new ApiException(503, "This node is not part of a swarm.");
         var identity = member.Identity.Current;
+        if (!force && member.Manager.Outage is not null)
+            throw new ApiException(503, $"{Obstacle} Use the \"--force\" option to leave the swarm anyway.");
         if (!force && !identity.Worker)
             throw new ApiException(503, LeavePlan.Refusal(identity.NodeId, member.Manager.Locked, member.Manager.Host?.Managers.View));
 
@@ -299,7 +301,7 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     /// </summary>
     private async Task<NodeId> BeginAnewAsync(SwarmMember member, SwarmInitRequest request, CancellationToken stop)
     {
-        if (member.Manager.Locked)
+        if (member.Manager is { Locked: true } or { Outage: not null })
             throw new ApiException(503, Obstacle);
         var own = member.Identity.Current;
         if (own.Worker || member.Manager.Host is not { } former)

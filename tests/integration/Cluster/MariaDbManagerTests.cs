@@ -83,6 +83,39 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
             await Shell.EventuallyAsync("all acknowledged writes", () => NamesAsync(host), names => !acknowledged.Except(names).Any());
     }
 
+    [Fact]
+    public async Task A_manager_rests_while_its_server_is_away_and_its_daemon_goes_on()
+    {
+        await using var host = await OrchHost.StartAsync();
+        await RestartAsync(host, "rests");
+        (await host.OrchAsync("swarm", "init", "--advertise-addr", host.Address)).Succeeded();
+        var before = await WriteAsync(host, "before");
+        server.Crash();
+        try
+        {
+            // The write waits for a minute, and then the manager gives up.
+            Assert.NotEqual(0, (await host.ClientAsync("orch", "text", "config", "create", "lost", "-")).ExitCode);
+            await RestsAsync(host);
+            await RestartAsync(host, "rests");
+            await RestsAsync(host);
+        }
+        finally
+        {
+            server.Start();
+        }
+
+        await Shell.EventuallyAsync("the manager's return", () => NamesAsync(host), names => names.Contains(before));
+        await WriteAsync(host, "after");
+    }
+
+    private static async Task RestsAsync(OrchHost host)
+    {
+        var refused = await Shell.EventuallyAsync("a manager that rests", () => host.OrchAsync("config", "ls"),
+            r => r.Error.Contains("This manager rests, and starts again by itself", StringComparison.Ordinal));
+        Assert.Contains("check its database server", refused.Error, StringComparison.Ordinal);
+        (await host.OrchAsync("ps")).Succeeded();
+    }
+
     private string Uri(string database) => server.Uri.Replace("/journal?", $"/{database}?", StringComparison.Ordinal);
 
     private async Task RestartAsync(OrchHost host, string database)

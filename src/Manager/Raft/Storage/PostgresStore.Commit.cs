@@ -37,7 +37,7 @@ internal sealed partial class PostgresStore
         isInDoubt = false;
         writes = rows.Head.Head.Writes;
         return true;
-    }, options.ServerPatience);
+    });
 
     /// <summary>The connection broke during the transaction. The stored number of transactions tells whether it was committed.</summary>
     private bool WasCommitted(JournalRows rows)

@@ -19,8 +19,6 @@ internal sealed partial class PostgresStore : IJournalStore
     /// <summary>The file in the journal's directory that holds the persistence id of its rows on the server.</summary>
     internal const string NoteName = "journal.id";
 
-    private static readonly TimeSpan InUsePatience = TimeSpan.FromSeconds(3);
-
     private readonly JournalOptions options;
     private readonly NpgsqlDataSource source;
     private readonly Guid owner = Guid.NewGuid();
@@ -51,17 +49,16 @@ internal sealed partial class PostgresStore : IJournalStore
     {
         try
         {
-            return Persist(
-                () =>
-                {
-                    PrepareSchema();
-                    File.WriteAllText(Path.Combine(options.Directory, NoteName), options.PersistenceId);
-                    Claim();
-                    var rows = PostgresTables.Read(connection!, options.PersistenceId);
-                    writes = rows.Head?.Head.Writes ?? 0;
-                    return rows;
-                },
-                InUsePatience);
+            return wait.Open(() =>
+            {
+                connection ??= Connect();
+                PrepareSchema();
+                File.WriteAllText(Path.Combine(options.Directory, NoteName), options.PersistenceId);
+                Claim();
+                var rows = PostgresTables.Read(connection, options.PersistenceId);
+                writes = rows.Head?.Head.Writes ?? 0;
+                return rows;
+            });
         }
         catch (Exception e) when (e is InvalidCastException or FormatException or OverflowException)
         {
@@ -81,7 +78,7 @@ internal sealed partial class PostgresStore : IJournalStore
         read.Parameters.Add(new NpgsqlParameter<long> { TypedValue = series });
         read.Parameters.Add(new NpgsqlParameter<int> { TypedValue = number });
         return read.ExecuteScalar() as byte[];
-    }, options.ServerPatience);
+    });
 
     public void Erase()
     {
@@ -148,13 +145,11 @@ internal sealed partial class PostgresStore : IJournalStore
         claim.ExecuteNonQuery();
     }
 
-    private T Persist<T>(Func<T> work, TimeSpan whenInUse) => wait.Persist(
-        () =>
-        {
-            connection ??= Connect();
-            return work();
-        },
-        whenInUse);
+    private T Persist<T>(Func<T> work) => wait.Persist(() =>
+    {
+        connection ??= Connect();
+        return work();
+    });
 
     private void Disconnect()
     {

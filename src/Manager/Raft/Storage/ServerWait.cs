@@ -12,12 +12,21 @@ namespace Orchestrator.Manager.Raft.Storage;
 /// <param name="disconnect">Closes the connection that failed.</param>
 internal sealed class ServerWait(JournalOptions options, string name, Func<Exception, bool> isTemporary, Action disconnect) : IDisposable
 {
+    private static readonly TimeSpan OpeningPatience = TimeSpan.FromSeconds(5);
+
     private readonly ManualResetEventSlim giveUp = new();
 
+    /// <summary>As <see cref="Persist{T}(Func{T})"/>, but waits only briefly: somebody waits for the start.</summary>
+    internal T Open<T>(Func<T> work) => Persist(work, options.ServerPatience < OpeningPatience ? options.ServerPatience : OpeningPatience);
+
+    /// <summary>
+    /// Also waits while another session holds the journal: it may be this daemon's old one, whose end the server has not noticed.
+    /// </summary>
     /// <param name="work">Connects first when there is no connection.</param>
-    /// <param name="whenInUse">How long to wait while another session holds the journal: it may be this daemon's old one, whose end the
-    /// server has not noticed.</param>
-    internal T Persist<T>(Func<T> work, TimeSpan whenInUse)
+    /// <exception cref="JournalAwayException">The time is over.</exception>
+    internal T Persist<T>(Func<T> work) => Persist(work, options.ServerPatience);
+
+    private T Persist<T>(Func<T> work, TimeSpan patience)
     {
         var lost = 0L;
         var pause = TimeSpan.FromMilliseconds(50);
@@ -39,15 +48,15 @@ internal sealed class ServerWait(JournalOptions options, string name, Func<Excep
                 if (lost == 0)
                 {
                     lost = options.Time.GetTimestamp();
-                    options.Log.ServerLost(name, e.Message, options.ServerPatience);
+                    options.Log.ServerLost(name, e.Message, patience);
                 }
 
                 var away = options.Time.GetElapsedTime(lost);
-                if (e is JournalInUseException && away >= whenInUse)
+                if (e is JournalInUseException && away >= patience)
                     throw;
-                if (away >= options.ServerPatience || giveUp.Wait(pause))
-                    throw new JournalException(
-                        $"the journal {name} could not be reached for {away.TotalSeconds:F0} s ({e.Message.TrimEnd('.')}). Changes made during this time were not acknowledged. Start this manager again when the server is back", e);
+                if (away >= patience || giveUp.Wait(pause))
+                    throw new JournalAwayException(
+                        $"the journal {name} could not be reached or took no writes ({e.Message.TrimEnd('.')}): check its database server", e);
                 pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, TimeSpan.TicksPerSecond));
             }
         }
@@ -57,6 +66,14 @@ internal sealed class ServerWait(JournalOptions options, string name, Func<Excep
     internal void GiveUp() => giveUp.Set();
 
     public void Dispose() => giveUp.Dispose();
+}
+
+/// <summary>The journal's server is away, full or read-only. The journal can be opened again when the server takes writes.</summary>
+public sealed class JournalAwayException(string message, Exception? inner = null) : JournalException(message, inner)
+{
+    /// <summary>The exception of this kind among a failure's causes; null if there is none.</summary>
+    public static JournalAwayException? In(Exception? failure) =>
+        failure is null or JournalAwayException ? (JournalAwayException?)failure : In(failure.InnerException);
 }
 
 /// <summary>

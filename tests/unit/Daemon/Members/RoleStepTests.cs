@@ -47,6 +47,14 @@ public sealed class RoleStepTests
         Assert.Equal(RoleStep.None, ToManager(Manager with { ManagerRuns = false, Locked = true }));
 
     [Fact]
+    public void A_manager_that_has_lost_its_database_is_started_again_unless_it_is_demoted()
+    {
+        Assert.Equal(RoleStep.StartManager, ToManager(Manager with { Rests = true }));
+        Assert.Equal(RoleStep.StartManager, RoleStepPlan.Next(null, Manager with { ManagerRuns = false, Rests = true }));
+        Assert.Equal(RoleStep.Demote, ToWorker(Manager with { ManagerRuns = false, Rests = true }));
+    }
+
+    [Fact]
     public void A_demotion_goes_on_from_every_step_at_which_it_was_interrupted()
     {
         Assert.Equal(RoleStep.Demote, ToWorker(Manager));

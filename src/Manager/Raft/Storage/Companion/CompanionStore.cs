@@ -8,8 +8,6 @@ namespace Orchestrator.Manager.Raft.Storage.Companion;
 /// </summary>
 internal sealed class CompanionStore : IJournalStore
 {
-    private static readonly TimeSpan InUsePatience = TimeSpan.FromSeconds(5);
-
     private readonly JournalOptions options;
     private readonly ServerWait wait;
     private CompanionProcess? companion;
@@ -25,45 +23,39 @@ internal sealed class CompanionStore : IJournalStore
 
     public string Name { get; }
 
-    public StoredRows Open() => wait.Persist(
-        () =>
-        {
-            File.WriteAllText(Path.Combine(options.Directory, PostgresStore.NoteName), options.PersistenceId);
-            var rows = Ask(channel => ReadAsync(channel, headAlone: false));
-            (isOpen, writes) = (true, rows.Head?.Head.Writes ?? 0);
-            return rows;
-        },
-        InUsePatience);
+    public StoredRows Open() => wait.Open(() =>
+    {
+        File.WriteAllText(Path.Combine(options.Directory, PostgresStore.NoteName), options.PersistenceId);
+        var rows = Ask(channel => ReadAsync(channel, headAlone: false));
+        (isOpen, writes) = (true, rows.Head?.Head.Writes ?? 0);
+        return rows;
+    });
 
     public void Commit(JournalRows rows)
     {
         var bytes = RowsFormat.Write(rows);
-        wait.Persist(
-            () =>
-            {
-                if (isOpen || !Reopen(rows))
-                    Ask(channel => channel.CallAsync(CompanionMethods.Commit, bytes));
-                return true;
-            },
-            options.ServerPatience);
+        wait.Persist(() =>
+        {
+            if (isOpen || !Reopen(rows))
+                Ask(channel => channel.CallAsync(CompanionMethods.Commit, bytes));
+            return true;
+        });
         writes = rows.Head.Head.Writes;
     }
 
-    public byte[]? ReadPiece(long series, int number) => wait.Persist(
-        () =>
+    public byte[]? ReadPiece(long series, int number) => wait.Persist(() =>
+    {
+        if (!isOpen)
+            Reopen(null);
+        try
         {
-            if (!isOpen)
-                Reopen(null);
-            try
-            {
-                return Ask(channel => channel.CallAsync(CompanionMethods.ReadPiece, new(series, number))).ToArray();
-            }
-            catch (RpcException e) when (e.Status == RpcStatus.NotFound)
-            {
-                return null;
-            }
-        },
-        options.ServerPatience);
+            return Ask(channel => channel.CallAsync(CompanionMethods.ReadPiece, new(series, number))).ToArray();
+        }
+        catch (RpcException e) when (e.Status == RpcStatus.NotFound)
+        {
+            return null;
+        }
+    });
 
     public void Erase() => Ask(channel => channel.CallAsync(CompanionMethods.Erase, Journal(headAlone: true)));
 
