@@ -62,7 +62,7 @@ internal static class AssignmentPlan
             Configs = payloads.Configs,
             Logins = payloads.Logins,
             RemovedPayloads = payloads.Removed,
-            Tasks = [.. changed.Select(t => Assignment(state, t))],
+            Tasks = [.. changed.Select(t => Assignment(cluster, t))],
             RemovedTasks = removed,
             Networks = first || networksChanged ? networks : null,
             Endpoints = endpointsChanged ? endpoints : null,
@@ -119,10 +119,13 @@ internal static class AssignmentPlan
     private static NodeRole? Role(ClusterState state, NodeId node) =>
         state.Nodes.TryGetValue(node, out var known) ? known.ManagerStatus is null ? NodeRole.Worker : NodeRole.Manager : null;
 
-    private static TaskAssignment Assignment(ClusterState state, ServiceTask task) => new()
+    private static TaskAssignment Assignment(EndpointMap cluster, ServiceTask task) => new()
     {
         Task = task,
-        ServiceLabels = state.Services.TryGetValue(task.ServiceId, out var service)
+        OthersListen = task.Spec.Networks.Count > 0 && task.Status.State < TaskState.Running
+            ? cluster.Listened.Value.GetValueOrDefault(task.ServiceId, [])
+            : [],
+        ServiceLabels = cluster.State.Services.TryGetValue(task.ServiceId, out var service)
             ? service.Spec.Labels
             : new TaskAssignment { Task = task }.ServiceLabels,
     };

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -9,11 +11,17 @@ namespace Orchestrator.Manager.Dispatch;
 /// </summary>
 internal sealed record EndpointMap(ClusterState State, EndpointTable Endpoints, Placements Placements, RegistryTable? Registry)
 {
+    /// <summary>The ports on which the tasks of each service listen. Found when the first task is sent for this state.</summary>
+    internal required Lazy<ImmutableDictionary<ServiceId, IReadOnlyList<string>>> Listened { get; init; }
+
     /// <param name="before">The tables of an earlier state, which are used again if nothing has changed.</param>
     internal static EndpointMap Of(ClusterState state, EndpointMap? before = null) =>
         before is not null && !state.Differs(before.State, StateParts.Members | StateParts.Work)
             ? before with { State = state }
-            : new(state, EndpointPlan.Whole(state), OverlayPlan.Whole(state), RegistryTablePlan.Of(state, before));
+            : new(state, EndpointPlan.Whole(state), OverlayPlan.Whole(state), RegistryTablePlan.Of(state, before))
+            {
+                Listened = new(() => ListenedPlan.Whole(state)),
+            };
 }
 
 /// <summary>One session builds the tables of a state, and the others that woke for the same state wait for them.</summary>

@@ -23,6 +23,12 @@ internal static class RestartRule
     internal static bool EndedByItself(ServiceTask task) =>
         task.Status.State is TaskState.Complete or TaskState.Failed or TaskState.Rejected;
 
+    /// <summary>
+    /// The task ended by itself, and that uses up an attempt. A task whose host had a route to its network's addresses does not: the
+    /// scheduler would have let it wait, had it known of the route.
+    /// </summary>
+    internal static bool WasAttempt(ServiceTask task) => EndedByItself(task) && !task.Status.RangeTaken;
+
     /// <summary>The task has done its work: it was a job's, or it is restarted only after a failure, and it succeeded.</summary>
     internal static bool IsDone(ServiceTask task) => task.Status.State == TaskState.Complete
         && (task.JobIteration is not null || task.Spec.RestartPolicy?.Condition is RestartCondition.OnFailure or RestartCondition.None);
@@ -31,6 +37,8 @@ internal static class RestartRule
     /// <param name="slot">All tasks of the slot, oldest first.</param>
     internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot, DateTimeOffset at)
     {
+        if (task.Status.RangeTaken)
+            return true;
         var policy = task.Spec.RestartPolicy ?? new();
         if (policy.Condition == RestartCondition.None || IsDone(task))
             return false;
@@ -51,6 +59,6 @@ internal static class RestartRule
     private static IEnumerable<ServiceTask> Restarts(IReadOnlyList<ServiceTask> slot, ServiceTask task)
     {
         var same = slot.Where(t => t.SpecVersion == task.SpecVersion).ToList();
-        return same.Skip(1).Where((_, i) => EndedByItself(same[i]));
+        return same.Skip(1).Where((_, i) => WasAttempt(same[i]));
     }
 }

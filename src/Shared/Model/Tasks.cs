@@ -99,6 +99,13 @@ public sealed record ServiceTaskStatus
     public string? GivenUp { get; init; }
     /// <summary>Whether the container has been started and its <c>post_start</c> hooks have not ended yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsHooks { get; init; }
+    /// <summary>Whether the task was rejected because its host uses the addresses of one of its networks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
+    /// <summary>
+    /// The ports on which its program listens, such as <c>80/tcp</c>. Reported only where nothing else tells when the service's next task
+    /// is ready: without a health check and without a published port.
+    /// </summary>
+    public IReadOnlyList<string> Listens { get; init => field = value ?? []; } = [];
     public TaskContainerStatus? ContainerStatus { get; init; }
     public TaskPortStatus? PortStatus { get; init; }
 }

@@ -79,6 +79,9 @@ public sealed record TaskAssignment
     public required ServiceTask Task { get; init; }
     public IReadOnlyDictionary<string, string> ServiceLabels { get; init => field = value ?? NoLabels; } = NoLabels;
 
+    /// <summary>The ports on which another task of the service listens or listened, on whichever node, such as <c>80/tcp</c>.</summary>
+    public IReadOnlyList<string> OthersListen { get; init => field = value ?? []; } = [];
+
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
 }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -16,6 +17,9 @@ internal static class ListenPlan
     /// </summary>
     private const int FirstChosen = 32768;
 
+    private const int MostReported = 32;
+
+    private static readonly TimeSpan FirstSurvey = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(250);
 
@@ -34,6 +38,33 @@ internal static class ListenPlan
             .Select(p => new ContainerPort(NetworkTables.Of(p.Protocol), p.TargetPort))
             .Where(p => p.Protocol != PortProtocol.Sctp), // the kernel does not list the sockets that listen there
     ];
+
+    /// <summary>
+    /// Whether clients reach the task by its service's name or address alone. Nothing says which ports they connect to, but the service's
+    /// other tasks listen on them.
+    /// </summary>
+    /// <param name="table">Null: no manager has sent it yet.</param>
+    internal static bool IsNamedAlone(ServiceTask task, EndpointTable? table) =>
+        HasClients(task) && task.Spec.Networks.Count > 0 && (table is null || Published(task, table).IsEmpty);
+
+    /// <summary>The ports as a task's status has them: in order, and not so many that they would fill the log.</summary>
+    internal static IReadOnlyList<string> Reported(ImmutableHashSet<ContainerPort> listened) =>
+        [.. InOrder(Alike(listened)).Take(MostReported).Select(p => p.ToString())];
+
+    /// <summary>Reads what another node has reported. Text that is no port is left out.</summary>
+    internal static ImmutableHashSet<ContainerPort> Read(IReadOnlyList<string> reported) =>
+    [
+        .. reported.Select(text => text.Split('/') is [var number, var protocol and ("tcp" or "udp")]
+                && ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            ? new ContainerPort(NetworkTables.Of(protocol), port)
+            : (ContainerPort?)null).OfType<ContainerPort>(),
+    ];
+
+    /// <summary>
+    /// The time until the next look at the ports of a task that runs; null: there is none. Programs open their ports when they start.
+    /// </summary>
+    internal static TimeSpan? NextSurvey(TimeSpan waited, AgentOptions options) =>
+        waited >= options.LongestStart ? null : FirstSurvey + (waited / 2);
 
     /// <summary>The ports of another task of the service on which this one will listen, too.</summary>
     internal static ImmutableHashSet<ContainerPort> Alike(ImmutableHashSet<ContainerPort> listened) =>
@@ -60,5 +91,8 @@ internal static class ListenPlan
     /// <summary>The text that <c>service ps</c> shows for a waiting task.</summary>
     internal static string Waits(IEnumerable<ContainerPort> missing) => $"waiting for a program to listen on port {List(missing)}";
 
-    internal static string List(IEnumerable<ContainerPort> ports) => string.Join(", ", ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol));
+    internal static string List(IEnumerable<ContainerPort> ports) => string.Join(", ", InOrder(ports));
+
+    private static IEnumerable<ContainerPort> InOrder(IEnumerable<ContainerPort> ports) =>
+        ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol);
 }

@@ -5,6 +5,10 @@ using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;
 
+/// <param name="Waits">What the task waits for; null: it can get traffic.</param>
+/// <param name="Ports">The ports that the managers are to know; empty: none, or no news.</param>
+internal sealed record ListeningNews(string? Waits, IReadOnlyList<string> Ports);
+
 /// <summary>Checks a started task until its program listens on the ports that clients will use.</summary>
 /// <param name="task">A task with a started container and no health check.</param>
 /// <param name="alike">The ports to wait for if the service publishes none.</param>
@@ -26,21 +30,23 @@ internal sealed class ListenWatch(TaskRunnerServices services, TaskAssignment ta
     {
         if (!ListenPlan.HasClients(task.Task))
             return null;
-        // Clients of a service without a published port use its name. Nothing says which ports they connect to, but the service's other
-        // tasks listen on them.
-        var isNamedAlone = task.Task.Spec.Networks.Count > 0
-            && (services.Endpoints() is not { } table || ListenPlan.Published(task.Task, table).IsEmpty);
-        var seen = isNamedAlone ? await services.Executor.ListenedByOthersAsync(task, stop) : [];
+        var alike = ListenPlan.IsNamedAlone(task.Task, services.Endpoints()) ? await AlikeAsync(services, task, stop) : [];
         var age = services.Time.GetUtcNow() - started;
-        var watch = new ListenWatch(services, task, ListenPlan.Alike(seen), age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        var watch = new ListenWatch(services, task, alike, age > TimeSpan.Zero ? age : TimeSpan.Zero);
         return watch.Awaited() is { IsEmpty: true } ? null : watch;
     }
 
+    /// <summary>What this host sees comes first: it is newer than any report, and managers before release 0.10.0 pass none on.</summary>
+    private static async Task<ImmutableHashSet<ContainerPort>> AlikeAsync(
+        TaskRunnerServices services, TaskAssignment task, CancellationToken stop) =>
+        ListenPlan.Alike(await services.Executor.ListenedByOthersAsync(task, stop)) is { IsEmpty: false } here
+            ? here
+            : ListenPlan.Read(task.OthersListen);
+
     /// <summary>
-    /// Yields what the task waits for if that takes long, and null when it can get traffic. Ends without the null if the container has
-    /// ended.
+    /// Yields what the task waits for if that takes long, and last that it can get traffic. Ends without that if the container has ended.
     /// </summary>
-    internal async IAsyncEnumerable<string?> WatchAsync([EnumeratorCancellation] CancellationToken stop)
+    internal async IAsyncEnumerable<ListeningNews> WatchAsync([EnumeratorCancellation] CancellationToken stop)
     {
         string? reported = null;
         while (await services.Executor.ListenedAsync(task, stop) is { } listened)
@@ -49,14 +55,14 @@ internal sealed class ListenWatch(TaskRunnerServices services, TaskAssignment ta
             if (missing is not { IsEmpty: true } && await MayBeginAsync(stop))
             {
                 if (missing is not null && Waited >= Unreported && ListenPlan.Waits(missing) is var waits && waits != reported)
-                    yield return reported = waits;
+                    yield return new(reported = waits, []);
                 await Task.Delay(ListenPlan.Pause(Waited), services.Time, stop);
                 continue;
             }
 
             if (missing is { IsEmpty: false })
                 services.Log.NobodyListens(task.Task.Id, TaskContainerPlan.NameOf(task.Task), ListenPlan.List(missing), Waited);
-            yield return null;
+            yield return new(null, alike.IsEmpty ? [] : ListenPlan.Reported(listened));
             yield break;
         }
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -36,5 +37,6 @@ internal static class TaskOutcome
         Message = during < TaskState.Starting ? "preparing" : "starting",
         Err = failure.Message,
         ContainerStatus = failure.Container,
+        RangeTaken = failure.InnerException is NetworkException { RangeTaken: true },
     };
 }

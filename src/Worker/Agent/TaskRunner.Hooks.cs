@@ -48,7 +48,7 @@ internal sealed partial class TaskRunner
             failure = $"post_start hooks: {e.Message}";
         }
 
-        await inbox.SendAsync(new Message(null, false, null, null, false) { Hooks = new HooksEnd(failure) }, stop);
+        await inbox.SendAsync(new Message { Hooks = new HooksEnd(failure) }, stop);
     }
 
     private async Task<bool> HasEndedAsync(CancellationToken stop)

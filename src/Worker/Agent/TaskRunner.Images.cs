@@ -43,7 +43,7 @@ internal sealed partial class TaskRunner
         }
 
         async ValueTask TellAsync(ImageWait? wait) =>
-            await inbox.SendAsync(new Message(null, false, null, null, false) { Image = new(wait) }, ends.Token);
+            await inbox.SendAsync(new Message { Image = new(wait) }, ends.Token);
     }
 
     /// <summary>A separate method, so that its await resumes in the loop's context, which the simulation needs.</summary>

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -21,8 +20,6 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     /// <summary>How long an unhealthy task waits until ports and names no longer lead to it.</summary>
     private static readonly TimeSpan LeavePorts = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan DrainCheck = TimeSpan.FromMilliseconds(10);
-
     /// <summary>The time between two reports of why a task does not get traffic yet.</summary>
     private static readonly TimeSpan Complaints = TimeSpan.FromSeconds(5);
 
@@ -39,6 +36,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private TaskHealth health = TaskHealth.Unchecked;
     private ListenWatch? listening;
     private string? listenWait;
+    private IReadOnlyList<string> listens = first.Task.Status.Listens;
     private DateTimeOffset complained;
     private bool started;
     private bool finished;
@@ -51,10 +49,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
 
     /// <param name="drainFirst">The task got new connections until a moment ago.</param>
     internal ValueTask<bool> AssignAsync(TaskAssignment task, bool drainFirst, CancellationToken stop) =>
-        inbox.SendAsync(new Message(task, drainFirst, null, null, false), stop);
+        inbox.SendAsync(new Message { Assigned = task, DrainFirst = drainFirst }, stop);
 
     /// <summary>Removes the task's container, because the manager has forgotten the task.</summary>
-    internal ValueTask<bool> RemoveAsync(CancellationToken stop) => inbox.SendAsync(new Message(null, false, null, null, true), stop);
+    internal ValueTask<bool> RemoveAsync(CancellationToken stop) => inbox.SendAsync(new Message { Removed = true }, stop);
 
     /// <summary>
     /// Runs until the task is removed from this node, or until cancelled; the container keeps running after a cancellation.
@@ -78,6 +76,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 if (work == TaskWork.Rest)
                 {
                     await ComplainAsync(stop);
+                    if (status.State == TaskState.Running && !listens.SequenceEqual(status.Listens))
+                        await ReportAsync(status with { Listens = listens }, stop);
                     if (!await inbox.Reader.WaitToReadAsync(stop))
                         return;
                 }
@@ -220,28 +220,11 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private async Task StopAsync(CancellationToken stop)
     {
         if (drains && status.State == TaskState.Running)
-            await DrainAsync(stop);
+            await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
         drains = false;
         var container = await StopContainerAsync(stop);
         await ReportAsync(Status(TaskState.Shutdown, "shutdown") with { ContainerStatus = container ?? status.ContainerStatus }, stop);
     }
-
-    /// <summary>Gives existing connections time to get their answers. New connections no longer come.</summary>
-    private async Task DrainAsync(CancellationToken stop)
-    {
-        var began = services.Time.GetTimestamp();
-        await Task.Delay(
-            services.Backends.WereNamed(Addresses) ? services.Options.NameMemory : services.Options.ShortestDrain, services.Time, stop);
-        while (services.Time.GetElapsedTime(began) < MostFor(await services.Executor.ReadClientsAsync(assignment, stop)))
-            await Task.Delay(DrainCheck, services.Time, stop);
-    }
-
-    private TimeSpan MostFor(ServedClients clients) => clients switch
-    {
-        ServedClients.Waiting => services.Options.LongestAnswer,
-        ServedClients.Connected => services.Options.Drain,
-        _ => TimeSpan.Zero,
-    };
 
     /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
     private async Task FailAsync(CancellationToken stop)
@@ -251,7 +234,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         {
             await ReportAsync(Status(TaskState.Running, "started") with { Err = why }, stop);
             if (await services.Backends.UntilUnusedAsync(Addresses, LeavePorts, stop))
-                await DrainAsync(stop);
+                await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
         }
 
         var container = await StopContainerAsync(stop);
@@ -284,19 +267,23 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             await foreach (var now in services.Executor.WatchHealthAsync(assignment, stop))
             {
                 if (now.State != HealthState.Unchecked)
-                    await inbox.SendAsync(new Message(null, false, null, now, false), stop);
+                    await inbox.SendAsync(new Message { Health = now }, stop);
             }
         }, stop);
     }
 
     private async Task WatchListeningAsync(CancellationToken stop)
     {
-        if (listening is null)
+        if (health.State != HealthState.Unchecked)
             return;
-        await services.Work.UntilDoneAsync($"waiting until the program of task {Id} listens", async () =>
+        if (listening is { } wait)
+            await PassOnAsync($"waiting until the program of task {Id} listens", wait.WatchAsync(stop));
+        await PassOnAsync($"looking at the ports of task {Id}", ListenSurvey.WatchAsync(services, assignment, stop));
+
+        Task PassOnAsync(string piece, IAsyncEnumerable<ListeningNews> source) => services.Work.UntilDoneAsync(piece, async () =>
         {
-            await foreach (var waits in listening.WatchAsync(stop))
-                await inbox.SendAsync(new Message(null, false, null, null, false) { Listening = new ListeningNews(waits) }, stop);
+            await foreach (var news in source)
+                await inbox.SendAsync(new Message { Listening = news }, stop);
         }, stop);
     }
 
@@ -305,7 +292,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         await services.Work.UntilDoneAsync($"waiting for the end of task {Id}", async () =>
         {
             var exit = await services.Executor.WaitAsync(assignment, stop);
-            await inbox.SendAsync(new Message(null, false, exit, null, false), stop);
+            await inbox.SendAsync(new Message { Exit = exit }, stop);
         }, stop);
     }
 
@@ -330,6 +317,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 pendingExit = exit;
             if (message.Listening is { } news)
                 (listening, listenWait) = (news.Waits is null ? null : listening, news.Waits);
+            if (message.Listening is { Ports: { Count: > 0 } ports })
+                listens = ports;
             if (message.Hooks is { } end)
                 (hookState, hookFailure) = (end.Failure is null ? HookState.Succeeded : HookState.Failed, end.Failure);
             if (message.Image is { } image)
@@ -344,6 +333,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         Message = message,
         ContainerStatus = status.ContainerStatus,
         RunsHooks = state == TaskState.Starting && hookState != HookState.Done,
+        Listens = listens,
     };
 
     private ValueTask<bool> ReportAsync(TaskState state, string message, CancellationToken stop) =>
@@ -364,13 +354,15 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
 
     private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = status, DesiredState = desired } };
 
-    private sealed record Message(TaskAssignment? Assigned, bool DrainFirst, TaskExit? Exit, TaskHealth? Health, bool Removed)
+    private sealed record Message
     {
+        public TaskAssignment? Assigned { get; init; }
+        public bool DrainFirst { get; init; }
+        public bool Removed { get; init; }
+        public TaskExit? Exit { get; init; }
+        public TaskHealth? Health { get; init; }
         public HooksEnd? Hooks { get; init; }
         public ImageNews? Image { get; init; }
         public ListeningNews? Listening { get; init; }
     }
-
-    /// <param name="Waits">What the task waits for; null: the wait is over.</param>
-    private sealed record ListeningNews(string? Waits);
 }

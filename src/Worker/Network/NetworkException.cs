@@ -4,6 +4,9 @@ namespace Orchestrator.Worker.Network;
 public sealed class NetworkException(string message, Exception? inner = null) : Exception(message, inner)
 {
     internal NetworkFault Fault { get; init; }
+
+    /// <summary>The host or another network uses the network's addresses. The request can succeed when they are free.</summary>
+    internal bool RangeTaken { get; init; }
 }
 
 /// <summary>The kind of a refusal.</summary>

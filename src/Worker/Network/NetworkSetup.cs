@@ -53,8 +53,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
             throw new NetworkException($"network {network.Name}: the bridge {bridge} belongs to network {user.Network.Name}: choose another name with {BridgeOptions.Name}");
         // A plugin may well connect containers to a network that the host is on, if the user names its subnet.
         var taken = network.IsOfPlugin && !network.Subnets.IsEmpty ? Ranges.OfOthers(network.Id) : Ranges.BesideNetwork(network.Id, bridge);
-        if (SubnetPlan.Refuse(network, taken) is { } refusal)
-            throw new NetworkException(refusal);
+        Demand(network, taken);
         if (network.Subnets.IsEmpty)
         {
             var chosen = (network.Bridge.Name is null ? null : kernel.Bridges.SubnetOf(bridge)) ?? SubnetPlan.Choose(taken, Pools) ?? throw new NetworkException($"network {network.Name}: every default subnet overlaps another network or a route of this host; choose a subnet with --subnet");
@@ -62,6 +61,12 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         }
 
         return network;
+    }
+
+    private static void Demand(HostNetwork network, IReadOnlyList<TakenRange> taken)
+    {
+        if (SubnetPlan.Refuse(network, taken) is { } refusal)
+            throw new NetworkException(refusal) { RangeTaken = SubnetPlan.Refuse(network, []) is null };
     }
 
     internal void Remove(string id)
@@ -190,8 +195,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     private HostNetwork Widen(NetworkState existing, HostNetwork wider)
     {
         var more = wider.Subnets[existing.Network.Subnets.Length..];
-        if (SubnetPlan.Refuse(wider with { Subnets = more }, Ranges.BesideNetwork(wider.Id, existing.Bridge)) is { } refusal)
-            throw new NetworkException(refusal);
+        Demand(wider with { Subnets = more }, Ranges.BesideNetwork(wider.Id, existing.Bridge));
         kernel.Bridges.EnsureBridge(existing.Bridge, wider, existing.Mtu);
         state.Networks[wider.Id] = existing with { Network = wider, Pool = existing.Pool.Widen(more) };
         kernel.Bridges.Apply(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));

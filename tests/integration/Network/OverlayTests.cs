@@ -149,6 +149,31 @@ public sealed class OverlayTests
         Assert.Single(answers.Select(a => a.Split(' ')[1]).Distinct()); // who asks is seen as itself
     }
 
+    [Fact]
+    public async Task A_service_without_a_published_port_loses_no_request_when_its_task_moves_to_a_host_that_never_ran_it()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        (await lab.OrchAsync("host1", "network", "create", "--driver", "overlay", "back")).Succeeded();
+        string[] create = ["service", "create", "--network", "back", "--stop-grace-period", "0s", "--constraint", "node.hostname==host1"];
+        (await lab.OrchAsync("host1", [.. create, "--name", "ask", "busybox:latest", "sleep", "1000000"])).Succeeded();
+        (await lab.OrchAsync("host1", [.. create, "--name", "web", "--update-order", "start-first", "--update-monitor", "1ms",
+            "busybox:latest", "sh", "-c", "mkdir /www; hostname >/www/index.html; sleep 1; exec busybox httpd -f -h /www"])).Succeeded();
+        await Shell.EventuallyAsync("the report of its port", () => lab.GetAsync("host1", "/tasks"),
+            tasks => tasks.ToString().Contains("80/tcp", StringComparison.Ordinal));
+        var asking = await ContainerAsync(lab, "host1", "ask");
+        var loop = lab.InsideAsync("host1", "orch", "exec", asking, "sh", "-c", """
+            ask() { busybox wget -qO- http://web/ || echo failed; }
+            while [ ! -e /tmp/over ]; do ask; sleep 0.02; done
+            ask
+            """);
+        (await lab.OrchAsync("host1", "service", "update", "--constraint-rm", "node.hostname==host1", "--constraint-add",
+            "node.hostname==host2", "web")).Succeeded();
+        (await lab.InsideAsync("host1", "orch", "exec", asking, "touch", "/tmp/over")).Succeeded();
+        var answers = (await loop).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.DoesNotContain("failed", answers);
+        Assert.Equal(await ContainerAsync(lab, "host2", "web"), answers[^1]);
+    }
+
     private static async Task DeployAsync(LabCluster lab, string round = "1")
     {
         var file = Path.Combine(lab.Folder, "overlay.yml");

@@ -11,9 +11,7 @@ public sealed class TakenRangeTests
         await using var host = await OrchHost.StartAsync();
         await RouteAsync(host, "lan", "10.0.0.1/16");
         (await host.OrchAsync("swarm", "init")).Succeeded();
-        var image = Path.Combine(host.Root, "busybox.tar");
-        await File.WriteAllBytesAsync(image, TestImages.Busybox());
-        (await host.OrchAsync("image", "load", "-i", image)).Succeeded();
+        await LoadBusyboxAsync(host);
 
         Assert.Equal("10.1.0.0/24", await SubnetAsync(host, "ingress"));
         (await DeployAsync(host, "free", "")).Succeeded();
@@ -34,6 +32,32 @@ public sealed class TakenRangeTests
             r => r.Output.Contains("network's addresses already in use on 1 node: 10.7.7.0/24", StringComparison.Ordinal));
         (await host.InsideAsync("ip", "link", "delete", "vpn")).Succeeded();
         await Shell.EventuallyAsync("the task that waited", () => host.TaskPidsAsync("waits"), pids => pids.Count == 1);
+    }
+
+    [Fact]
+    public async Task A_task_that_is_never_restarted_starts_when_a_route_is_gone_that_came_a_moment_before_it()
+    {
+        await using var host = await OrchHost.StartAsync();
+        (await host.OrchAsync("swarm", "init")).Succeeded();
+        await LoadBusyboxAsync(host);
+        (await host.OrchAsync("network", "create", "--driver", "overlay", "--subnet", "10.7.7.0/24", "late")).Succeeded();
+
+        // The node reports its routes every few seconds, so nearly always the task is placed before the manager knows of this one.
+        await RouteAsync(host, "vpn", "10.7.0.1/16");
+        (await host.OrchAsync(
+            "service", "create", "--detach", "--name", "once", "--restart-condition", "none", "--restart-delay", "1s", "--network", "late",
+            "busybox:latest", "sleep", "1000")).Succeeded();
+        await Shell.EventuallyAsync("a reason", () => host.OrchAsync("service", "ps", "--no-trunc", "once"),
+            r => r.Output.Contains("10.7.7.0/24", StringComparison.Ordinal));
+        (await host.InsideAsync("ip", "link", "delete", "vpn")).Succeeded();
+        await Shell.EventuallyAsync("the task that waited", () => host.TaskPidsAsync("once"), pids => pids.Count == 1);
+    }
+
+    private static async Task LoadBusyboxAsync(OrchHost host)
+    {
+        var image = Path.Combine(host.Root, "busybox.tar");
+        await File.WriteAllBytesAsync(image, TestImages.Busybox());
+        (await host.OrchAsync("image", "load", "-i", image)).Succeeded();
     }
 
     private static async Task RouteAsync(OrchHost host, string link, string address) =>

@@ -83,6 +83,13 @@ internal sealed class Scene
     internal void Report(ServiceTask task, TaskState state, NodeId node) =>
         Do(new ReportTasks([new(node, [new() { TaskId = task.Id, Status = new() { State = state, Timestamp = Now } }])]) { At = Now });
 
+    /// <summary>The task's node reports this status, and the leader writes it with these rules.</summary>
+    internal void Report(ServiceTask task, ServiceTaskStatus status, int rules) =>
+        Do(new ReportTasks([new(task.NodeId, [new() { TaskId = task.Id, Status = status with { Timestamp = Now } }])])
+        {
+            At = Now, Rules = rules,
+        });
+
     /// <summary>The nodes, or this one, obey: what is to run runs, what is to stop has stopped.</summary>
     internal void Obey(NodeId? node = null)
     {

@@ -57,7 +57,7 @@ internal static class ReapPlan
             kept.Add(gone[^1].Id);
         if (slot.Newest.Spec.RestartPolicy?.MaxAttempts is { } attempts and > 0)
         {
-            kept.UnionWith(gone.Where(t => t.SpecVersion == slot.Newest.SpecVersion && RestartRule.EndedByItself(t))
+            kept.UnionWith(gone.Where(t => t.SpecVersion == slot.Newest.SpecVersion && RestartRule.WasAttempt(t))
                 .TakeLast((int)Math.Min(attempts, int.MaxValue - 1) + 1).Select(t => t.Id));
         }
 

@@ -105,9 +105,12 @@ internal static class TaskSteps
                     || task.Status.State.IsTerminal() || update.Status.State < task.Status.State || task.Status.State < TaskState.Assigned)
                     continue;
                 var container = update.Status.ContainerStatus ?? task.Status.ContainerStatus;
+                var listens = update.Status.Listens.Count > 0 ? update.Status.Listens : task.Status.Listens;
                 draft.Put(task with
                 {
-                    Status = update.Status with { ContainerStatus = container },
+                    Status = draft.Rules >= 7
+                        ? update.Status with { ContainerStatus = container, Listens = listens }
+                        : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false },
                     RunningSince = task.RunningSince ?? (update.Status.State == TaskState.Running ? draft.At : null),
                 });
             }

@@ -35,6 +35,24 @@ public sealed class RejectionTests
         Assert.DoesNotContain(scene.Tasks, t => t.DesiredState <= TaskState.Running);
     }
 
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void A_task_that_found_its_addresses_taken_uses_up_no_attempt(string mode, int slots)
+    {
+        scene.Create(Bad(mode, new() { Condition = RestartCondition.None }));
+        for (var round = 0; round < 8; round++)
+        {
+            scene.Settle();
+            var assigned = scene.Tasks.Where(t => t.Status.State == TaskState.Assigned).ToList();
+            Assert.Equal(slots, assigned.Count);
+            assigned.ForEach(task => scene.Report(task, new() { State = TaskState.Rejected, RangeTaken = true }, rules: 7));
+            scene.Advance(5);
+        }
+
+        Pass(60);
+        Assert.Equal(slots, rejected.Count); // for another reason, and so for good
+    }
+
     [Fact]
     public void Without_a_delay_a_rejected_task_is_tried_again_after_a_second()
     {

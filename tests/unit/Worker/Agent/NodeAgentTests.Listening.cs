@@ -101,6 +101,32 @@ public sealed partial class NodeAgentTests
             "the third waits");
     }
 
+    [Fact]
+    public async Task A_task_that_is_reached_by_name_alone_reports_the_ports_that_its_program_opens_later()
+    {
+        await using var node = new TestNode();
+        node.Host.Networks.Listened = _ => [];
+        node.Manager.Send(complete: true, [Named(1)]);
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs at once");
+        node.Host.Networks.Listened = _ => [Http, new(PortProtocol.Udp, 53), new(PortProtocol.Udp, 40000)];
+        await FakeHost.UntilAsync(() => node.Manager.Last[TestNode.Id(1)].Listens.Count > 0, "it reports its ports");
+        Assert.Equal(["53/udp", "80/tcp"], node.Manager.Last[TestNode.Id(1)].Listens);
+        Assert.Equal(TaskState.Running, node.Manager.States[TestNode.Id(1)]);
+    }
+
+    [Fact]
+    public async Task The_first_task_on_a_host_runs_when_it_listens_where_those_on_other_hosts_do()
+    {
+        await using var node = new TestNode();
+        node.Host.Networks.Listened = _ => [];
+        node.Manager.Send(complete: true, [Named(1) with { OthersListen = ["80/tcp", "no port", "70000/tcp", "1/sctp"] }]);
+        await FakeHost.UntilAsync(
+            () => node.Manager.Last.GetValueOrDefault(TestNode.Id(1))?.Err == "waiting for a program to listen on port 80/tcp", "it waits");
+        node.Host.Networks.Listened = _ => [Http];
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
+        Assert.Equal(["80/tcp"], node.Manager.Last[TestNode.Id(1)].Listens);
+    }
+
     private static TaskAssignment Named(int number, TaskState desired = TaskState.Running)
     {
         var assignment = TestNode.Assign(number, desired);

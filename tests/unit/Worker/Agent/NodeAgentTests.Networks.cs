@@ -15,6 +15,7 @@ public sealed partial class NodeAgentTests
         node.Manager.Send(complete: true, [TestNode.Assign(1, network: network)], networks: [network]);
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Rejected, "it is rejected");
         Assert.Equal(node.Host.Networks.Obstacle, node.Manager.Last[TestNode.Id(1)].Err);
+        Assert.True(node.Manager.Last[TestNode.Id(1)].RangeTaken);
         node.Host.Networks.Obstacle = null;
         node.Manager.Send(complete: false, [TestNode.Assign(2, network: network)]); // the manager has told of the network already
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(2)) == TaskState.Running, "the next runs");

@@ -289,7 +289,7 @@ internal sealed class FakeNetworks : INetworks
     public Task<HostNetwork> EnsureNetworkAsync(HostNetwork network, CancellationToken stop)
     {
         if (Obstacle is { } reason)
-            throw new NetworkException(reason);
+            throw new NetworkException(reason) { RangeTaken = true };
         if (network.Name == Refused)
             throw new InvalidTimeZoneException($"the kernel refuses {network.Name}");
         Networks[network.Id] = network;
