@@ -66,6 +66,9 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         return false;
     }
 
+    /// <summary>Whether a key that is needed is absent or empty, as after an unset variable, and no problem says why.</summary>
+    internal bool Lacks(string key) => Take(key) is null && !IsRefused(key);
+
     /// <summary>Reports a key that compose knows and orch does not support.</summary>
     internal void Refuse(string key, string sentence)
     {

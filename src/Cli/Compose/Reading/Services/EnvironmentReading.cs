@@ -77,7 +77,7 @@ internal sealed class EnvironmentReading(ReadingContext context, MapReader body)
                     form.Refuse("format", "does not work: env files are lines of NAME=value");
                     if (form.Text("path") is { } text)
                         files.Add((text, required, map.At));
-                    else if (form.PlaceOf("path") is null)
+                    else if (form.PlaceOf("path") is null || (required && form.Lacks("path")))
                         context.Problems.Add(map.At, $"{body.Subject}.env_file needs a 'path'");
                     form.Close();
                     break;

@@ -24,7 +24,7 @@ internal static class HookReading
             }
 
             var map = body.Of(mapping, key);
-            if (map.PlaceOf("command") is null)
+            if (map.Lacks("command"))
                 map.Problems.Add(map.At, $"{map.Subject} needs a 'command'");
             hooks.Add(new LifecycleHook
             {

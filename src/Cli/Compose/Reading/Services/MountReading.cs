@@ -85,7 +85,7 @@ internal sealed class MountReading(ReadingContext context, HashSet<string> decla
     private Mount? Long(MapReader map)
     {
         var type = map.OneOf("type", "bind", "tmpfs", "volume", "npipe", "cluster", "image");
-        if (map.PlaceOf("type") is null)
+        if (map.Lacks("type"))
             context.Problems.Add(map.At, $"{subject} needs a 'type': bind, volume or tmpfs");
         var source = map.Text("source") ?? map.Text("src");
         var target = map.Text("target") ?? map.Text("dst") ?? map.Text("destination");

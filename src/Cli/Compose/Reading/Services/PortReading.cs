@@ -40,7 +40,7 @@ internal static class PortReading
     private static IReadOnlyList<PortConfig> Long(MapReader map)
     {
         var target = map.Parse("target", PortSpecs.One, ScalarType.Number);
-        if (map.PlaceOf("target") is null)
+        if (map.Lacks("target"))
             map.Problems.Add(map.At, $"{map.Subject} needs a 'target', the container's port");
         var published = map.NumberOrText("published");
         var protocol = map.OneOf("protocol", "tcp", "udp", "sctp") ?? "tcp";
