@@ -95,7 +95,7 @@ internal sealed record BuildContext
             if (source.Folder.Length == 0)
                 return commit;
             if (new LayeredView([all]).Find(source.Folder) is not { Status.Kind: FileKind.Directory } below)
-                throw ImageException.Invalid($"{source.Url} has no folder {source.Folder}");
+                throw ImageException.Invalid($"{source.ShownUrl} has no folder {source.Folder}");
             Directory.Delete(folder);
             Directory.Move(below.HostPath, folder);
             return commit;

@@ -159,7 +159,8 @@ public sealed class DockerfileLanguageTests
     [InlineData("depth=1", "unexpected query 'depth'")]
     public void Wrong_options_of_a_repository_are_refused(string query, string reason) => Assert.StartsWith(
         $"invalid Git URL https://h/a.git: {reason}",
-        Assert.Throws<ImageException>(() => RemoteSource.Parse("https://h/a.git?" + query)).Message, StringComparison.Ordinal);
+        Assert.Throws<ImageException>(() => RemoteSource.Parse("https://me:secret@h/a.git?" + query)).Message,
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("a/../b\n", "b", true)]

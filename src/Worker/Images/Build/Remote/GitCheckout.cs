@@ -19,7 +19,7 @@ internal static class GitCheckout
             ? commit
             : source.Reference.Length > 0 ? source.Reference : "HEAD";
         if (wanted.StartsWith('-') || source.Url.StartsWith('-') || source.Folder.Split('/').Contains(".."))
-            throw ImageException.Invalid($"invalid Git reference: {source.Url}#{source.Reference}:{source.Folder}");
+            throw ImageException.Invalid($"invalid Git reference: {source.ShownUrl}#{source.Reference}:{source.Folder}");
         async Task<string> GitAsync(params string[] arguments) => await RunAsync(source, folder, arguments, stop);
         await GitAsync("init", "--quiet", ".");
         await GitAsync("remote", "add", "origin", source.Url);
@@ -42,7 +42,7 @@ internal static class GitCheckout
         await GitAsync("checkout", "--quiet", version);
         var head = (await GitAsync("rev-parse", "HEAD")).Trim();
         if (!string.IsNullOrEmpty(checksum) && !head.StartsWith(checksum, StringComparison.Ordinal))
-            throw ImageException.Invalid($"{source.Url}#{source.Reference} is the commit {head}, but the checksum is {checksum}");
+            throw ImageException.Invalid($"{source.ShownUrl}#{source.Reference} is the commit {head}, but the checksum is {checksum}");
         if (source.HasSubmodules && File.Exists(Path.Combine(folder, ".gitmodules")))
             await GitAsync("submodule", "--quiet", "update", "--init", "--recursive", "--depth=1");
         if (!(source.KeepsHistory ?? keepHistory))
@@ -60,7 +60,7 @@ internal static class GitCheckout
                 $"'{url}' is not a Git repository: expected https://HOST/NAME.git#BRANCH:FOLDER, or git:// or ssh://");
         var reference = source.Reference.Length > 0 ? source.Reference : "HEAD";
         var found = await RunAsync(source, folder, ["ls-remote", source.Url, reference], stop);
-        return Find(found, reference) ?? throw ImageException.Invalid($"{source.Url} has no branch or tag {reference}");
+        return Find(found, reference) ?? throw ImageException.Invalid($"{source.ShownUrl} has no branch or tag {reference}");
     }
 
     /// <summary>Finds a reference in git's list, which also has all whose last part is the same. A branch comes before a tag.</summary>
@@ -95,7 +95,7 @@ internal static class GitCheckout
             await git.WaitForExitAsync(stop);
             return git.ExitCode == 0
                 ? await output
-                : throw ImageException.Invalid($"git {arguments[0]} of {RemoteSource.Shown(source.Url)} failed: {(await errors).Trim()}");
+                : throw ImageException.Invalid($"git {arguments[0]} of {source.ShownUrl} failed: {(await errors).Trim()}");
         }
         catch (OperationCanceledException)
         {

@@ -52,5 +52,6 @@ internal static class GitQuery
         _ => throw Wrong(source, $"{name}={value} is neither true nor false"),
     };
 
-    private static ImageException Wrong(RemoteSource source, string why) => ImageException.Invalid($"invalid Git URL {source.Url}: {why}");
+    private static ImageException Wrong(RemoteSource source, string why) =>
+        ImageException.Invalid($"invalid Git URL {source.ShownUrl}: {why}");
 }

@@ -24,6 +24,9 @@ internal sealed record RemoteSource(string Url, bool IsGit)
 
     public bool HasSubmodules { get; init; } = true;
 
+    /// <summary>The URL for messages.</summary>
+    internal string ShownUrl => Shown(Url);
+
     /// <summary>A URL without the password or token before its host, for messages and statements.</summary>
     internal static string Shown(string url) =>
         Uri.TryCreate(url, UriKind.Absolute, out var address) && address is { Scheme: "http" or "https", UserInfo.Length: > 0 }
