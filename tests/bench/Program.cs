@@ -47,7 +47,7 @@ static int Usage()
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
-          writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd]   writes of 256 bytes through three managers, beside etcd (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
+          writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
           lab [ROUNDS]        five hosts: leader cut off, worker cut off, 30 replicas spread; beside recorded figures of Docker Swarm
           soak [MINUTES]      ten services with traffic on five hosts that are cut off, slowed down, filled, restarted and without power (packages: e2fsprogs iproute2)
           memory [CONTAINERS] PSS of daemon and shim, idle and with idle containers (package: iproute2)

@@ -25,7 +25,7 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// </remarks>
 internal sealed class OrchManagers : IWriteTarget
 {
-    private const int FirstPort = 23770;
+    private readonly int firstPort;
     private readonly List<PeerDaemon> daemons = [];
     private readonly List<EngineDriver> engines = [];
     private readonly ulong[] versions;
@@ -33,22 +33,23 @@ internal sealed class OrchManagers : IWriteTarget
     private long requests;
     private int leader;
 
-    private OrchManagers(int clients) => versions = new ulong[clients];
+    private OrchManagers(string name, int firstPort, int clients) =>
+        (Name, this.firstPort, versions) = (name, firstPort, new ulong[clients]);
 
-    public string Name => "orch";
+    public string Name { get; }
 
     public IReadOnlyList<string> Roots => daemons.ConvertAll(d => d.Root);
 
     public string Path => ControlRpc.Propose.Path;
 
     /// <param name="clients">Who write: each gets a config.</param>
-    /// <param name="prefix">Before the command of each daemon.</param>
-    internal static async Task<OrchManagers> StartAsync(int clients, string prefix)
+    /// <param name="program">The binary, with the words before it.</param>
+    internal static async Task<OrchManagers> StartAsync(string name, int firstPort, int clients, string[] program)
     {
-        var cluster = new OrchManagers(clients);
+        var cluster = new OrchManagers(name, firstPort, clients);
         try
         {
-            await cluster.BeginAsync(prefix);
+            await cluster.BeginAsync(string.Join(' ', program));
             return cluster;
         }
         catch (Exception failure)
@@ -81,11 +82,11 @@ internal sealed class OrchManagers : IWriteTarget
         client?.Certificate.Dispose();
     }
 
-    private async Task BeginAsync(string prefix)
+    private async Task BeginAsync(string program)
     {
         for (var n = 0; n < 3; n++)
         {
-            daemons.Add(PeerDaemon.Beside($"m{n}", $"{prefix}{ServiceStart.OrchDaemon} --log-level warn"));
+            daemons.Add(PeerDaemon.Beside($"m{n}", $"{program} {ServiceStart.DaemonWords} --log-level warn"));
             engines.Add(new(daemons[n].Socket));
         }
 
@@ -149,5 +150,5 @@ internal sealed class OrchManagers : IWriteTarget
     private static ConfigSpec Spec(int client, string value) =>
         new() { Name = $"client-{client}", Labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["value"] = value } };
 
-    private static string Address(int n) => $"127.0.0.1:{FirstPort + n}";
+    private string Address(int n) => $"127.0.0.1:{firstPort + n}";
 }

@@ -9,6 +9,9 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// <param name="Only">One side alone, for profiling; null: both.</param>
 internal sealed record WriteArguments(int Rounds, IReadOnlyList<int> Clients, string? SyncDelay, string? Only)
 {
+    /// <summary>The binary of another release, which takes etcd's place; null: none.</summary>
+    internal string? Former { get; init; }
+
     /// <summary>Null when they make no sense, which is told.</summary>
     internal static WriteArguments? Read(string[] words)
     {
@@ -31,6 +34,10 @@ internal sealed record WriteArguments(int Rounds, IReadOnlyList<int> Clients, st
                     read = read with { Only = value };
                     i++;
                     break;
+                case "--former" when File.Exists(value):
+                    read = read with { Former = Path.GetFullPath(value) };
+                    i++;
+                    break;
                 case var rounds when Number(rounds) > 0:
                     read = read with { Rounds = Number(rounds) };
                     break;
@@ -42,7 +49,7 @@ internal sealed record WriteArguments(int Rounds, IReadOnlyList<int> Clients, st
 
         if (problems.Count == 0)
             return read;
-        Console.Error.WriteLine($"not understood: {string.Join(", ", problems)}; usage: writes [ROUNDS] [--clients 1,64,512] [--sync-delay MILLISECONDS] [--only orch|etcd]");
+        Console.Error.WriteLine($"not understood: {string.Join(", ", problems)}; usage: writes [ROUNDS] [--clients 1,64,512] [--sync-delay MILLISECONDS] [--only orch|etcd] [--former BINARY]");
         return null;
     }
 

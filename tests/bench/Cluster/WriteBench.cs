@@ -29,8 +29,10 @@ internal static class WriteBench
         try
         {
             if (wanted.Only is not "etcd")
-                targets.Add(await OrchManagers.StartAsync(most, string.Concat(prefix.Select(w => $"{w} "))));
-            if (wanted.Only is not "orch")
+                targets.Add(await OrchManagers.StartAsync("orch", 23770, most, [.. prefix, OrchBinary.Path]));
+            if (wanted.Former is { } former)
+                targets.Add(await OrchManagers.StartAsync("former", 23780, most, [.. prefix, former]));
+            else if (wanted.Only is not "orch")
                 targets.Add(await EtcdMembers.StartAsync(prefix));
             foreach (var target in targets)
                 await WriteLoad.RunAsync(target, most, Warm, Running); // members that have been up for a while, as in life
@@ -64,7 +66,7 @@ internal static class WriteBench
         }
 
         if (targets.Count == 2)
-            Console.WriteLine($"  orch/etcd, round by round: rate {Ratio(l => l.Rate)}  p50 {Ratio(l => l.P50)}  p99 {Ratio(l => l.P99)}  processor {Ratio(l => l.Processor)}");
+            Console.WriteLine($"  {targets[0].Name}/{targets[1].Name}, round by round: rate {Ratio(l => l.Rate)}  p50 {Ratio(l => l.P50)}  p99 {Ratio(l => l.P99)}  processor {Ratio(l => l.Processor)}");
 
         string Ratio(Func<WriteLoad, double> of)
         {

@@ -10,8 +10,9 @@ namespace Orchestrator.Tests.Bench.Services;
 /// </summary>
 internal static class ServiceStart
 {
-    internal static readonly string OrchDaemon =
-        $"{OrchBinary.Path} daemon --data-root ROOT/data --exec-root ROOT/exec -H unix://ROOT/engine.sock";
+    internal const string DaemonWords = "daemon --data-root ROOT/data --exec-root ROOT/exec -H unix://ROOT/engine.sock";
+
+    internal static readonly string OrchDaemon = $"{OrchBinary.Path} {DaemonWords}";
 
     internal const string DockerDaemon = "dockerd --data-root ROOT/data --exec-root ROOT/exec -p ROOT/pid -H unix://ROOT/engine.sock";
 
