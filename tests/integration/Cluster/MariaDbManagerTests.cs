@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Raft;
@@ -8,8 +9,10 @@ namespace Orchestrator.Tests.Integration.Cluster;
 /// <summary>A daemon whose manager keeps its journal on MariaDB, as an operator runs it.</summary>
 public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
 {
-    /// <summary>The development build takes seconds to start again.</summary>
-    private static readonly int Kills = Environment.GetEnvironmentVariable("ORCH_BINARY") is null ? 6 : 10;
+    /// <summary>ORCH_KILLS names another number. The development build takes seconds to start again.</summary>
+    private static readonly int Kills = Environment.GetEnvironmentVariable("ORCH_KILLS") is { } wanted
+        ? int.Parse(wanted, CultureInfo.InvariantCulture)
+        : Environment.GetEnvironmentVariable("ORCH_BINARY") is null ? 6 : 10;
 
     private readonly MariaDbServer server;
 
