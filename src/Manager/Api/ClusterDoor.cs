@@ -40,9 +40,17 @@ public sealed class ClusterDoor(ISwarmNode node, TimeProvider time)
         // From three managers on, the others are a majority without this one's journal.
         if (manager.JournalProblem() is { } problem && manager.Managers.View.Members.Count(m => m.Votes) < 3)
             throw new ApiException(503, $"{problem}. Nothing was changed");
-        var outcome = await manager.Cluster.ProposeAsync(
-            command with { By = request.Http.Features.Get<ICallerFeature>()?.Name }, request.Stop);
-        return outcome.Refusal is { } refusal ? throw Refused(refusal) : outcome;
+        try
+        {
+            var outcome = await manager.Cluster.ProposeAsync(
+                command with { By = request.Http.Features.Get<ICallerFeature>()?.Name }, request.Stop);
+            return outcome.Refusal is { } refusal ? throw Refused(refusal) : outcome;
+        }
+        catch (ClusterUnavailableException lost) when (manager.JournalProblem() is { } cause)
+        {
+            // Its own sentence would blame the other managers, and suggest a new cluster.
+            throw new ApiException(503, $"{cause}.{Forwarding.Unsure}", inner: lost);
+        }
     }
 
     internal static string NewId() => IdText.Cluster(RandomNumberGenerator.GetBytes(17));

@@ -31,6 +31,7 @@ internal sealed class Forwarding(Cluster cluster, PeerId self, IProposer log, IL
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
     private volatile Lead lead = new(null, time.GetTimestamp());
+    private volatile bool stopped;
 
     /// <summary>Follows changes of the leader until cancelled.</summary>
     internal async Task RunAsync(CancellationToken stop)
@@ -45,7 +46,12 @@ internal sealed class Forwarding(Cluster cluster, PeerId self, IProposer log, IL
         }
     }
 
-    public void Dispose() => lead.Dispose();
+    /// <summary>Callers that still wait get an error: nobody follows the leader for them any more.</summary>
+    public void Dispose()
+    {
+        stopped = true;
+        lead.Dispose();
+    }
 
     /// <summary>Completes when the leader and this node have applied the command.</summary>
     /// <exception cref="ClusterUnavailableException">There is no leader; the message says what to do.</exception>
@@ -95,6 +101,8 @@ internal sealed class Forwarding(Cluster cluster, PeerId self, IProposer log, IL
         while (true)
         {
             stop.ThrowIfCancellationRequested();
+            if (stopped)
+                throw new ClusterUnavailableException(Stopped + (unsure() ? Unsure : ""));
             var now = lead;
             if (now.Leader is not { } leader)
             {
@@ -134,10 +142,12 @@ internal sealed class Forwarding(Cluster cluster, PeerId self, IProposer log, IL
         "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online. "
         + "If the others are lost for good, run \"orch swarm init --force-new-cluster\" on a remaining manager: it continues alone, with the swarm's whole state.";
 
+    internal const string Stopped = "This manager has stopped. Ask another manager.";
+
     internal const string Silent =
         "This manager can't answer now: the leader of the swarm did not confirm within 5 seconds that this manager's state is up to date. Ask another manager. The log of this one says more.";
 
-    private const string Unsure = " The change may or may not have been applied. Check before you retry.";
+    internal const string Unsure = " The change may or may not have been applied. Check before you retry.";
 
     /// <summary>
     /// The leader, since when it leads, and a token that is cancelled by disposing, which is done when the leader changes.

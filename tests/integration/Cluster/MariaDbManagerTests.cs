@@ -97,7 +97,8 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
         try
         {
             // The write waits for a minute, and then the manager gives up.
-            Assert.NotEqual(0, (await host.ClientAsync("orch", "text", "config", "create", "lost", "-")).ExitCode);
+            var lost = await host.ClientAsync("orch", "text", "config", "create", "lost", "-");
+            Assert.Contains("check its database server", lost.Error, StringComparison.Ordinal);
             await RestsAsync(host);
             await RestartAsync(host, "rests");
             await RestsAsync(host);

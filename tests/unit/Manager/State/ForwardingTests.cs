@@ -22,6 +22,16 @@ public sealed class ForwardingTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => following);
     }
 
+    [Fact]
+    public async Task A_read_ends_when_its_manager_stops()
+    {
+        var log = new PlayedRaft(TimeProvider.System);
+        var forwarding = new Forwarding(new Cluster(1), new PeerId(1), log, new Nowhere(), TimeProvider.System);
+        var read = forwarding.FreshAsync(TestContext.Current.CancellationToken);
+        forwarding.Dispose();
+        Assert.Equal(Forwarding.Stopped, (await Assert.ThrowsAsync<ClusterUnavailableException>(() => read)).Message);
+    }
+
     private sealed class Nowhere : ILeaderLink
     {
         public Task<Outcome> ProposeAsync(PeerId leader, Command command, CancellationToken stop) => throw new NotSupportedException();
