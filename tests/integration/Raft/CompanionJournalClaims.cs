@@ -261,7 +261,7 @@ public abstract class CompanionJournalClaims : JournalClaims
 
     private static async Task RefusedAsync(ISealedJournal journal, string told)
     {
-        var refusal = await Assert.ThrowsAsync<JournalException>(() => journal.OpenAsync(default));
+        var refusal = await Assert.ThrowsAnyAsync<JournalException>(() => journal.OpenAsync(default));
         Assert.Contains(told, refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", refusal.ToString(), StringComparison.Ordinal);
     }

@@ -145,7 +145,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
         server.Crash();
         try
         {
-            var refusal = await Assert.ThrowsAsync<JournalException>(() => journal.WriteAsync(Write(Entry(1, 1))));
+            var refusal = await Assert.ThrowsAsync<JournalAwayException>(() => journal.WriteAsync(Write(Entry(1, 1))));
             Assert.Contains("could not be reached", refusal.Message, StringComparison.Ordinal);
             Assert.Contains("were not acknowledged", refusal.Message, StringComparison.Ordinal);
         }
@@ -165,7 +165,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
         {
             var waiting = journal.WriteAsync(Write(Entry(1, 1)));
             await journal.DisposeAsync();
-            await Assert.ThrowsAsync<JournalException>(() => waiting);
+            await Assert.ThrowsAsync<JournalAwayException>(() => waiting);
         }
         finally
         {
@@ -243,7 +243,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     {
         var options = Options with { Server = "postgres://user:hunter2@localhost:1/db", ServerPatience = TimeSpan.FromMilliseconds(1) };
         await using var journal = Journals.Open(options);
-        var refusal = await Assert.ThrowsAsync<JournalException>(() => journal.OpenAsync(default));
+        var refusal = await Assert.ThrowsAsync<JournalAwayException>(() => journal.OpenAsync(default));
         Assert.DoesNotContain("hunter2", refusal + options.ToString(), StringComparison.Ordinal);
         Assert.Contains("postgres://localhost:1/db", refusal.Message, StringComparison.Ordinal);
     }
