@@ -147,7 +147,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
         {
             var refusal = await Assert.ThrowsAsync<JournalAwayException>(() => journal.WriteAsync(Write(Entry(1, 1))));
             Assert.Contains("could not be reached", refusal.Message, StringComparison.Ordinal);
-            Assert.Contains("were not acknowledged", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains("check its database server", refusal.Message, StringComparison.Ordinal);
         }
         finally
         {
