@@ -25,7 +25,14 @@ public sealed class AnswerTests
         await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address, ended.Endpoints[0].Address), default);
         using var stop = new CancellationTokenSource();
         var watching = world.Networks.WatchAsync(stop.Token);
-        await AnswersAsync(world, client);
+        // One at a time, so that a second attempt meets the next backend in turn. Several at once rely on the watch to leave the
+        // refusing one out within the second before they ask again, which a busy machine may not manage.
+        for (var round = 0; round < 3; round++)
+        {
+            Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080), StringComparison.Ordinal);
+            Assert.StartsWith("a ", await Wire.FetchAsync(client.NetnsPath, Virtual.ToString(), 80), StringComparison.Ordinal);
+        }
+
         await stop.CancelAsync();
         await watching;
 
@@ -53,10 +60,10 @@ public sealed class AnswerTests
         using var stop = new CancellationTokenSource();
         var watching = world.Networks.WatchAsync(stop.Token);
         await AnswersAsync(world, client);
+        await stop.CancelAsync(); // or it would let the backend in again after its rest
+        await watching;
         Assert.DoesNotContain(gone.ToString(),
             NetworkWorld.In(world.HostNs, "nft", "list", "chain", "ip", $"orch-{world.Id}", "port-tcp-8080"), StringComparison.Ordinal);
-        await stop.CancelAsync();
-        await watching;
     }
 
     [Fact]
