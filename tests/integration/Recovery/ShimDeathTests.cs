@@ -112,12 +112,14 @@ public sealed class ShimDeathTests
         const int kills = 6;
         await using var world = await HostWorld.StartAsync();
         // Lines of both streams, of changing lengths, written in pieces: at any moment some line is half there.
+        // The writer waits for leave after each 20,000 lines: on a busy machine its log would grow faster than the test reads it.
         var id = await world.RunAsync(HostWorld.Script(
             """
             line=; i=0
             while [ ! -e /go ]; do
               i=$((i+1)); printf '%s' "$i"; printf ' out%s\n' "$line"; echo "$i err$line" >&2
               line="${line}x"; [ ${#line} -gt 90 ] && line=
+              while [ $((i % 20000)) = 0 ] && [ ! -e /more$((i / 20000)) ] && [ ! -e /go ]; do sleep 0.01; done
             done
             echo "end $i"
             """));
@@ -127,6 +129,7 @@ public sealed class ShimDeathTests
         {
             await HostWorld.KillAsync(await world.ShimPidAsync());
             var length = (await world.OutputAsync(id)).Length;
+            await File.WriteAllTextAsync($"/proc/{pid}/root/more{kill + 1}", "");
             await Shell.EventuallyAsync("output after a kill", () => world.OutputAsync(id), o => o.Length > length + 4096);
         }
         await File.WriteAllTextAsync($"/proc/{pid}/root/go", "");
