@@ -85,6 +85,23 @@ public sealed class VirtualAddressTests
     }
 
     [Fact]
+    public async Task Only_a_backend_that_got_datagrams_is_noted_for_a_search_of_flows()
+    {
+        await using var world = await WorldAsync();
+        var a = await world.ContainerAsync("a", "web");
+        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var echo = await Server.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
+        await LeadAsync(world, a);
+        var client = await world.ContainerAsync("client", "web");
+        string Noted() => NetworkWorld.In(client.NetnsPath, "nft", "list", "set", "ip", "orch-services", "datagrams");
+
+        await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80);
+        Assert.DoesNotContain($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
+        await Wire.AskAsync(client.NetnsPath, $"{Service}", 53, "hello"u8.ToArray());
+        Assert.Contains($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_connection_that_a_dead_backend_never_answered_finds_another()
     {
         await using var world = await WorldAsync();

@@ -49,10 +49,13 @@ internal sealed class ContainerRules : IDisposable
 
     private static void Change(NetlinkSocket netfilter, Redirection container)
     {
+        var gone = VirtualPlan.Lost(container.Have ?? [], container.Want);
         // A program in the container may have changed the rules. Then all of them are written again.
         if (netfilter.TryExecute(VirtualRules.Change(container.Have, container.Want, container.Turn)) is not null)
             netfilter.Execute(VirtualRules.Change(have: null, container.Want, container.Turn));
-        foreach (var lost in Conntrack.Known(netfilter, VirtualPlan.Lost(container.Have ?? [], container.Want)))
+        else if (!container.Want.IsEmpty)
+            gone = VirtualRules.WithDatagrams(netfilter, gone);
+        foreach (var lost in Conntrack.Known(netfilter, gone))
         {
             Conntrack.ForgetTo(netfilter, NftExpressions.Udp, lost);
             Conntrack.ForgetTo(netfilter, NftExpressions.Icmp, lost);

@@ -12,6 +12,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// <code>
 /// output      destination -> chain of the address, which picks a backend and rewrites the destination, or refuses
 /// replies     drops the first refusal of a backend, if the address has others. See <see cref="AnswerKernel.WriteRefusals"/>
+/// datagrams   notes the backends that get UDP or ICMP. See <see cref="WithDatagrams"/>
 /// </code>
 /// </summary>
 internal static class VirtualRules
@@ -19,6 +20,10 @@ internal static class VirtualRules
     private const string Table = "orch-services";
     private const string Addresses = "addresses";
     private const string Shared = "shared";
+    private const string Datagrams = "datagrams";
+
+    /// <summary>Packets do not prolong a note; the first one after its end makes a new one. So it has to end seldom.</summary>
+    private static readonly TimeSpan DatagramMemory = TimeSpan.FromDays(7);
 
     /// <summary>Changes the rules in one transaction. A namespace without virtual addresses has no table.</summary>
     /// <param name="have">The addresses in the rules now; null: unknown.</param>
@@ -56,9 +61,36 @@ internal static class VirtualRules
                 batch.AddAddressElement(Shared, address, goTo: null);
             batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
             AnswerKernel.WriteRefusals(batch, "replies", rule => rule.AskedAddressIn(Shared));
+            WriteDatagrams(batch, have is null ? want.SelectMany(address => address.Backends) : []);
         }
 
         return batch.Finish();
+    }
+
+    /// <summary>
+    /// Those of the backends to which the container may have sent datagrams. Only their flows have to be searched for, and each search goes
+    /// through the tracked connections of the whole machine, which takes a tenth of a second on a busy one.
+    /// </summary>
+    internal static ImmutableArray<IPAddress> WithDatagrams(NetlinkSocket netfilter, ImmutableArray<IPAddress> backends) => backends.IsEmpty
+        ? []
+        : [.. backends.Intersect(NftDump.Remembered(netfilter, NftFamily.Ipv4, Table, Datagrams).Select(noted => noted.Address))];
+
+    /// <param name="unknown">Backends that may have got datagrams under former rules.</param>
+    private static void WriteDatagrams(NftBatch batch, IEnumerable<IPAddress> unknown)
+    {
+        batch.AddAddressMemory(Datagrams, DatagramMemory);
+        foreach (var backend in unknown.Distinct())
+            batch.AddAddressElement(Datagrams, backend, goTo: null);
+        batch.AddBaseChain(Datagrams, "filter", NftHook.Output, 0);
+        foreach (var protocol in (byte[])[NftExpressions.Udp, NftExpressions.Icmp])
+        {
+            batch.AddRule(Datagrams, rule =>
+            {
+                rule.Protocol(protocol);
+                rule.DestinationWasRewritten();
+                rule.RememberDestinationAddress(Datagrams);
+            });
+        }
     }
 
     /// <summary>The addresses that have several backends.</summary>
