@@ -71,9 +71,14 @@ public sealed class RpcTests
         var cancelled = new TaskCompletionSource();
         await using var host = await RpcHost.StartAsync(EchoService.Server(() => cancelled.TrySetResult()));
         using var channel = new RpcChannel(host.Client);
-        var late = await Assert.ThrowsAsync<RpcException>(
-            () => channel.CallAsync(EchoService.Unary, new("wait", 0), new() { Timeout = TimeSpan.FromMilliseconds(50) }));
-        Assert.Equal(RpcStatus.DeadlineExceeded, late.Status);
+        // On a busy machine a short deadline passes before the call has reached its handler.
+        for (var timeout = TimeSpan.FromMilliseconds(50); !cancelled.Task.IsCompleted && timeout < Generous; timeout *= 2)
+        {
+            var late = await Assert.ThrowsAsync<RpcException>(
+                () => channel.CallAsync(EchoService.Unary, new("wait", 0), new() { Timeout = timeout }));
+            Assert.Equal(RpcStatus.DeadlineExceeded, late.Status);
+        }
+
         await cancelled.Task.WaitAsync(Generous);
     }
 
