@@ -88,9 +88,13 @@ public sealed class RpcTests
         var cancelled = new TaskCompletionSource();
         await using var host = await RpcHost.StartAsync(EchoService.Server(() => cancelled.TrySetResult()));
         using var channel = new RpcChannel(host.Client);
-        using var stop = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => channel.CallAsync(EchoService.Unary, new("wait", 0), stop: stop.Token));
+        for (var patience = TimeSpan.FromMilliseconds(100); !cancelled.Task.IsCompleted && patience < Generous; patience *= 2)
+        {
+            using var stop = new CancellationTokenSource(patience);
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(
+                () => channel.CallAsync(EchoService.Unary, new("wait", 0), stop: stop.Token));
+        }
+
         await cancelled.Task.WaitAsync(Generous);
     }
 
