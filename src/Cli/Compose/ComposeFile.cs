@@ -59,35 +59,6 @@ internal sealed record ComposeDependency(string Service, Place At, DependencyCon
     public bool IsNameAlone { get; init; }
 }
 
-/// <summary>How to build a service's image. The context is the absolute path of a folder.</summary>
-internal sealed record ComposeBuild
-{
-    public required string Context { get; init; }
-    public required Place At { get; init; }
-    public string? Dockerfile { get; init; }
-    public IReadOnlyDictionary<string, string> Args { get; init; } = new Dictionary<string, string>();
-    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
-    public IReadOnlyList<string> Tags { get; init; } = [];
-
-    /// <summary>Such as <c>linux/arm64</c>. Empty: the daemon's.</summary>
-    public IReadOnlyList<string> Platforms { get; init; } = [];
-
-    public string? Target { get; init; }
-    public bool NoCache { get; init; }
-
-    /// <summary>Whether the build asks registries for newer base images.</summary>
-    public bool Pull { get; init; }
-
-    /// <summary>The reasons why orch cannot build the image. They matter only if the image has no other source.</summary>
-    public IReadOnlyList<BuildObstacle> Obstacles { get; init; } = [];
-}
-
-/// <summary>A part of <c>build</c> that orch does not support.</summary>
-internal sealed record BuildObstacle(Place At, string Message)
-{
-    public override string ToString() => $"{At}: {Message}";
-}
-
 internal sealed record ComposeAttachment(
     string Network, Place At, IReadOnlyList<string> Aliases, IReadOnlyDictionary<string, string> DriverOpts);
 

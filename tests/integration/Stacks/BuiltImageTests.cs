@@ -42,6 +42,38 @@ public sealed class BuiltImageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_steps_of_a_build_have_the_secrets_folders_and_settings_that_the_file_gives_them()
+    {
+        Directory.CreateDirectory(Path.Combine(host.Root, "web"));
+        Directory.CreateDirectory(Path.Combine(host.Root, "shared"));
+        await CliHost.WriteAsync(host, "shared/page", "shared\n");
+        await CliHost.WriteAsync(host, "token", "hush\n");
+        var file = await CliHost.WriteAsync(host, "stack.yml", """
+            services:
+              web:
+                command: sleep 100000
+                stop_grace_period: 0s
+                build:
+                  context: web
+                  additional_contexts: {more: shared}
+                  secrets: [{source: token, target: key}]
+                  network: none
+                  extra_hosts: ["db=10.0.0.2"]
+                  shm_size: 3m
+                  ulimits: {nofile: 777}
+                  dockerfile_inline: |
+                    FROM busybox
+                    COPY --from=more page /page
+                    RUN --mount=type=secret,id=key { cat /run/secrets/key; ls /sys/class/net | grep -c eth; ulimit -n; } >>/page
+                    RUN { grep -o '10.0.0.2.db' /etc/hosts; grep /dev/shm /proc/mounts | grep -o 'size=[0-9]*k'; } >>/page
+            secrets: {token: {file: token}}
+            """);
+        (await DeployAsync("orch", file)).Succeeded();
+        Assert.Equal("shared\nhush\n0\n777\n10.0.0.2\tdb\nsize=3072k", await PageAsync());
+        Assert.Contains("Unchanged service s_web", (await DeployAsync("orch", file)).Succeeded().Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_stock_client_and_orch_deploy_one_file_in_turn_and_no_task_restarts()
     {
         StockClient.Require();

@@ -85,11 +85,12 @@ internal static class BuildCommand
     }
 
     /// <summary>Builds an image of a stack file: sends the context, prints the daemon's progress, and returns the image's id.</summary>
-    internal static async Task<string?> RunAsync(Invocation call, ComposeBuild build, TextWriter output, CancellationToken stop)
+    internal static async Task<string?> RunAsync(
+        Invocation call, ComposeBuild build, BuildInputs inputs, TextWriter output, CancellationToken stop)
     {
-        var source = await BuildSource.FindAsync(call, build, null, compresses: false, stop);
+        var source = await BuildSource.FindAsync(call, build, inputs, compresses: false, stop);
         using var body = source.Body;
-        return await SendAsync(call, build, source, [], output, stop);
+        return await SendAsync(call, build, source, BuildSettings.Query(build), output, stop);
     }
 
     private static async Task<string?> SendAsync(

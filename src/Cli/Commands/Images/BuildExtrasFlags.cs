@@ -1,13 +1,10 @@
 using System.CommandLine;
-using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Images;
 
 /// <summary>Secrets, SSH agents, further contexts and caches of <c>orch build</c>.</summary>
 internal sealed class BuildExtrasFlags
 {
-    private const long MostSecretBytes = 500 * 1024; // BuildKit's limit
-
     private readonly Option<string[]> secret = Flags.List(
         "--secret", "Secret to expose to the build (format: \"id=mysecret[,src=/local/secret|,env=VARIABLE]\")", "stringArray");
     private readonly Option<string[]> ssh = Flags.List("--ssh",
@@ -25,15 +22,17 @@ internal sealed class BuildExtrasFlags
 
     internal BuildInputs Inputs(Invocation call, BuildCaches caches)
     {
-        var (folders, others) = Contexts(call);
+        var inputs = new BuildInputs();
+        AddContexts(call, inputs);
         foreach (var (name, folder) in caches.Folders)
-            folders[name] = folder;
-        return new(Secrets(call), Agents(call), folders, others);
+            inputs.Folders[name] = folder;
+        AddSecrets(call, inputs);
+        AddAgents(call, inputs);
+        return inputs;
     }
 
-    private Dictionary<string, byte[]> Secrets(Invocation call)
+    private void AddSecrets(Invocation call, BuildInputs inputs)
     {
-        var found = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (var text in call.Get(secret) ?? [])
         {
             var fields = text.Split(',').Select(f => f.Split('=', 2))
@@ -43,54 +42,34 @@ internal sealed class BuildExtrasFlags
             var id = fields["id"].FirstOrDefault() is { Length: > 0 } given
                 ? given
                 : throw new CommandException($"--secret {text}: write id=NAME,src=FILE or id=NAME,env=VARIABLE");
-            found[id] = Value(call.Shell, text, new(id)
+            inputs.Secrets[id] = Value(call.Shell, text, new(id)
             {
                 File = fields["src"].Concat(fields["source"]).FirstOrDefault(),
                 Variable = fields["env"].FirstOrDefault(),
                 Type = fields["type"].FirstOrDefault(),
             });
         }
-        return found;
     }
 
-    /// <summary>The agents' sockets by name.</summary>
-    private Dictionary<string, string> Agents(Invocation call)
+    private void AddAgents(Invocation call, BuildInputs inputs)
     {
-        var found = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var text in call.Get(ssh) ?? [])
         {
             var parts = text.Split('=', 2);
-            var socket = parts.Length > 1
-                ? Path.GetFullPath(parts[1], call.Shell.Folder)
-                : call.Shell.Environment.GetValueOrDefault("SSH_AUTH_SOCK") ?? "";
-            if (call.Client.Address.Path.Length == 0)
-                throw new CommandException("--ssh works only if the daemon is on this host: give the build a key with --secret");
-            if (socket.Length == 0)
-                throw new CommandException($"--ssh {text}: no SSH agent runs here (SSH_AUTH_SOCK is not set)");
-            if (FileOps.Status(socket) is not { Kind: FileKind.Socket })
-                throw new CommandException($"--ssh {text}: {socket} is not the socket of an SSH agent; add a key to an agent with ssh-add");
-            found[parts[0]] = socket;
+            if (inputs.AddAgent(call, parts[0], parts.ElementAtOrDefault(1)) is { } problem)
+                throw new CommandException($"--ssh {text}: {problem}");
         }
-        return found;
     }
 
-    /// <summary>Folders by name, and the other contexts as they are written.</summary>
-    private (SortedDictionary<string, string> Folders, Dictionary<string, string> Others) Contexts(Invocation call)
+    private void AddContexts(Invocation call, BuildInputs inputs)
     {
-        var (folders, others) = (new SortedDictionary<string, string>(StringComparer.Ordinal),
-            new Dictionary<string, string>(StringComparer.Ordinal));
         foreach (var text in call.Get(contexts) ?? [])
         {
             if (text.Split('=', 2) is not [{ Length: > 0 } name, { Length: > 0 } value])
                 throw new CommandException($"--build-context {text}: write NAME=PATH, NAME=URL or NAME=docker-image://IMAGE");
-            if (value.Contains("://", StringComparison.Ordinal) || value.StartsWith("git@", StringComparison.Ordinal))
-                others[name] = value;
-            else if (Path.GetFullPath(value, call.Shell.Folder) is var folder && Directory.Exists(folder))
-                folders[name] = folder;
-            else
-                throw new CommandException($"--build-context {text}: there is no folder {folder}");
+            if (inputs.AddContext(call, name, value) is { } problem)
+                throw new CommandException($"--build-context {text}: {problem}");
         }
-        return (folders, others);
     }
 
     private static byte[] Value(Shell shell, string text, SecretSource source)
@@ -107,9 +86,9 @@ internal sealed class BuildExtrasFlags
         var path = Path.GetFullPath(file ?? id, shell.Folder);
         if (!File.Exists(path))
             throw new CommandException($"--secret {text}: there is no file {path}");
-        return new FileInfo(path).Length <= MostSecretBytes
+        return new FileInfo(path).Length <= BuildInputs.MostSecretBytes
             ? File.ReadAllBytes(path)
-            : throw new CommandException($"--secret {text}: {path} is larger than {MostSecretBytes} bytes");
+            : throw new CommandException($"--secret {text}: {path} is larger than {BuildInputs.MostSecretBytes} bytes");
     }
 
     /// <summary>Where a secret comes from.</summary>

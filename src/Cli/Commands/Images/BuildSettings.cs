@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
+using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 
@@ -64,9 +65,18 @@ internal sealed class BuildSettings
         ("securityopt", List(call.Get(securityOpt))),
         ("shmsize", Bytes(call, shmSize)),
         ("squash", call.Get(squash) ? "1" : null),
-        ("ulimits", call.Get(ulimit) is { Length: > 0 } limits
-            ? Encoding.UTF8.GetString(ModelJson.Write<IReadOnlyList<Ulimit>>([.. limits.Select(FlagValues.Ulimit)]))
-            : null),
+        ("ulimits", Ulimits([.. (call.Get(ulimit) ?? []).Select(FlagValues.Ulimit)])),
+    ];
+
+    /// <summary>The same parameters for a build of a stack file.</summary>
+    internal static IReadOnlyList<(string Name, string? Value)> Query(ComposeBuild build) =>
+    [
+        ("extrahosts", List(build.Steps.Hosts)),
+        ("allow", List(build.Steps.Entitlements)),
+        ("networkmode", build.Steps.Network),
+        ("provenance", build.Provenance),
+        ("shmsize", build.Steps.ShmSize?.ToString(CultureInfo.InvariantCulture)),
+        ("ulimits", Ulimits(build.Steps.Ulimits)),
     ];
 
     /// <summary>The platforms to build for, as the user wrote them.</summary>
@@ -93,6 +103,9 @@ internal sealed class BuildSettings
 
     internal static string? List(IEnumerable<string>? given) =>
         given?.ToList() is { Count: > 0 } list ? Encoding.UTF8.GetString(ModelJson.Write<IReadOnlyList<string>>(list)) : null;
+
+    private static string? Ulimits(IReadOnlyList<Ulimit> limits) =>
+        limits.Count > 0 ? Encoding.UTF8.GetString(ModelJson.Write(limits)) : null;
 
     private static string? Bytes(Invocation call, Option<string?> option) =>
         FlagValues.Parse(call, option, ByteSizes.Parse)?.ToString(CultureInfo.InvariantCulture);

@@ -4,13 +4,6 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Images;
 
-/// <summary>What a build gets besides its context, each by name.</summary>
-/// <param name="Agents">Sockets of SSH agents.</param>
-/// <param name="Others">Contexts that the daemon fetches.</param>
-internal sealed record BuildInputs(
-    Dictionary<string, byte[]> Secrets, Dictionary<string, string> Agents, SortedDictionary<string, string> Folders,
-    Dictionary<string, string> Others);
-
 /// <summary>Where the files of a build come from, and what is sent to the daemon.</summary>
 internal sealed record BuildSource
 {
@@ -32,13 +25,12 @@ internal sealed record BuildSource
     public IReadOnlyDictionary<string, string> Agents { get; private init; } = none;
 
     /// <param name="build">Its Dockerfile is relative to its context.</param>
-    /// <param name="inputs">Null: the build has no secrets or further contexts.</param>
     internal static async Task<BuildSource> FindAsync(
-        Invocation call, ComposeBuild build, BuildInputs? inputs, bool compresses, CancellationToken stop)
+        Invocation call, ComposeBuild build, BuildInputs inputs, bool compresses, CancellationToken stop)
     {
-        var (secrets, agents, folders, others) = inputs ?? new([], [], [], []);
-        var source = new BuildSource { Dockerfile = build.Dockerfile ?? "Dockerfile", Contexts = others, Agents = agents };
-        var isUrl = build.Context.Contains("://", StringComparison.Ordinal) || build.Context.StartsWith("git@", StringComparison.Ordinal);
+        var (secrets, folders) = (inputs.Secrets, inputs.Folders);
+        var source = new BuildSource { Dockerfile = build.Dockerfile ?? "Dockerfile", Contexts = inputs.Urls, Agents = inputs.Agents };
+        var isUrl = ComposeBuild.IsUrl(build.Context);
         if ((isUrl || build.Context == "-") && (secrets.Count > 0 || folders.Count > 0))
             throw new CommandException("--secret and a folder as --build-context or --cache-from need a folder as the build context");
         if (isUrl)
@@ -49,7 +41,9 @@ internal sealed record BuildSource
                 : await FromInputAsync(call, source, stop);
 
         var context = Path.GetFullPath(build.Context, call.Shell.Folder);
-        var (name, text) = await DockerfileAsync(call, context, build.Dockerfile, stop);
+        var (name, text) = build.DockerfileText is { } inline
+            ? (source.Dockerfile, inline)
+            : await DockerfileAsync(call, context, build.Dockerfile, stop);
         var extras = text is null && secrets.Count == 0 && folders.Count == 0
             ? null
             : new BuildExtras { Dockerfile = text, Secrets = secrets, Folders = [.. folders.Keys] };

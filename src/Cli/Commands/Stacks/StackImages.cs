@@ -29,23 +29,28 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             if (service.Build is not { } build)
                 continue;
             var image = StackConversion.ImageOf(service, stack);
+            var (inputs, obstacles) = StackBuildInputs.Find(call, file, service.Name, build);
             var here = service.Image is null || service.Pull == PullPolicy.Build ? null : await call.OfThisHostAsync(image, stop);
             if (service.Image is not null && service.Pull != PullPolicy.Build)
             {
-                if (here is not null ? !IsBuiltAgain(service, build, here) : await IsInRegistryAsync(image, service.Pull, stop))
+                if (here is not null
+                    ? obstacles.Count > 0 || !IsBuiltAgain(service, build, here)
+                    : await IsInRegistryAsync(image, service.Pull, stop))
                 {
                     await output.WriteLineAsync($"Using the existing image {image} for service {service.Name}; to build it at every deploy, set pull_policy: build");
                     continue;
                 }
 
-                if (build.Obstacles.Count > 0)
-                    throw new CommandException($"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n{string.Join('\n', build.Obstacles)}");
+                if (obstacles.Count > 0)
+                    throw new CommandException($"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n{string.Join('\n', obstacles)}");
             }
 
+            if (obstacles.Count > 0)
+                throw new CommandException(string.Join('\n', obstacles));
             await output.WriteLineAsync($"Building {image} for service {service.Name}");
             try
             {
-                await BuildCommand.RunAsync(call, build with { Tags = [image, .. build.Tags] }, output, stop);
+                await BuildCommand.RunAsync(call, build with { Tags = [image, .. build.Tags] }, inputs, output, stop);
             }
             catch (CommandException e)
             {
@@ -102,8 +107,8 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// image.
     /// </summary>
     private static bool IsBuiltAgain(ComposeService service, ComposeBuild build, ImageInspect here) =>
-        service.Pull == PullPolicy.Unsaid && here.Metadata.LastTagTime > default(DateTimeOffset) && build.Obstacles.Count == 0
-        && here.Metadata.NotBuiltHere != true && File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile"));
+        service.Pull == PullPolicy.Unsaid && here.Metadata.LastTagTime > default(DateTimeOffset) && here.Metadata.NotBuiltHere != true
+        && (build.DockerfileText is not null || File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile")));
 
     private async Task<bool> IsInRegistryAsync(string image, PullPolicy policy, CancellationToken stop)
     {

@@ -6,10 +6,11 @@ namespace Orchestrator.Cli.Compose.Loading;
 internal sealed class RelativePaths(Func<string, string> absolute)
 {
     internal MappingNode OfFile(MappingNode file) =>
-        file.Each("services", OfService).Each("secrets", OfPayload).Each("configs", OfPayload);
+        file.Each("services", service => OfService(service.Change("build", WithContext)))
+            .Each("secrets", OfPayload).Each("configs", OfPayload);
 
     internal MappingNode OfService(MappingNode service) => service
-        .Change("build", build => build is MappingNode map ? map.Change("context", Context) : Context(build))
+        .Change("build", Build)
         .Change("env_file", Files)
         .Change("label_file", Files)
         .Change("volumes", volumes => Items(volumes, Volume))
@@ -27,10 +28,27 @@ internal sealed class RelativePaths(Func<string, string> absolute)
         _ => Absolute(node),
     };
 
-    /// <summary>The address of a repository or an archive is not a path and stays unchanged.</summary>
-    private ComposeNode Context(ComposeNode node) =>
-        node is ScalarNode scalar && !scalar.Text.Contains("://", StringComparison.Ordinal)
-            && !scalar.Text.StartsWith("git@", StringComparison.Ordinal) ? Absolute(node) : node;
+    /// <summary>A build without a context uses the folder of its file.</summary>
+    private static ComposeNode WithContext(ComposeNode build) =>
+        build is MappingNode map && map.Find("context")?.Value is null or ScalarNode { IsEmpty: true }
+            ? map.With("context", new ScalarNode(map.At, ".", ScalarForm.Quoted))
+            : build;
+
+    private ComposeNode Build(ComposeNode build) => build is MappingNode map
+        ? map.Change("context", Context).Change("additional_contexts", pairs => Values(pairs, FurtherContext))
+            .Change("ssh", pairs => Values(pairs, Absolute))
+        : Context(build);
+
+    private ComposeNode Context(ComposeNode node) => node is ScalarNode scalar && ComposeBuild.IsUrl(scalar.Text) ? node : Absolute(node);
+
+    private ComposeNode FurtherContext(ComposeNode node) =>
+        node is ScalarNode scalar && scalar.Text.StartsWith("service:", StringComparison.Ordinal) ? node : Context(node);
+
+    /// <summary>Changes the values of a mapping, or of a list of <c>NAME=value</c>. Empty values stay.</summary>
+    private static ComposeNode Values(ComposeNode pairs, Func<ComposeNode, ComposeNode> change) => pairs is MappingNode map
+        ? map with { Entries = [.. map.Entries.Select(e => e.Value is ScalarNode { Text: "" } ? e : e with { Value = change(e.Value) })] }
+        : Items(pairs, item => item is ScalarNode pair && pair.Text.Split('=', 2) is [var name, { Length: > 0 } value]
+            && change(pair with { Text = value }) is ScalarNode changed ? pair with { Text = $"{name}={changed.Text}" } : item);
 
     /// <summary>
     /// In the short form only a source that begins with a dot or a tilde is a relative path. Any other word is the name of a volume.

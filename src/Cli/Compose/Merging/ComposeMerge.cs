@@ -67,7 +67,7 @@ internal static class ComposeMerge
     {
         var key = path[^1];
         var mapLike = key is "environment" or "labels" or "sysctls" or "extra_hosts" or "annotations"
-            || key == "args" && path.Length >= 2 && path[^2] == "build"
+            || key is "args" or "additional_contexts" or "ssh" && path.Length >= 2 && path[^2] == "build"
             || key is "networks" or "depends_on" && InService(path) && path.Length == 3;
         if (mapLike && node is SequenceNode list && list.Items.All(i => i is ScalarNode))
             return new MappingNode(list.At, [.. list.Items.Cast<ScalarNode>().Select(i => Pair(i, key))]);

@@ -38,6 +38,10 @@ public sealed class StackImageTests
     [InlineData("image: shop:1, build: .", Loaded, false)]
     [InlineData("image: shop:1, build: ., pull_policy: missing", BuiltHere, false)]
     [InlineData("image: shop:1, build: {context: ., dockerfile: Elsewhere}", BuiltHere, false)]
+    [InlineData("image: shop:1, build: {dockerfile_inline: FROM scratch}", BuiltHere)]
+    [InlineData("image: shop:1, build: {ssh: [default=no-agent]}", BuiltHere, false)]
+    [InlineData("image: shop:1, build: 'https://git.example/shop.git'", Nowhere)]
+    [InlineData("image: shop:1, build: 'https://git.example/shop.git'", BuiltHere, false)]
     public async Task It_is_built_when_nobody_has_it_or_it_was_built_here_before(string service, string here, bool isBuilt = true)
     {
         var folder = Directory.CreateTempSubdirectory("orch-build-").FullName;
@@ -69,10 +73,61 @@ public sealed class StackImageTests
     {
         await using var engine = await StartAsync();
         engine.On("GET /images/shop:1/json", Nowhere, 404).On("GET /distribution/shop:1/json", Nowhere, 404);
-        var ran = await DeployAsync(engine, "image: shop:1, build: 'https://example.org/shop.git'");
+        var ran = await DeployAsync(engine, "image: shop:1, build: {sbom: true}");
         Assert.Equal(1, ran.Code);
         Assert.Contains("neither this host nor a registry has the image shop:1 of service web, and it cannot be built:\nstdin:1:",
             ran.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'https://git.example/shop.git#v2:web'", "remote=https://git.example/shop.git#v2:web&")]
+    [InlineData("{context: 'git@git.example:shop', network: host, shm_size: 1k}", "&networkmode=host&shmsize=1024&")]
+    [InlineData("{context: 'git@git.example:shop', extra_hosts: ['db:fd00::1']}", """&extrahosts=["db:fd00::1"]&""")]
+    [InlineData("{context: 'git@git.example:shop', privileged: true, provenance: true}", """=["security.insecure"]&provenance=true&""")]
+    [InlineData("{context: 'git@git.example:shop', additional_contexts: [a=docker-image://b]}", """contexts={"a":"docker-image://b"}""")]
+    public async Task The_keys_of_a_build_reach_the_daemon(string build, string parameters)
+    {
+        await using var engine = (await StartAsync()).On("POST /build", "");
+        Assert.Equal(0, (await DeployAsync(engine, $"image: shop:1, pull_policy: build, build: {build}")).Code);
+        Assert.Contains(
+            parameters, engine.Calls.Single(c => c.Call.StartsWith("POST /build", StringComparison.Ordinal)).Call, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Everything_that_a_build_lacks_is_named_with_its_place()
+    {
+        await using var engine = await StartAsync();
+        var ran = await DeployAsync(engine, "build: {additional_contexts: {a: /no/folder}, ssh: [b=/no/agent], secrets: [c]}");
+        Assert.Equal(1, ran.Code);
+        Assert.EndsWith("""
+            stdin:1:48: services.web.build.additional_contexts.a: there is no folder /no/folder
+            stdin:1:70: services.web.build.ssh.b: /no/agent is not the socket of an SSH agent; add a key to an agent with ssh-add
+            stdin:1:94: services.web.build.secrets.c: the file does not declare it under 'secrets'
+
+            """, ran.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{isolation: hyperv}", "isolation does not work")]
+    [InlineData("{dockerfile: a, dockerfile_inline: b}", "dockerfile_inline stands beside 'dockerfile'")]
+    [InlineData("{context: 'git@git.example:shop', secrets: [a]}", "secrets needs a folder as the context")]
+    [InlineData("{context: 'git@git.example:shop', additional_contexts: [a=b]}", "additional_contexts.a is a folder, which needs")]
+    [InlineData("{additional_contexts: [a=service:b]}", "additional_contexts.a names a service")]
+    [InlineData("{additional_contexts: [a]}", "additional_contexts.a is empty")]
+    public async Task A_build_that_cannot_work_is_a_problem_of_the_file(string build, string problem)
+    {
+        var config = await Run.OrchAsync(["stack", "config", "-c", "-"], input: $"services: {{web: {{build: {build}}}}}");
+        Assert.Equal(1, config.Code);
+        Assert.Contains($"services.web.build.{problem}", config.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_paths_of_a_build_are_absolute_in_a_file_for_other_places()
+    {
+        var config = await Run.OrchAsync(["stack", "config", "-c", "-"], "/usr",
+            "services: {web: {build: {additional_contexts: [a=lib, b=docker-image://c], ssh: {default: , d: agent}}}}");
+        foreach (var line in (string[])["context: /usr\n", "a=/usr/lib", "b=docker-image://c", "d: /usr/agent\n"])
+            Assert.Contains(line, config.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ internal sealed class ContainerReading(ReadingContext context, HashSet<string> d
         Mounts = [.. new MountReading(context, declaredVolumes, body).Read(), .. TmpfsReading.Read(body)],
         StopSignal = body.TextOrNumber("stop_signal"),
         Healthcheck = HealthReading.Read(body),
-        Hosts = Hosts(body),
+        Hosts = [.. Hosts(body).Select(host => $"{host.Address} {host.Name}")], // like a line of /etc/hosts
         DnsConfig = Dns(body),
         OomScoreAdj = OomScore(body),
         Init = body.Flag("init"),
@@ -41,10 +41,9 @@ internal sealed class ContainerReading(ReadingContext context, HashSet<string> d
         return score;
     }
 
-    /// <summary>The Engine API expects <c>IP name</c>, like a line of /etc/hosts.</summary>
-    private static List<string> Hosts(MapReader body)
+    internal static List<(string Name, string Address)> Hosts(MapReader body)
     {
-        var hosts = new List<string>();
+        var hosts = new List<(string, string)>();
         foreach (var pair in body.Pairs("extra_hosts", separator: ':'))
         {
             var address = pair.Value?.Trim() is ['[', .. var inner, ']'] ? inner : pair.Value?.Trim();
@@ -52,7 +51,7 @@ internal sealed class ContainerReading(ReadingContext context, HashSet<string> d
                 body.Problems.Add(
                     pair.At, $"{body.Subject}.extra_hosts: '{pair.Name}{(pair.Value is null ? "" : "=" + pair.Value)}' is not NAME=IP");
             else
-                hosts.Add($"{address} {pair.Name}");
+                hosts.Add((pair.Name, address!));
         }
         return hosts;
     }
@@ -71,7 +70,7 @@ internal sealed class ContainerReading(ReadingContext context, HashSet<string> d
         return config.Nameservers.Count + config.Search.Count + config.Options.Count > 0 ? config : null;
     }
 
-    private static List<Ulimit> Ulimits(MapReader body)
+    internal static List<Ulimit> Ulimits(MapReader body)
     {
         var limits = new List<Ulimit>();
         if (body.Map("ulimits") is not { } map)

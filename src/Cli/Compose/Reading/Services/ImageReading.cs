@@ -10,17 +10,9 @@ internal sealed class ImageReading(ReadingContext context, Place service)
 {
     private readonly ProblemList problems = context.Problems;
 
-    /// <summary>Keys of <c>build</c> that compose knows and orch's builder does not support.</summary>
-    private static readonly string[] UnknownToBuilds =
-    [
-        "additional_contexts", "dockerfile_inline", "entitlements", "extra_hosts", "isolation", "network", "privileged",
-        "provenance", "sbom", "secrets", "shm_size",
-        "ssh", "ulimits",
-    ];
-
     internal (string? Image, ComposeBuild? Build, PullPolicy Pull) Read(MapReader body)
     {
-        var (image, build, pull) = (Image(body), Build(body), Pull(body));
+        var (image, build, pull) = (Image(body), new BuildReading(context).Read(body), Pull(body));
         body.Take("extends"); // still there if the extended service was not found, which is already reported
         if (image is null && build is null && body.PlaceOf("extends") is null && !body.IsRefused("image") && !body.IsRefused("build"))
         {
@@ -67,50 +59,4 @@ internal sealed class ImageReading(ReadingContext context, Place service)
         body.Duration("pull_refresh_after"); // no effect: every deploy asks the registry
         return body.Parse("pull_policy", PullPolicies.Parse) ?? PullPolicy.Unsaid;
     }
-
-    private ComposeBuild? Build(MapReader body)
-    {
-        switch (body.Take("build"))
-        {
-            case null:
-                return null;
-            case ScalarNode scalar:
-                return Context(new ComposeBuild { Context = scalar.Text, At = scalar.At }, scalar.At, body);
-            case MappingNode:
-                var map = body.Map("build")!;
-                List<BuildObstacle> obstacles = [.. UnknownToBuilds.Where(key => map.Take(key) is not null)
-                    .Select(key => new BuildObstacle(map.PlaceOf(key)!.Value, $"{map.Subject}.{key} does not work yet"))];
-                foreach (var key in (string[])["cache_from", "cache_to"])
-                    map.Take(key); // no effect on the result: orch keeps its own cache
-                var build = new ComposeBuild
-                {
-                    Context = map.Text("context") ?? ".",
-                    At = map.At,
-                    Dockerfile = map.Text("dockerfile"),
-                    Args = context.Variables(map, "args"),
-                    Labels = map.Labels("labels"),
-                    Target = map.Text("target"),
-                    NoCache = map.Flag("no_cache") ?? false,
-                    Pull = map.Flag("pull") ?? false,
-                    Tags = map.Texts("tags"),
-                    Platforms = map.Texts("platforms"),
-                    Obstacles = obstacles,
-                };
-                map.Close();
-                return Context(build, map.Take("context")?.At ?? map.At, body);
-            case var node:
-                body.Wrong(node, "build", "a folder or a mapping");
-                return null;
-        }
-    }
-
-    private ComposeBuild Context(ComposeBuild build, Place at, MapReader body) =>
-        !build.Context.Contains("://", StringComparison.Ordinal) && !build.Context.StartsWith("git@", StringComparison.Ordinal)
-            ? build with { Context = context.Absolute(build.Context) }
-            : build with
-            {
-                Obstacles = [.. build.Obstacles,
-                    new BuildObstacle(
-                        at, $"{body.Subject}.build: '{build.Context}' is not a folder of this host: other contexts do not work yet")],
-            };
 }

@@ -1,0 +1,72 @@
+using Orchestrator.Cli.Compose.Reading;
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Compose;
+
+/// <summary>How to build a service's image.</summary>
+internal sealed record ComposeBuild
+{
+    /// <summary>A folder or a URL. The folders of a stack file are absolute.</summary>
+    public required string Context { get; init; }
+    public required Place At { get; init; }
+    public string? Dockerfile { get; init; }
+
+    /// <summary>The text of a Dockerfile that is written in the stack file.</summary>
+    public string? DockerfileText { get; init; }
+    public IReadOnlyDictionary<string, string> Args { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
+    public IReadOnlyList<string> Tags { get; init; } = [];
+
+    /// <summary>Such as <c>linux/arm64</c>. Empty: the daemon's.</summary>
+    public IReadOnlyList<string> Platforms { get; init; } = [];
+
+    public string? Target { get; init; }
+    public bool NoCache { get; init; }
+
+    /// <summary>Whether the build asks registries for newer base images.</summary>
+    public bool Pull { get; init; }
+
+    /// <summary>Further folders or URLs, by the name that the Dockerfile uses.</summary>
+    public IReadOnlyList<PairNode> Contexts { get; init; } = [];
+
+    /// <summary>The name of a reference's file is the secret's id in the Dockerfile.</summary>
+    public IReadOnlyList<ComposeReference> Secrets { get; init; } = [];
+
+    /// <summary>Sockets of SSH agents by name. Without a value, the socket is the one in <c>SSH_AUTH_SOCK</c>.</summary>
+    public IReadOnlyList<PairNode> Agents { get; init; } = [];
+
+    public BuildStepSettings Steps { get; init; } = new();
+
+    /// <summary>As the flag <c>--provenance</c> has it; null: the image does not say how it was built.</summary>
+    public string? Provenance { get; init; }
+
+    /// <summary>The reasons why orch cannot build the image. They matter only if the image has no other source.</summary>
+    public IReadOnlyList<BuildObstacle> Obstacles { get; init; } = [];
+
+    /// <summary>Whether the daemon fetches a context: a repository, an archive or an image. Any other context is a path.</summary>
+    internal static bool IsUrl(string context) =>
+        context.Contains("://", StringComparison.Ordinal) || context.StartsWith("git@", StringComparison.Ordinal);
+}
+
+/// <summary>The settings of the containers in which a build runs its RUN steps.</summary>
+internal sealed record BuildStepSettings
+{
+    public string? Network { get; init; }
+
+    /// <summary>Each is <c>name:address</c>.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary>In bytes.</summary>
+    public long? ShmSize { get; init; }
+    public IReadOnlyList<Ulimit> Ulimits { get; init; } = [];
+
+    /// <summary><c>network.host</c> and <c>security.insecure</c>.</summary>
+    public IReadOnlyList<string> Entitlements { get; init; } = [];
+}
+
+/// <summary>A part of <c>build</c> that cannot work.</summary>
+internal sealed record BuildObstacle(Place At, string Message)
+{
+    public override string ToString() => $"{At}: {Message}";
+}
