@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Daemon;
 
@@ -14,6 +15,7 @@ internal sealed class StopSignals : IDisposable
 
     internal StopSignals(CancellationTokenSource ending)
     {
+        Self.HearHangUp();
         registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
             context.Cancel = true;

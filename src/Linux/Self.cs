@@ -6,6 +6,7 @@ namespace Orchestrator.Linux;
 /// <summary>This process's settings, capabilities and limits.</summary>
 public static unsafe partial class Self
 {
+    private const int HangUp = 1;
     private const int SetDumpable = 4;
     private const int CapBoundingRead = 23;
     private const int SetChildSubreaper = 36;
@@ -41,6 +42,15 @@ public static unsafe partial class Self
     /// Leaves the terminal and session of the process that started this one. Does nothing if this process already leads a session.
     /// </summary>
     public static void LeaveSession() => _ = setsid();
+
+    /// <summary>
+    /// Gives SIGHUP its default action again, which <c>nohup</c> has taken away. .NET sets no handler for a signal that is ignored.
+    /// </summary>
+    public static void HearHangUp()
+    {
+        if (signal(HangUp, 0) == -1)
+            throw LinuxException.Last("signal SIGHUP");
+    }
 
     /// <summary>The bounding set as a bit mask by capability number.</summary>
     public static ulong BoundingCapabilities()
@@ -100,6 +110,9 @@ public static unsafe partial class Self
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int setsid();
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint signal(int number, nint handler);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int capget(uint* header, uint* data);

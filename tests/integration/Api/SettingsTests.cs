@@ -17,7 +17,7 @@ public sealed class SettingsTests
         var collector = Shell.RunAsync(host.Inside[0],
             [.. host.Inside[1..], "busybox", "timeout", "300", "busybox", "nc", "-l", "-p", "4318"],
             "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
-        await host.StartDaemonAsync($"--config-file {file} --otlp-endpoint http://127.0.0.1:4318");
+        await host.StartDaemonAsync($"--config-file {file} --otlp-endpoint http://127.0.0.1:4318", starter: "nohup");
         Assert.Matches("(?s)^POST /v1/metrics HTTP/1.1\r\n.*swarm_node_manager", (await collector).Succeeded().Output);
         (await host.OrchAsync("swarm", "init")).Succeeded();
         Assert.Equal("[disk=hdd]\n", await LabelsAsync());
@@ -59,10 +59,10 @@ public sealed class SettingsTests
             .Succeeded();
         Assert.Equal("secret create password by root\n", trail.Output);
 
-        var metrics = (await FetchAsync("metrics")).Output.Split('\n');
+        var metrics = await Shell.EventuallyAsync("a ready node", async () => (await FetchAsync("metrics")).Output.Split('\n'),
+            lines => lines.Contains("swarm_manager_nodes{state=\"ready\"} 1"));
         Assert.Contains("swarm_manager_secrets_total 1", metrics);
         Assert.Contains("swarm_manager_leader 1", metrics);
-        Assert.Contains("swarm_manager_nodes{state=\"ready\"} 1", metrics);
         Assert.Contains(
             metrics, line => line.StartsWith("orch_raft_journal_commit_seconds_count ", StringComparison.Ordinal)
                 && !line.EndsWith(" 0", StringComparison.Ordinal));

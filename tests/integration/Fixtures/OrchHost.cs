@@ -103,11 +103,12 @@ internal sealed class OrchHost : IAsyncDisposable
 
     /// <summary>Starts a daemon over the host's roots and waits until it answers.</summary>
     /// <param name="flags">More words for the daemon, as a shell reads them.</param>
-    internal async Task StartDaemonAsync(string flags = "")
+    /// <param name="starter">A program that starts it, such as <c>nohup</c>.</param>
+    internal async Task StartDaemonAsync(string flags = "", string starter = "")
     {
         daemon = Process.Start(new ProcessStartInfo("nsenter",
             ["-t", $"{holder.Id}", "-n", "-m", "sh", "-c",
-             $"exec {OrchBinary.Path} daemon --data-root {Root}/data --exec-root {Root}/exec -H unix://{Socket} {flags} >>{Root}/daemon.log 2>&1"]))
+             $"exec {starter} {OrchBinary.Path} daemon --data-root {Root}/data --exec-root {Root}/exec -H unix://{Socket} {flags} >>{Root}/daemon.log 2>&1"]))
             ?? throw new InvalidOperationException("nsenter did not start");
         await Shell.EventuallyAsync("an answering daemon", () => OrchAsync("version"), r =>
             r.ExitCode == 0 || (daemon.HasExited ? throw new InvalidOperationException($"the daemon ended: {DaemonLog}") : false));
