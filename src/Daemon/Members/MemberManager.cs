@@ -43,6 +43,11 @@ internal sealed class MemberManager(
     /// <summary>Why the manager rests until its journal's server is back; null: it does not.</summary>
     internal string? Outage => host?.LostServer ?? outage;
 
+    /// <summary>Why this node's manager does not run, and what to do about it; null if it runs, or if the node is a worker.</summary>
+    internal string? Obstacle => locked
+        ? "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it."
+        : Outage is { } reason ? $"This manager rests, and starts again by itself: {reason}. Containers keep running." : null;
+
     /// <summary>Tells gRPC's standard tools whether a manager runs here.</summary>
     internal MemberHealth Health { get; } = new();
 

@@ -24,8 +24,7 @@ internal sealed class Membership
     /// <summary>Why the API has no manager here, and what to do about it.</summary>
     internal string Obstacle => damage ?? member switch
     {
-        { Manager.Locked: true } => "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it.",
-        { Manager.Outage: { } outage } => $"This manager rests, and starts again by itself: {outage}. Containers keep running.",
+        { Manager.Obstacle: { } obstacle } => obstacle,
         { Ready: true } member =>
             "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run this command on a manager node or promote the current node to a manager."
             + (member.Managers.Others is { Count: > 0 } others

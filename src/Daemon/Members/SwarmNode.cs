@@ -301,8 +301,8 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     /// </summary>
     private async Task<NodeId> BeginAnewAsync(SwarmMember member, SwarmInitRequest request, CancellationToken stop)
     {
-        if (member.Manager is { Locked: true } or { Outage: not null })
-            throw new ApiException(503, Obstacle);
+        if (member.Manager.Obstacle is { } obstacle)
+            throw new ApiException(503, obstacle);
         var own = member.Identity.Current;
         if (own.Worker || member.Manager.Host is not { } former)
             throw new ApiException(503, "This node is a worker. Only a manager has the state with which a new cluster can begin.");

@@ -40,7 +40,7 @@ internal sealed class WatchRoutes(DaemonReport report, Membership membership)
     {
         { Damage: { } damage } => damage,
         { Member: { Ready: false } } => "this node is still joining its swarm",
-        { Member.Manager: { Locked: true } or { Outage: not null } } => membership.Obstacle,
+        { Member.Manager.Obstacle: { } obstacle } => obstacle,
         { Manager: { } manager } when HealthApi.Of(manager).Problem is { Length: > 0 } problem => problem,
         _ => null,
     };

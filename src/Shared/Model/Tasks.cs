@@ -102,8 +102,8 @@ public sealed record ServiceTaskStatus
     /// <summary>Whether the task was rejected because its host uses the addresses of one of its networks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
     /// <summary>
-    /// The ports on which its program listens, such as <c>80/tcp</c>. Reported only where nothing else tells when the service's next task
-    /// is ready: without a health check and without a published port.
+    /// The ports on which its program listens, such as <c>80/tcp</c>. Reported for a task without a published port, so that the service's
+    /// next task can wait for them. May be empty for a task with a health check, which tells that better.
     /// </summary>
     public IReadOnlyList<string> Listens { get; init => field = value ?? []; } = [];
     public TaskContainerStatus? ContainerStatus { get; init; }

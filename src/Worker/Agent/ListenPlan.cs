@@ -60,9 +60,8 @@ internal static class ListenPlan
             : (ContainerPort?)null).OfType<ContainerPort>(),
     ];
 
-    /// <summary>
-    /// The time until the next look at the ports of a task that runs; null: there is none. Programs open their ports when they start.
-    /// </summary>
+    /// <summary>Returns the time until the next look at a running task's ports, or null when the survey is over.</summary>
+    /// <remarks>Programs open their ports when they start.</remarks>
     internal static TimeSpan? NextSurvey(TimeSpan waited, AgentOptions options) =>
         waited >= options.LongestStart ? null : FirstSurvey + (waited / 2);
 

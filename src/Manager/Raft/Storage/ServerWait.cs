@@ -67,16 +67,3 @@ internal sealed class ServerWait(JournalOptions options, string name, Func<Excep
 
     public void Dispose() => giveUp.Dispose();
 }
-
-/// <summary>The journal's server is away, full or read-only. The journal can be opened again when the server takes writes.</summary>
-public sealed class JournalAwayException(string message, Exception? inner = null) : JournalException(message, inner)
-{
-    /// <summary>The exception of this kind among a failure's causes; null if there is none.</summary>
-    public static JournalAwayException? In(Exception? failure) =>
-        failure is null or JournalAwayException ? (JournalAwayException?)failure : In(failure.InnerException);
-}
-
-/// <summary>
-/// Another session holds the journal: another daemon's, or this daemon's old one, whose end the server has not noticed yet.
-/// </summary>
-internal sealed class JournalInUseException(string message, Exception? inner = null) : JournalException(message, inner);

@@ -18,7 +18,7 @@ internal static partial class StorageLog
     public static partial void KeysKept(this ILogger log, Exception reason, string journal, uint key);
 
     [LoggerMessage(5, LogLevel.Warning,
-        "The journal {Journal} cannot be reached: {Reason}. Writes wait and nothing is acknowledged; after {Patience} this manager rests until the server is back")]
+        "The journal {Journal} cannot be reached: {Reason}. Requests wait for up to {Patience}, and nothing is acknowledged")]
     public static partial void ServerLost(this ILogger log, string journal, string reason, TimeSpan patience);
 
     [LoggerMessage(6, LogLevel.Information, "The journal {Journal} can be reached again after {Gap}")]

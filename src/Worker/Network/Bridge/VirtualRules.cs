@@ -69,7 +69,7 @@ internal static class VirtualRules
 
     /// <summary>
     /// Those of the backends to which the container may have sent datagrams. Only their flows have to be searched for, and each search goes
-    /// through the tracked connections of the whole machine, which takes a tenth of a second on a busy one.
+    /// through the tracked connections of the whole machine.
     /// </summary>
     internal static ImmutableArray<IPAddress> WithDatagrams(NetlinkSocket netfilter, ImmutableArray<IPAddress> backends) => backends.IsEmpty
         ? []
