@@ -39,7 +39,8 @@ public sealed class StockClientTests
         await daemon.ImportBusyboxAsync("apitest:1");
         Assert.Contains("apitest", await OkAsync(daemon, "images"), StringComparison.Ordinal);
         await InitAsync(daemon);
-        Assert.Contains("Ready", await OkAsync(daemon, "node", "ls"), StringComparison.Ordinal);
+        await daemon.UntilAsync(
+            "a ready node", async () => (await OkAsync(daemon, "node", "ls")).Contains("Ready", StringComparison.Ordinal));
         await OkAsync(daemon, "service", "create", "-d", "--name", "web", "--replicas", "2", "--stop-grace-period", "0s", "apitest:1", "sh",
             "-c", "echo started; exec sleep 1000");
         await daemon.UntilAsync(

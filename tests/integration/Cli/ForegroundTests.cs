@@ -75,7 +75,9 @@ public sealed class ForegroundTests : IAsyncLifetime
     public async Task An_exec_ends_with_its_container_and_its_events_say_so()
     {
         (await host.OrchAsync("run", "-d", "--name", "box", "--init", "busybox", "sleep", "1000")).Succeeded();
-        var running = host.DockerAsync("exec", "box", "sleep", "1000");
+        var running = host.DockerAsync("exec", "box", "sleep", "2000");
+        await Shell.EventuallyAsync(
+            "its program", () => host.OrchAsync("top", "box"), r => r.Output.Contains("sleep 2000", StringComparison.Ordinal));
         await Shell.EventuallyAsync(
             "the exec", () => host.OrchAsync("inspect", "--format", "{{len .ExecIDs}}", "box"), r => r.Output == "1\n");
         (await host.DockerAsync("kill", "box")).Succeeded();
@@ -86,7 +88,7 @@ public sealed class ForegroundTests : IAsyncLifetime
             () => host.DockerAsync("events", "--since", "10m", "--until", Shell.Now, "--filter", "event=exec_create", "--filter",
                 "event=exec_start", "--filter", "event=exec_die",
                 "--format", "{{.Action}} {{.Actor.Attributes.exitCode}}"),
-            r => r.Output == "exec_create: sleep 1000 <no value>\nexec_start: sleep 1000 <no value>\nexec_die 137\n");
+            r => r.Output == "exec_create: sleep 2000 <no value>\nexec_start: sleep 2000 <no value>\nexec_die 137\n");
     }
 
     [Fact]
@@ -137,7 +139,7 @@ public sealed class ForegroundTests : IAsyncLifetime
             await Shell.RunAsync("kill", ["-TERM", $"{process.Id}"]);
             Assert.Equal(
                 "got\n", await process.StandardOutput.ReadToEndAsync(CancellationToken.None)
-                    .WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System));
+                    .WaitAsync(Shell.Patience, TimeProvider.System));
             await process.WaitForExitAsync(CancellationToken.None);
             Assert.Equal(9, process.ExitCode);
             (await host.DockerAsync("rm", "trap")).Succeeded();

@@ -60,8 +60,8 @@ public sealed class LimitTourTests : IAsyncLifetime
     public async Task Both_clients_list_processes_alike()
     {
         (await host.DockerAsync("run", "-d", "--name", "tree", "busybox", "sh", "-c", "sleep 1000 & exec sleep 2000")).Succeeded();
-        await Shell.EventuallyAsync("two processes", () => host.OrchAsync("top", "tree", "-o", "pid,cmd"),
-            r => r.Output.Contains("sleep 1000", StringComparison.Ordinal) && r.Output.Contains("sleep 2000", StringComparison.Ordinal));
+        await Shell.EventuallyAsync("two processes that sleep", () => host.OrchAsync("top", "tree", "-o", "pid,stat,args"),
+            r => r.Output.Split('\n').Count(l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, ['S', ..], "sleep", _]) == 2);
         foreach (var arguments in (string[][])[["-o", "pid,ppid,user,args"], ["-eo", "pid,comm,stat"]])
         {
             string[] call = ["top", "tree", .. arguments];

@@ -163,8 +163,10 @@ public sealed class ParityTests : IAsyncLifetime
     public async Task Attaching_draws_the_screen_of_a_program_that_runs_again()
     {
         (await host.OrchAsync(
-            "run", "-dit", "--name", "shown", "busybox", "sh", "-c", "trap 'echo drawn' WINCH; while :; do sleep 0.1; done"))
+            "run", "-dit", "--name", "shown", "busybox", "sh", "-c", "trap 'echo drawn' WINCH; echo ready; while :; do sleep 0.1; done"))
             .Succeeded();
+        await Shell.EventuallyAsync(
+            "its trap", () => host.OrchAsync("logs", "shown"), r => r.Output.Contains("ready", StringComparison.Ordinal));
         foreach (var client in Clients)
         {
             var ran = await Terminal.RunAsync([.. host.Client(client), "attach", "shown"], Expect("drawn"), Type("\u0010\u0011"));

@@ -63,8 +63,8 @@ public sealed class StockTourTests : IAsyncLifetime
         (await host.OrchAsync("node", "update", "--availability", "drain", "self")).Succeeded();
         var id = (await host.OrchAsync("node", "ls", "-q")).Succeeded().Output.Trim();
         await Shell.EventuallyAsync("no running task", () => host.OrchAsync("ps", "-q"), r => r.Output.Length == 0);
-        Assert.Contains("1 node not available for new tasks", (await host.OrchAsync("service", "ps", "--no-trunc", "web")).Output,
-            StringComparison.Ordinal);
+        await Shell.EventuallyAsync("the scheduler's reason", () => host.OrchAsync("service", "ps", "--no-trunc", "web"),
+            r => r.Output.Contains("1 node not available for new tasks", StringComparison.Ordinal));
         (await host.DockerAsync("node", "update", "--availability", "active", id)).Succeeded();
         await Shell.EventuallyAsync("both tasks again", () => host.TaskPidsAsync("web"), pids => pids.Count == 2);
     }

@@ -92,14 +92,12 @@ internal sealed class ClusterWorld : IAsyncDisposable
         return string.Join(" ", ordered);
     }
 
-    /// <summary>Waits for this standing, but another manager may lead: on a busy machine the managers elect another one.</summary>
+    /// <summary>Waits for this standing, but another manager may lead.</summary>
     internal Task<string> EventuallyAsync(string standing, int from = 0) =>
-        Shell.EventuallyAsync($"the nodes as '{standing}'", () => StandingAsync(from), s => Managers(s) == Managers(standing)
-            && s.Split(Leader).Length == standing.Split(Leader).Length);
+        Shell.EventuallyAsync($"the nodes as '{standing}'", () => StandingAsync(from),
+            s => s == standing || (Managers(s) is { } seen && seen == Managers(standing)));
 
-    private const string Leader = "ready/leader";
-
-    private static string Managers(string standing) => standing.Replace(Leader, "ready/reachable", StringComparison.Ordinal);
+    private static string? Managers(string standing) => AnyLeader.In(standing, "ready/leader", "ready/reachable");
 
     /// <summary>Nodes on which a service's tasks run, by host, so many on each.</summary>
     internal async Task<string> SpreadAsync(string service, int from = 0)

@@ -12,18 +12,18 @@ public sealed class PresenceTests
     public async Task Managers_say_who_is_there_whatever_becomes_of_one()
     {
         await using var lab = await LabCluster.UpAsync(3);
-        await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Reachable reachable");
+        await ShowsAsync(lab, "Reachable reachable");
 
         await lab.CutAsync("host3");
-        await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Unreachable unreachable");
+        await ShowsAsync(lab, "Unreachable unreachable");
         await WritesAsync(lab, "host2", "cut");
         await lab.HealAsync();
-        await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Reachable reachable");
+        await ShowsAsync(lab, "Reachable reachable");
 
         await SignalAsync(lab.DaemonPid("host3"), "STOP");
         try
         {
-            await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Unreachable unreachable");
+            await ShowsAsync(lab, "Unreachable unreachable");
             await WritesAsync(lab, "host2", "frozen");
         }
         finally
@@ -31,32 +31,34 @@ public sealed class PresenceTests
             await SignalAsync(lab.DaemonPid("host3"), "CONT");
         }
 
-        await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Reachable reachable");
+        await ShowsAsync(lab, "Reachable reachable");
 
         await lab.KillDaemonAsync("host3");
-        await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Unreachable unreachable");
+        await ShowsAsync(lab, "Unreachable unreachable");
         await WritesAsync(lab, "host2", "killed");
 
         // Back while another one is away, and known at once all the same.
         await lab.StartDaemonsAsync("host3");
-        await ShowsAsync(lab, "host2", "host1 Leader reachable, host2 Reachable reachable, host3 Reachable reachable");
+        await ShowsAsync(lab, "Reachable reachable");
 
         // The leader hands over before it stops, so the next write waits for no election.
-        await lab.RestartDaemonsAsync("host1");
-        await WritesAsync(lab, "host2", "upgraded");
-        Assert.NotEqual("host1", await lab.LeaderAsync("host2"));
+        var led = (await Shell.EventuallyAsync("a leader", () => lab.LeaderAsync("host2"), l => l is not null))!;
+        var other = led == "host2" ? "host1" : "host2";
+        await lab.RestartDaemonsAsync(led);
+        await WritesAsync(lab, other, "upgraded");
+        Assert.NotEqual(led, await lab.LeaderAsync(other));
 
-        // Until the leader hears host1 again, host3 is needed for a majority, and its demotion is refused.
-        await Shell.EventuallyAsync(
-            "host1 back", () => SeenAsync(lab, "host2"), s => s.Contains("host1 Reachable reachable", StringComparison.Ordinal));
+        // Until the leader hears that one again, host3 is needed for a majority, and its demotion is refused.
+        await ShowsAsync(lab, "Reachable reachable");
         (await lab.OrchAsync("host2", "node", "demote", "host3")).Succeeded();
         await Shell.EventuallyAsync("two managers", () => SeenAsync(lab, "host2"),
             s => s.Contains("host1", StringComparison.Ordinal) && !s.Contains("host3", StringComparison.Ordinal));
         await WritesAsync(lab, "host2", "demoted");
     }
 
-    private static Task ShowsAsync(LabCluster lab, string asked, string expected) =>
-        Shell.EventuallyAsync($"managers as {expected}", () => SeenAsync(lab, asked), s => s == expected);
+    /// <summary>Waits until host2 says this of host3, and sees the two others.</summary>
+    private static Task ShowsAsync(LabCluster lab, string third) => Shell.EventuallyAsync($"host3 as {third}", () => SeenAsync(lab, "host2"),
+        s => AnyLeader.In(s, "Leader", "Reachable") == $"host1 Reachable reachable, host2 Reachable reachable, host3 {third}");
 
     /// <summary>The column of <c>node ls</c>, and what the managers hear of each other.</summary>
     private static async Task<string> SeenAsync(LabCluster lab, string asked)

@@ -59,7 +59,8 @@ public sealed class QuorumTests
 
         // New managers may join.
         (await world[2].OrchAsync("node", "promote", await world.NodeAsync(3))).Succeeded();
-        await Shell.EventuallyAsync("two managers", () => Standing(world), s => s is "ready down ready/leader ready/reachable");
+        await Shell.EventuallyAsync("two managers", () => Standing(world),
+            s => s is "ready down ready/leader ready/reachable" or "ready down ready/reachable ready/leader");
 
         static async Task<string> Standing(ClusterWorld world)
         {

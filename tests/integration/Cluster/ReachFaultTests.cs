@@ -17,7 +17,7 @@ public sealed class ReachFaultTests
         await RunsAsync(lab, "web", "host3");
         using var scratch = new ScratchFolder();
         var heard = scratch.At("heard");
-        foreach (var file in new[] { heard, heard + ".stock" })
+        foreach (var file in new[] { heard, heard + ".stock", heard + ".one" })
             await File.WriteAllTextAsync(file, ""); // read before the shells have opened them
         var orch = lab.Command("")[0];
         using var follower = Process.Start(
@@ -25,10 +25,12 @@ public sealed class ReachFaultTests
         using var stock = Process.Start(
             new ProcessStartInfo("sh", ["-c", $"exec docker -H unix://{lab.Socket("host2")} service logs -f web > {heard}.stock 2>&1"]))!;
         using var executed = Process.Start(
-            new ProcessStartInfo("sh", ["-c", $"exec docker -H unix://{lab.Socket("host1")} logs -f web.1 > /dev/null 2>&1"]))!;
+            new ProcessStartInfo("sh", ["-c", $"exec docker -H unix://{lab.Socket("host1")} logs -f web.1 > {heard}.one 2>&1"]))!;
         foreach (var file in new[] { heard, heard + ".stock" })
             await Shell.EventuallyAsync("lines of host3", () => File.ReadAllTextAsync(file),
                 text => text.Contains("@host3", StringComparison.Ordinal) && text.Contains("beat", StringComparison.Ordinal));
+        await Shell.EventuallyAsync(
+            "lines of the container", () => File.ReadAllTextAsync(heard + ".one"), text => text.Contains("beat", StringComparison.Ordinal));
         Assert.NotEqual(0, await ConnectionsAsync(lab, "host1"));
 
         (await lab.OrchAsync("host2", "service", "update", "--detach", "--constraint-rm", "node.hostname==host3", "--constraint-add",

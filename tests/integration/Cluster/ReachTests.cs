@@ -199,16 +199,19 @@ public sealed class ReachTests(ReachLab world) : IClassFixture<ReachLab>
     {
         (await Lab.OrchAsync("host1", "service", "create", "--name", "ends", "--detach", "--restart-condition", "none", "--constraint",
             "node.hostname==host3", "busybox", "sh", "-c",
-            "until test -e /go; do sleep 0.1; done; echo the end; exit 3")).Succeeded();
+            "until test -e /go; do echo waits; sleep 0.1; done; echo the end; exit 3")).Succeeded();
         await Shell.EventuallyAsync("ends runs", () => Lab.OrchAsync("host1", "service", "ps", "ends", "--format", "{{.CurrentState}}"),
             r => r.Output.StartsWith("Running", StringComparison.Ordinal));
         var (_, container) = await TaskAsync("ends");
-        var attached = RunAsync("docker", "host1", "attach", "--no-stdin", "ends.1");
+        using var scratch = new ScratchFolder();
+        var heard = scratch.At("heard");
+        await File.WriteAllTextAsync(heard, ""); // read before the shell has opened it
+        var attached = Shell.RunAsync("sh", ["-c", $"exec {string.Join(' ', Client("docker", "host1"))} attach --no-stdin ends.1 >{heard}"]);
         var waited = RunAsync("orch", "host1", "wait", container);
-        await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, TestContext.Current.CancellationToken);
+        await Shell.EventuallyAsync("the client has attached", () => File.ReadAllTextAsync(heard), text => text.Length > 0);
         (await RunAsync("orch", "host1", "exec", "ends.1", "touch", "/go")).Succeeded();
-        Assert.Equal("the end\n", (await attached).Output);
         Assert.Equal(3, (await attached).ExitCode);
+        Assert.Matches("^(waits\n)+the end\n$", await File.ReadAllTextAsync(heard));
         Assert.Equal("3", (await waited).Succeeded().Output.Trim());
         (await Lab.OrchAsync("host1", "service", "rm", "ends")).Succeeded();
     }

@@ -33,13 +33,12 @@ public sealed class RoleTests
         await Fixtures.Shell.EventuallyAsync("no manager there", () => world[0].OrchAsync("node", "ls"),
             r => r.Error.Contains("not a swarm manager", StringComparison.Ordinal));
         await world.SpreadEventuallyAsync("web", "1 1 1", from: 1);
-        Assert.False(Directory.Exists($"{world[0].Root}/data/manager"), "the demoted manager kept its journal");
-        Assert.Null(world.Number(0));
+        await Fixtures.Shell.EventuallyAsync("no journal and no member number on the demoted manager",
+            () => Task.FromResult((Directory.Exists($"{world[0].Root}/data/manager"), world.Number(0))), kept => kept is (false, null));
 
         // And back.
         (await world[1].OrchAsync("node", "promote", await world.NodeAsync(0))).Succeeded();
-        await Fixtures.Shell.EventuallyAsync("three managers", () => world.StandingAsync(from: 0),
-            s => s is "ready/reachable ready/leader ready/reachable" or "ready/reachable ready/reachable ready/leader");
+        await world.EventuallyAsync("ready/reachable ready/leader ready/reachable");
         Assert.NotNull(world.Number(0));
         Assert.NotEqual(number, world.Number(0)); // an empty journal is another member's
         Assert.DoesNotContain("\"Member\"", (await world[0].GetAsync("/nodes")).ToString(), StringComparison.Ordinal);

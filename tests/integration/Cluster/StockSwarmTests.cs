@@ -27,7 +27,7 @@ public sealed class StockSwarmTests
         await SaysAsync(lab, "host2", "This node is already part of a swarm.", "swarm", "join", "--token", worker, lab.Address("host1"));
         await SaysAsync(lab, "host2", $"{lab.Address("host1")}:2377", "node", "ls"); // a worker names the managers
         // The last: its certificate is the CA's of today.
-        await RowsAsync(lab, "host1 Ready Leader Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
+        await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
 
         await RolesAsync(lab);
         await PlansAsync(lab);
@@ -39,12 +39,12 @@ public sealed class StockSwarmTests
     private static async Task RolesAsync(LabCluster lab)
     {
         Assert.Equal("Node host2 promoted to a manager in the swarm.\n", await OkAsync(lab, "host3", "node", "promote", "host2"));
-        await RowsAsync(lab, "host1 Ready Leader Ready", "host2 Ready Reachable Ready", "host3 Ready Reachable Ready");
+        await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready Reachable Ready", "host3 Ready Reachable Ready");
         await Shell.EventuallyAsync(
             "host2 answers as a manager", () => DockerAsync(lab, "host2", "node", "ls", "-q"), r => r.ExitCode == 0);
         await SaysAsync(lab, "host1", "must be demoted to worker before removal", "node", "rm", "--force", "host2");
         Assert.Equal("Manager host2 demoted in the swarm.\n", await OkAsync(lab, "host1", "node", "demote", "host2"));
-        await RowsAsync(lab, "host1 Ready Leader Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
+        await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
         Assert.Contains("is already a worker", await OkAsync(lab, "host1", "node", "demote", "host2"), StringComparison.Ordinal);
         await SaysAsync(lab, "host1", "node nope not found", "node", "promote", "nope");
         await SaysAsync(lab, "host1", "is not down and can't be removed", "node", "rm", "host2");
@@ -81,7 +81,7 @@ public sealed class StockSwarmTests
         await OkAsync(lab, "host1", "swarm", "ca", "--rotate", "--quiet");
         var after = await OkAsync(lab, "host3", Tls);
         Assert.NotEqual(before, after);
-        await RowsAsync(lab, "host1 Ready Leader Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
+        await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
         await SaysAsync(
             lab, "host1", "an external CA is not supported", "swarm", "update", "--external-ca", "protocol=cfssl,url=https://ca.example");
         await SaysAsync(lab, "host1", "node certificates must be valid for at least", "swarm", "update", "--cert-expiry", "10m");
@@ -147,11 +147,11 @@ public sealed class StockSwarmTests
         Assert.Contains(sentence, ran.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>What host1 says of every node: name, state, standing as a manager, certificate.</summary>
+    /// <summary>What host1 says of every node: name, state, standing as a manager, certificate. One of the managers leads.</summary>
     private static Task RowsAsync(LabCluster lab, params string[] rows) => Shell.EventuallyAsync(
         "the nodes", () =>
             DockerAsync(lab, "host1", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}} {{.TLSStatus}}"),
-        r => r.Output.TrimEnd().Split('\n').Order(StringComparer.Ordinal).SequenceEqual(rows));
+        r => AnyLeader.In(r.Output, "Leader", "Reachable")?.TrimEnd().Split('\n').Order(StringComparer.Ordinal).SequenceEqual(rows) == true);
 
     private static async Task<string> TokenAsync(LabCluster lab, string role) =>
         (await OkAsync(lab, "host1", "swarm", "join-token", "-q", role)).Trim();

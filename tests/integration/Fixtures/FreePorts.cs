@@ -20,10 +20,11 @@ internal static class FreePorts
         while (true)
         {
             var port = First + (int)((uint)Interlocked.Increment(ref turn) % Count);
-            using var probe = new TcpListener(IPAddress.Loopback, port);
+            // It does not listen: a child that another test is just starting would keep the port until its exec.
+            using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             try
             {
-                probe.Start();
+                probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
                 return port;
             }
             catch (SocketException)

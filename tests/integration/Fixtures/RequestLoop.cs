@@ -5,26 +5,27 @@ namespace Orchestrator.Tests.Integration.Fixtures;
 /// <summary>Somebody outside who asks again and again.</summary>
 internal static class RequestLoop
 {
-    /// <summary>One request after the other on new connections from outside the host; every one that did not answer is kept.</summary>
+    /// <summary>So many requests are made even if the asking is stopped earlier, as on a slow machine.</summary>
+    private const int Least = 50;
+
+    /// <summary>One request after the other on new connections from outside the host; returns those that got no answer.</summary>
     /// <param name="url">What is asked for.</param>
     /// <param name="stop">Ends the asking.</param>
     /// <param name="connect">Another way there than this machine's.</param>
-    internal static async Task<(int Answered, List<string> Failed)> RunAsync(string url, CancellationToken stop, RpcConnect? connect = null)
+    internal static async Task<List<string>> RunAsync(string url, CancellationToken stop, RpcConnect? connect = null)
     {
-        var answered = 0;
         List<string> failed = [];
         using var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.Zero };
         if (connect is not null)
             handler.ConnectCallback = async (_, cancel) => await connect(cancel);
         using var http = new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(1) };
-        while (!stop.IsCancellationRequested)
+        for (var asked = 0; asked < Least || !stop.IsCancellationRequested; asked++)
         {
             try
             {
                 using var request = new HttpRequestMessage(HttpMethod.Get, url) { Headers = { ConnectionClose = true } };
                 using var response = await http.SendAsync(request, CancellationToken.None);
                 response.EnsureSuccessStatusCode();
-                answered++;
             }
             catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
             {
@@ -32,6 +33,6 @@ internal static class RequestLoop
             }
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, CancellationToken.None);
         }
-        return (answered, failed);
+        return failed;
     }
 }

@@ -27,7 +27,7 @@ public sealed class LifeTests
         Assert.Equal("page\n", await world.FetchAsync(18080));
         await Shell.EventuallyAsync("the line of stderr", () => world.OutputAsync(id, "stderr"), text => text == "noise\n");
 
-        Assert.True(await world.Containers.StopAsync(id, TimeSpan.FromSeconds(20), null, HostWorld.Soon));
+        Assert.True(await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon));
         var ended = world.Containers.Inspect(id).State;
         Assert.Equal(("exited", 7, 0), (ended.Status, ended.ExitCode, ended.Pid));
         Assert.Equal("ready\nbye\n", await world.OutputAsync(id));

@@ -64,7 +64,7 @@ public sealed class LogDriverTests
                 for (var i = 0; i < 100; i++)
                     log.Append(Line(new string('x', 1000)));
                 Assert.Single(warnings); // once, however much is lost
-                File.Delete(filler);
+                await File.WriteAllBytesAsync(filler, []); // a deleted file keeps its space while another test's child has it open
                 log.Append(Line("after"));
             }
 

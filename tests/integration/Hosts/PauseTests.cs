@@ -35,7 +35,7 @@ public sealed class PauseTests
         await world.Containers.UnpauseAsync(id, HostWorld.Soon);
         Assert.Equal(("running", false), (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
         await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.UnpauseAsync(id, HostWorld.Soon));
-        await world.Containers.StopAsync(id, TimeSpan.FromSeconds(30), null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon);
         Assert.Equal(3, world.Containers.Inspect(id).State.ExitCode);
     }
 
@@ -46,7 +46,7 @@ public sealed class PauseTests
         var obeys = await world.RunAsync(HostWorld.Script(Counts));
         await world.UntilOutputAsync(obeys, "up");
         await world.Containers.PauseAsync(obeys, HostWorld.Soon);
-        await world.Containers.StopAsync(obeys, TimeSpan.FromSeconds(30), null, HostWorld.Soon);
+        await world.Containers.StopAsync(obeys, Shell.Patience, null, HostWorld.Soon);
         Assert.Equal(
             (3, "told"), (world.Containers.Inspect(obeys).State.ExitCode, (await world.OutputAsync(obeys)).Trim().Split('\n')[^1]));
 

@@ -74,11 +74,11 @@ public sealed class RemapTests
             Binds = [$"{shared}:/shared"], IpcMode = "shareable",
         };
         var id = await world.RunAsync(HostWorld.Script(
-            "head -c 3 /dev/deep/zero | wc -c; id -un; stat -c %u /shared/hosts; touch /shared/x 2>/dev/null || echo closed; echo hi > /dev/shm/note; echo ready; sleep 1000", config) with { User = "www" });
+            "head -c 3 /dev/deep/zero | wc -c; id -un; stat -c %u /shared/hosts; touch /shared/x 2>/dev/null || echo closed; echo hi > /dev/shm/note; echo ready; exec sleep 1000", config) with { User = "www" });
         await world.UntilOutputAsync(id, "ready");
         Assert.Equal("3\nwww\n65534\nclosed\nready\n", await world.OutputAsync(id));
         var second = await world.RunAsync(
-            HostWorld.Script("cat /dev/shm/note; ps -o args | grep -c '^sleep 1000'",
+            HostWorld.Script("cat /dev/shm/note; ps -o args | grep -c '[s]leep 1000$'",
                 new HostConfig { PidMode = $"container:{id}", IpcMode = $"container:{id}", NetworkMode = $"container:{id}" }));
         Assert.Equal(0, (await world.EndAsync(second)).ExitCode);
         Assert.Equal("hi\n1\n", await world.OutputAsync(second));

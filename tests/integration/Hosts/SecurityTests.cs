@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;
@@ -83,11 +84,11 @@ public sealed class SecurityTests
     {
         await using var world = await HostWorld.StartAsync();
         var first = await world.RunAsync(
-            HostWorld.Script("echo secret > /dev/shm/note; echo ready; sleep 1000", new HostConfig { IpcMode = "shareable" }));
+            HostWorld.Script("echo secret > /dev/shm/note; echo ready; exec sleep 1000", new HostConfig { IpcMode = "shareable" }));
         await world.UntilOutputAsync(first, "ready");
         var joining = new HostConfig { PidMode = $"container:{first}", IpcMode = $"container:{first}", NetworkMode = $"container:{first}" };
         var second = await world.RunAsync(
-            HostWorld.Script("ps -o args | grep -c '^sleep 1000'; cat /dev/shm/note; hostname -i; hostname; cat /etc/hostname", joining));
+            HostWorld.Script("ps -o args | grep -c '[s]leep 1000$'; cat /dev/shm/note; hostname -i; hostname; cat /etc/hostname", joining));
         Assert.Equal(0, (await world.EndAsync(second)).ExitCode);
         var address = world.Containers.Inspect(first).NetworkSettings.Networks.Values.Single().IpAddress;
         var lines = (await world.OutputAsync(second)).Split('\n');
@@ -159,7 +160,7 @@ public sealed class SecurityTests
         var id = await world.RunAsync(HostWorld.Script(
             "trap 'echo stopped; exit 9' TERM; (sleep 0.05 &); until set -- /proc/[0-9]*; [ $# -eq 2 ]; do :; done; echo $$; echo ready; while :; do sleep 0.05; done", new HostConfig { Init = true }));
         await world.UntilOutputAsync(id, "ready");
-        await world.Containers.StopAsync(id, TimeSpan.FromSeconds(20), null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon);
         Assert.Equal("2\nready\nstopped\n", await world.OutputAsync(id));
         Assert.Equal(9, world.Containers.Inspect(id).State.ExitCode);
     }

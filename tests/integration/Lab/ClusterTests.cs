@@ -9,20 +9,25 @@ public sealed class ClusterTests
     public async Task A_labs_hosts_are_one_cluster_that_another_host_leads_when_the_leader_is_cut_off_or_without_power()
     {
         await using var lab = await LabCluster.UpAsync(4);
-        Assert.Equal(
-            ["host1 leader ready", "host2 manager ready", "host3 manager ready", "host4 worker ready"],
-            (await lab.LabAsync("ls", "--format", "{{.Host}} {{.Role}} {{.Status}}"))
-                .Succeeded().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        Assert.Equal("host1", await lab.LeaderAsync("host3"));
+        var first = await Shell.EventuallyAsync("three managers and a worker, with the leader that host3 names", async () =>
+        {
+            var rows = (await lab.LabAsync("ls", "--format", "{{.Host}} {{.Role}} {{.Status}}")).Succeeded().Output;
+            return (Rows: rows, Leader: await lab.LeaderAsync("host3"));
+        }, seen => seen.Rows.Contains($"{seen.Leader} leader", StringComparison.Ordinal) && seen.Leader is not null
+            && AnyLeader.In(seen.Rows, "leader", "manager")
+                == "host1 manager ready\nhost2 manager ready\nhost3 manager ready\nhost4 worker ready\n");
+        var cut = first.Leader!;
+        var others = lab.Hosts.Take(3).Where(h => h != cut).ToList();
 
-        await lab.CutAsync("host1");
-        var second = await Shell.EventuallyAsync("a leader among the others", () => lab.LeaderAsync("host3"), l => l is "host2" or "host3");
-        await Shell.EventuallyAsync("host1 counted as down", () => StatusAsync(lab, second!, "host1"), s => s == "down");
+        await lab.CutAsync(cut);
+        var second = await Shell.EventuallyAsync(
+            "a leader among the others", () => lab.LeaderAsync(others[0]), l => l is not null && l != cut);
+        await Shell.EventuallyAsync($"{cut} counted as down", () => StatusAsync(lab, second!, cut), s => s == "down");
         await lab.HealAsync();
-        await Shell.EventuallyAsync("host1 back", () => StatusAsync(lab, "host1", "host1"), s => s == "ready");
+        await Shell.EventuallyAsync($"{cut} back", () => StatusAsync(lab, cut, cut), s => s == "ready");
 
         await lab.PowerOffAsync(second!);
-        var survivor = second == "host2" ? "host3" : "host2";
+        var survivor = others.Single(h => h != second);
         var third = await Shell.EventuallyAsync(
             "a leader among those with power", () => lab.LeaderAsync(survivor), l => l is not null && l != second);
         await lab.PowerOnAsync();

@@ -73,7 +73,9 @@ public sealed class ConnectionTests
         await world.NetworkAsync("back", "10.78.0.0/24", "10.78.0.1");
         var a = await world.ContainerAsync("a", "web");
         await world.ContainerAsync("db", "back");
-        var links = NetworkWorld.In(world.HostNs, "ip", "-o", "link");
+        // Without their flags: the kernel notices a change of carrier later.
+        string Links() => NetworkWorld.In(world.HostNs, "sh", "-c", "ip -o link | cut -d: -f1,2");
+        var links = Links();
         // Somebody in the container has taken the name that its next interface would have.
         NetworkWorld.In(a.NetnsPath, "ip", "link", "add", "eth1", "type", "bridge");
         await Assert.ThrowsAnyAsync<Exception>(() => world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "back" }, default));
@@ -82,7 +84,7 @@ public sealed class ConnectionTests
             () => world.Networks.ConnectAsync(
                 "a", new EndpointRequest { NetworkId = "back", Address = IPAddress.Parse("10.78.0.2") }, default));
         Assert.StartsWith("address 10.78.0.2 of network back is in use by container db", taken.Message, StringComparison.Ordinal);
-        Assert.Equal(links, NetworkWorld.In(world.HostNs, "ip", "-o", "link"));
+        Assert.Equal(links, Links());
         Assert.Equal("10.78.0.3",
             (await world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "back" }, default)).Endpoints[1].Address.ToString());
     }

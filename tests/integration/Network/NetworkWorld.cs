@@ -36,6 +36,8 @@ internal sealed class NetworkWorld : IAsyncDisposable
         NewShim();
     }
 
+    private TimeProvider Time { get; init; } = TimeProvider.System;
+
     internal string Id { get; }
 
     /// <summary>Where plugins have their sockets.</summary>
@@ -53,13 +55,13 @@ internal sealed class NetworkWorld : IAsyncDisposable
 
     internal string ResolvConf => Path.Combine(Root, "resolv.conf");
 
-    internal static async Task<NetworkWorld> CreateAsync(int bridgeCallsNetfilter = 0)
+    internal static async Task<NetworkWorld> CreateAsync(int bridgeCallsNetfilter = 0, TimeProvider? time = null)
     {
         var id = NewId();
         var (host, outside) = ($"/run/netns/oh{id}", $"/run/netns/oo{id}");
         Run("ip", "netns", "add", $"oh{id}");
         Run("ip", "netns", "add", $"oo{id}");
-        var world = new NetworkWorld(id, host, outside, ownsNamespaces: true);
+        var world = new NetworkWorld(id, host, outside, ownsNamespaces: true) { Time = time ?? TimeProvider.System };
         try
         {
             In(outside, "ip", "link", "set", "lo", "up");
@@ -201,7 +203,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
             InstanceId = Id, ExecRoot = Path.Combine(Root, "run"), DataRoot = Path.Combine(Root, "data"), HostNetnsPath = HostNs,
             Plugins = plugins,
         };
-        Networks = await HostNetworks.OpenAsync(options, Shim, TimeProvider.System, NullLogger<HostNetworks>.Instance);
+        Networks = await HostNetworks.OpenAsync(options, Shim, Time, NullLogger<HostNetworks>.Instance);
     }
 
     private void NewShim()

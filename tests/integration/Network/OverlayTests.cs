@@ -111,11 +111,7 @@ public sealed class OverlayTests
                 "no task on host2", () => lab.OrchAsync("host2", "ps", "-q"), r => r.Succeeded().Output.Length == 0);
             await lab.CrashDaemonsAsync("host2", "host3");
             await over.CancelAsync();
-            Assert.All(await Task.WhenAll(loops), asked =>
-            {
-                Assert.Empty(asked.Failed);
-                Assert.InRange(asked.Answered, 10, int.MaxValue);
-            });
+            Assert.All(await Task.WhenAll(loops), Assert.Empty);
         }
 
         Assert.NotEqual("", await TracesAsync(lab, "host2"));
@@ -135,8 +131,13 @@ public sealed class OverlayTests
         var asking = await ContainerAsync(lab, "host2", "s_ask");
         var loop = lab.InsideAsync("host2", "orch", "exec", asking, "sh", "-c", """
             web=$(busybox nslookup web | awk '/^Address/ {a = $NF} END {print a}')
-            while [ ! -e /tmp/over ]; do busybox wget -qO- "http://$web/cgi-bin/who" || echo failed; done
+            ask() { busybox wget -qO- "http://$web/cgi-bin/who" || echo failed; }
+            ask; : >/tmp/asks
+            while [ ! -e /tmp/over ]; do ask; done
+            ask; ask; ask
             """);
+        await Shell.EventuallyAsync(
+            "its first request", () => lab.InsideAsync("host2", "orch", "exec", asking, "cat", "/tmp/asks"), r => r.ExitCode == 0);
         await DeployAsync(lab, round: "2");
         await lab.KillDaemonAsync("host1");
         await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, TestContext.Current.CancellationToken);

@@ -5,6 +5,7 @@ using System.Text;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Ports;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Services;
 
 namespace Orchestrator.Tests.Integration.Network;
 
@@ -143,7 +144,8 @@ public sealed class VirtualAddressTests
     [Fact]
     public async Task Addresses_come_and_go_with_a_containers_networks_and_an_address_that_is_given_up_serves_a_moment_longer()
     {
-        await using var world = await WorldAsync();
+        var clock = new HeldClock();
+        await using var world = await WorldAsync(clock);
         await world.NetworkAsync("other", "10.78.0.0/24", "10.78.0.1");
         var (a, client) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("client", "other"));
         await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
@@ -155,6 +157,7 @@ public sealed class VirtualAddressTests
         await world.Networks.ApplyServicesAsync(
             new ServiceTable { Version = ++version, Names = [new("web", "api", [a.Endpoints[0].Address])] }, default);
         Assert.StartsWith("a", await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        clock.Release();
         await UntilGoneAsync(client);
 
         await LeadAsync(world, a);
@@ -189,10 +192,22 @@ public sealed class VirtualAddressTests
         },
         default);
 
-    private static async Task<NetworkWorld> WorldAsync()
+    private static async Task<NetworkWorld> WorldAsync(TimeProvider? time = null)
     {
-        var world = await NetworkWorld.CreateAsync();
+        var world = await NetworkWorld.CreateAsync(time: time);
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         return world;
+    }
+
+    /// <summary>The moment for which a removed address still serves does not end before the test says so.</summary>
+    private sealed class HeldClock : TimeProvider
+    {
+        private readonly TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal void Release() => released.SetResult();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => base.CreateTimer(
+            dueTime == LostConnections.AnswerTime ? s => _ = released.Task.ContinueWith(_ => callback(s), TaskScheduler.Default) : callback,
+            state, dueTime, period);
     }
 }

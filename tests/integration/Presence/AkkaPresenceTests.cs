@@ -15,6 +15,9 @@ public sealed class AkkaPresenceTests
     private readonly CertificateAuthority authority = CertificateAuthority.Create(Now);
     private readonly Dictionary<NodeId, SecureHost> hosts = [];
 
+    /// <summary>The manager that can dial nobody.</summary>
+    private volatile string? mute;
+
     [Fact]
     public async Task Managers_see_each_other_come_die_come_back_and_go()
     {
@@ -65,6 +68,7 @@ public sealed class AkkaPresenceTests
         Assert.Equal(CircleAnswer.Same, await two.Life.JoinAsync(one.Name.Node, TestContext.Current.CancellationToken));
 
         // The manager that lets the third one join cannot reach the first one any more, and dies.
+        mute = "m1";
         await hosts[one.Name.Node].DisposeAsync();
         await using var three = await StartAsync("m3");
         Assert.Equal(CircleAnswer.Other, await three.Life.JoinAsync(two.Name.Node, TestContext.Current.CancellationToken));
@@ -104,7 +108,7 @@ public sealed class AkkaPresenceTests
     private async Task<Manager> StartAsync(string node, ManagerLife? claims = null)
     {
         var credentials = Credentials(node);
-        var calls = new PresenceCalls(other => hosts.ContainsKey(other) ? Reach(other, credentials) : null);
+        var calls = new PresenceCalls(other => node != mute && hosts.ContainsKey(other) ? Reach(other, credentials) : null);
         hosts[new(node)] = await ServeAsync(node, calls);
         var life = claims ?? new ManagerLife(new(node), TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
         return new(life, new AkkaPresence(life, "0.2.0", calls, TimeProvider.System, NullLogger.Instance), hosts[new(node)], calls);

@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
@@ -54,12 +55,8 @@ public abstract class JournalClaims : IDisposable
         return await journal.OpenAsync(default);
     }
 
-    private protected static async Task UntilAsync(Func<bool> holds)
-    {
-        for (var i = 0; i < 500 && !holds(); i++)
-            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
-        Assert.True(holds());
-    }
+    private protected static Task UntilAsync(Func<bool> holds) =>
+        Shell.EventuallyAsync("what the journal does beside its writes", () => Task.FromResult(holds()), isSo => isSo);
 
     [Fact]
     public async Task What_was_written_is_there_after_reopening()

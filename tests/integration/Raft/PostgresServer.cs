@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
+using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
@@ -31,9 +32,9 @@ public sealed class PostgresServer : IDisposable
 
     internal void Start(params string[] settings)
     {
-        for (var n = 0; !TryConnect(); n++)
+        for (var began = Stopwatch.GetTimestamp(); !TryConnect();)
         {
-            if (n == 300)
+            if (Stopwatch.GetElapsedTime(began) > Shell.Patience)
                 throw new InvalidOperationException("the PostgreSQL server does not start");
             if (server is not { HasExited: false })
                 Launch(settings); // what a crash left may still hold its memory for a moment
@@ -75,7 +76,7 @@ public sealed class PostgresServer : IDisposable
     internal NpgsqlConnection Connect(string database = "journal")
     {
         var connection = new NpgsqlConnection(
-            $"Host={root.Path};Username=postgres;Database={database};Pooling=false;Timeout=5;Search Path=orch,public");
+            $"Host={root.Path};Username=postgres;Database={database};Pooling=false;Timeout=300;Command Timeout=300;Search Path=orch,public");
         connection.Open();
         return connection;
     }

@@ -29,10 +29,12 @@ public sealed class RaftNodeTests : IDisposable
     [Fact]
     public async Task Snapshots_replace_the_log_and_restore_the_machine()
     {
+        var count = 0;
         await using (var voter = await SingleVoter.StartAsync(root["j"], snapshotEntries: 10))
         {
-            for (var i = 0; i < 55; i++)
-                await voter.ProposeAsync($"{i}");
+            // Snapshots are stored beside the proposals, and a slow one puts off the next.
+            while (count < 55 || (count < 2000 && await voter.SnapshotIndexAsync() + 25 < (ulong)count))
+                await voter.ProposeAsync($"{count++}");
         }
 
         await using (var journal = Journals.Open(new() { Directory = root["j"], PersistenceId = "raft" }))
@@ -45,7 +47,7 @@ public sealed class RaftNodeTests : IDisposable
         await using var again = await SingleVoter.StartAsync(root["j"]);
         Assert.Equal(1, again.Machine.Restores);
         await again.ProposeAsync("last");
-        Assert.Equal([.. Enumerable.Range(0, 55).Select(i => $"{i}"), "last"], again.Machine.Items);
+        Assert.Equal([.. Enumerable.Range(0, count).Select(i => $"{i}"), "last"], again.Machine.Items);
     }
 
     [Fact]
@@ -89,6 +91,8 @@ public sealed class RaftNodeTests : IDisposable
 
             return voter;
         }
+
+        internal async Task<ulong> SnapshotIndexAsync() => (await journal.ReadSnapshotAsync(default))?.Meta.Index ?? 0;
 
         internal Task<ulong> ProposeAsync(string text) => Node.ProposeAsync(Encoding.UTF8.GetBytes(text), default);
 

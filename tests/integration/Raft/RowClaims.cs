@@ -21,10 +21,11 @@ public abstract class RowClaims : JournalClaims
         await using var journal = Journal();
         await journal.OpenAsync(default);
         await journal.WriteAsync(new(new(1, new(1), 5000), Entries(1, 5000)));
+        var before = Writes();
         await journal.SaveSnapshotAsync(new(4990, 1, Alone), "state"u8.ToArray(), compactThrough: 4900);
-        Assert.True(Scalar("SELECT count(*) FROM journal") > 101);
         await journal.WriteAsync(Write(Entry(5001, 1)));
         await UntilAsync(() => Scalar("SELECT count(*) FROM journal") == 102);
+        Assert.InRange(Writes() - before, 5, 30); // a transaction deletes 1,024 rows at most
     }
 
     [Fact]

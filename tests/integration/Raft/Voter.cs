@@ -58,7 +58,7 @@ internal sealed class Voter : IAsyncDisposable
         var voter = new Voter(id, ports, directory, new()
         {
             Self = id, Voters = voters ?? [.. ports.Keys], Tick = TimeSpan.FromMilliseconds(160), SnapshotEntries = 20, KeepEntries = 5,
-            BeginAnew = anew, Raft = new() { PieceBytes = 50 },
+            BeginAnew = anew, Raft = new() { PieceBytes = 50, ElectionTicks = 25 },
         });
         var server = new RpcServer(TimeProvider.System, NullLogger.Instance)
         {

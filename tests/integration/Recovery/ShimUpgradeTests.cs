@@ -16,7 +16,8 @@ public sealed class ShimUpgradeTests
     {
         await using var world = await HostWorld.StartAsync();
         var id = await world.RunAsync(HostWorld.Script(
-            "trap 'echo bye; exit 5' TERM; i=0; while [ ! -e /go ]; do i=$((i+1)); echo $i; done; printf 'end '; while :; do sleep 0.05; done"));
+            "trap 'echo bye; exit 5' TERM; i=0; while [ ! -e /go ]; do i=$((i+1)); echo $i; done; printf 'end '; : >/counted; "
+            + "while :; do sleep 0.05; done"));
         var before = world.Containers.Inspect(id).State;
         var shim = await world.ShimPidAsync();
         await Shell.EventuallyAsync("output", () => world.OutputAsync(id), o => o.Length > 100);
@@ -32,7 +33,8 @@ public sealed class ShimUpgradeTests
         var after = world.Containers.Inspect(id).State;
         Assert.Equal((true, before.Pid, before.StartedAt), (after.Running, after.Pid, after.StartedAt));
         await File.WriteAllTextAsync($"/proc/{before.Pid}/root/go", "");
-        Assert.True(await world.Containers.StopAsync(id, TimeSpan.FromSeconds(20), null, HostWorld.Soon));
+        await Shell.AtOnceAsync(() => File.Exists($"/proc/{before.Pid}/root/counted"));
+        Assert.True(await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon));
         Assert.Equal(5, world.Containers.Inspect(id).State.ExitCode);
         var lines = (await world.OutputAsync(id)).TrimEnd('\n').Split('\n');
         Assert.Equal("end bye", lines[^1]);

@@ -131,7 +131,6 @@ public sealed class FaultTests
     [Fact]
     public async Task A_registry_that_does_not_take_an_upload_is_given_up()
     {
-        await using var registry = new FaultyRegistry();
         await using var stalled = new FaultyRegistry();
         var over = new TaskCompletionSource();
         stalled.Fault = async (call, _) =>
@@ -149,8 +148,8 @@ public sealed class FaultTests
         };
         using var store = await StoreFixture.StartAsync(
             Quick with { Attempts = 2, Silence = TimeSpan.FromSeconds(1), ToStore = TimeSpan.FromSeconds(1) });
-        await PullAsync(store, registry.Image);
-        await store.Store.TagAsync(registry.Image, $"{stalled.Address}/some/noise:1", default);
+        await store.LoadAsync(TestImages.Busybox());
+        await store.Store.TagAsync("busybox", $"{stalled.Address}/some/noise:1", default);
         var refused = await Assert.ThrowsAsync<ImageException>(
             () => store.Store.Registries.PushAsync($"{stalled.Address}/some/noise", "1", new(), store, default)
                 .WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System));

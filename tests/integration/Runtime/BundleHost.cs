@@ -36,7 +36,7 @@ internal sealed class BundleHost : IAsyncDisposable
         File.WriteAllText(folder.At("config.json"), JsonSerializer.Serialize(spec, OciJson.Default.OciSpec));
 
     internal Task<Ran> OrchAsync(params string[] words) =>
-        Shell.RunAsync(OrchBinary.Path, ["runtime", "--root", folder.At("state"), .. words], limit: TimeSpan.FromMinutes(1));
+        Shell.RunAsync(OrchBinary.Path, ["runtime", "--root", folder.At("state"), .. words]);
 
     /// <summary>Creates the container <c>c</c>. Its output goes to a file, because it outlives the command.</summary>
     internal Task<Ran> CreateAsync(OciSpec spec)
@@ -44,8 +44,7 @@ internal sealed class BundleHost : IAsyncDisposable
         Write(spec);
         return Shell.RunAsync("/bin/sh", ["-c", "exec \"$@\" </dev/null >>\"$0\" 2>\"$0.err\"", folder.At("output"), OrchBinary.Path,
             "runtime", "--root", folder.At("state"),
-            "--log", folder.At("log"), "--log-format", "json", "create", "--bundle", Path, "--pid-file", folder.At("pid"), "c"],
-            limit: TimeSpan.FromMinutes(1));
+            "--log", folder.At("log"), "--log-format", "json", "create", "--bundle", Path, "--pid-file", folder.At("pid"), "c"]);
     }
 
     internal string Read(string file) => File.Exists(folder.At(file)) ? File.ReadAllText(folder.At(file)) : "";
@@ -57,7 +56,7 @@ internal sealed class BundleHost : IAsyncDisposable
     }
 
     internal Task<string> EventuallyAsync(string status) =>
-        Shell.EventuallyAsync($"the status {status}", StatusAsync, s => s == status, TimeSpan.FromMinutes(1));
+        Shell.EventuallyAsync($"the status {status}", StatusAsync, s => s == status);
 
     public async ValueTask DisposeAsync()
     {

@@ -25,14 +25,14 @@ public sealed class BundleTests : IAsyncLifetime
     [Fact]
     public async Task A_container_waits_for_its_start_runs_and_is_deleted()
     {
-        (await host.CreateAsync(host.Spec("sh", "-c", "hostname; cat /proc/1/comm; exec sleep 60"))).Succeeded();
+        (await host.CreateAsync(host.Spec("sh", "-c", "hostname; cat /proc/1/comm; exec sleep 1000"))).Succeeded();
         Assert.Equal("created", await host.StatusAsync());
         Assert.Equal("", host.Read("output"));
         Assert.True(Directory.Exists($"/proc/{host.Read("pid")}"));
 
         (await host.OrchAsync("start", "c")).Succeeded();
         await Shell.EventuallyAsync(
-            "the output", () => Task.FromResult(host.Read("output")), o => o == "orch\nsh\n", TimeSpan.FromMinutes(1));
+            "the output", () => Task.FromResult(host.Read("output")), o => o == "orch\nsh\n");
         Assert.Equal("running", await host.StatusAsync());
         Assert.Contains("cannot start an already running container", (await host.OrchAsync("start", "c")).Error, StringComparison.Ordinal);
         Assert.Contains("that is not stopped: running", (await host.OrchAsync("delete", "c")).Error, StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class BundleTests : IAsyncLifetime
     [Fact]
     public async Task Another_program_joins_the_container_and_a_paused_one_refuses_it()
     {
-        (await host.CreateAsync(host.Spec("sleep", "60"))).Succeeded();
+        (await host.CreateAsync(host.Spec("sleep", "1000"))).Succeeded();
         (await host.OrchAsync("start", "c")).Succeeded();
         var ran = await host.OrchAsync("exec", "--user", "5:6", "--env", "A=b", "c", "sh", "-c", "id -u; id -g; hostname; echo $A; exit 3");
         Assert.Equal((3, "5\n6\norch\nb\n"), (ran.ExitCode, ran.Output));

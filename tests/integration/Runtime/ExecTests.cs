@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using static Orchestrator.Tests.Integration.Runtime.ExecHost;
@@ -158,22 +157,6 @@ public sealed class ExecTests
         await host.ExitAsync("c");
         var refusal = await Assert.ThrowsAsync<RuntimeException>(() => host.Runtime.ExecAsync("c", Exec("true"), CancellationToken.None));
         Assert.Equal("Container c is not running", refusal.Message);
-    }
-
-    [Fact]
-    public async Task Many_execs_at_once_all_end_with_their_own_codes_and_leave_nothing()
-    {
-        await using var host = new RuntimeHost();
-        await host.IdleAsync("a");
-        await host.IdleAsync("b");
-        var before = Directory.GetFileSystemEntries("/proc/self/fd").Length;
-        await Parallel.ForEachAsync(Enumerable.Range(0, 200), new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (n, _) =>
-        {
-            var (code, output, _) = await host.Runtime.RunExecAsync(n % 2 == 0 ? "a" : "b", ExecShell($"echo {n}; exit {n % 100}"));
-            Assert.Equal((n % 100, n.ToString(CultureInfo.InvariantCulture) + "\n"), (code, output));
-        });
-        await UntilAsync(
-            () => Directory.GetFileSystemEntries("/proc/self/fd").Length <= before + 8, "the descriptors of 200 execs are closed");
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class LimitTests
     {
         await using var host = new RuntimeHost();
         var (_, output) = await host.RunAsync(With(
-            host.Shell("bomb", "i=0; while [ $i -lt 40 ]; do sleep 5 & i=$((i+1)); done; echo all"),
+            host.Shell("bomb", "i=0; while [ $i -lt 40 ]; do sleep 1000 & i=$((i+1)); done; echo all"),
             new OciResources { Pids = new OciPids { Limit = 10 } }));
         Assert.Contains(output, l => l.Contains("can't fork", StringComparison.Ordinal));
         Assert.DoesNotContain("all", output);
@@ -179,7 +179,7 @@ public sealed class LimitTests
             garbage.Join();
             Assert.Empty(await host.Runtime.ListAsync(CancellationToken.None));
             Assert.All(host.CgroupDirectories(), d => Assert.Empty(Directory.EnumerateDirectories(d)));
-            Assert.DoesNotContain(host.Instance, await File.ReadAllTextAsync("/proc/self/mountinfo"));
+            Assert.DoesNotContain($"{host.Instance}/", await File.ReadAllTextAsync("/proc/self/mountinfo"));
         }
         Assert.Empty(host.CgroupDirectories());
     }

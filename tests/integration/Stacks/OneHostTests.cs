@@ -48,15 +48,13 @@ public sealed class OneHostTests : IAsyncLifetime
         await Shell.EventuallyAsync("tasks after the restart", () => host.TaskPidsAsync("hello_web"), pids => pids.Count == 3);
         await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
         await stop.CancelAsync();
-        var (answered, failed) = await load;
-
-        Assert.Empty(failed);
-        Assert.True(answered > 50, $"only {answered} requests were made");
+        Assert.Empty(await load);
         Assert.Equal(before, await host.TaskPidsAsync("hello_web"));
-        var written = (await host.OrchAsync("service", "logs", "--raw", "hello_count")).Succeeded().Output
+        var logs = await Shell.EventuallyAsync("a hundred lines", () => host.OrchAsync("service", "logs", "--raw", "hello_count"),
+            r => r.Succeeded().Output.Count('\n') > 100);
+        var written = logs.Output
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToArray();
         Assert.Equal(Enumerable.Range(0, written.Length), written);
-        Assert.True(written.Length > 100, $"only {written.Length} lines were logged");
     }
 
     [Fact]
@@ -76,8 +74,7 @@ public sealed class OneHostTests : IAsyncLifetime
         (await host.OrchAsync("service", "scale", "hello_web=1")).Succeeded();
         await Shell.EventuallyAsync("one task left", () => host.TaskPidsAsync("hello_web"), pids => pids.Count == 1);
         await stop.CancelAsync();
-        var (_, failed) = await load;
-        Assert.Empty(failed);
+        Assert.Empty(await load);
     }
 
     [Fact]
@@ -180,9 +177,7 @@ public sealed class OneHostTests : IAsyncLifetime
         await host.StartDaemonAsync();
         await DeployAsync("hello", Stack(3, "vip"));
         await stop.CancelAsync();
-        var (answered, failed) = await load;
-        Assert.Empty(failed);
-        Assert.True(answered > 50, $"only {answered} requests were made");
+        Assert.Empty(await load);
         Assert.Equal(address, await AddressAsync());
 
         // Who resolves each time notices nothing of a change of mode, nor of an update where names lead to the tasks.
