@@ -54,7 +54,9 @@ public sealed class LinkTests : IAsyncLifetime
     {
         // In place of another host: a program that runs the remote command here.
         var folder = Directory.CreateDirectory(Path.Combine(host.Root, "bin")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(folder, "ssh"), "#!/bin/sh\nfor word; do command=$word; done\nexec sh -c \"$command\"\n");
+        // Not written by this process: another test's child would inherit the descriptor, and the file would be busy.
+        (await Shell.RunAsync(
+            "tee", [Path.Combine(folder, "ssh")], "#!/bin/sh\nfor word; do command=$word; done\nexec sh -c \"$command\"\n")).Succeeded();
         File.SetUnixFileMode(Path.Combine(folder, "ssh"), (UnixFileMode)0b111_101_101);
         File.CreateSymbolicLink(Path.Combine(folder, "orch"), OrchBinary.Path);
         var environment = new Dictionary<string, string>

@@ -13,6 +13,7 @@ namespace Orchestrator.Tests.Integration.Fixtures;
 internal sealed class LabCluster : IAsyncDisposable
 {
     private const string Roots = "orch-labs-";
+    private static readonly Lazy<Task> Swept = new(SweepAsync);
     private static int s_labs;
 
     private readonly LabPlace place;
@@ -52,13 +53,13 @@ internal sealed class LabCluster : IAsyncDisposable
     }
 
     /// <summary>A lab that is not up yet.</summary>
-    internal static async Task<LabCluster> PlanAsync()
+    /// <param name="beside">A lab whose root it shares; null: a root of its own, because <c>lab down</c> deletes an empty one.</param>
+    internal static async Task<LabCluster> PlanAsync(LabCluster? beside = null)
     {
         Assert.SkipWhen(OrchHost.Obstacle is not null, OrchHost.Obstacle ?? "");
-        await SweepAsync();
-        var root = Path.Combine(Path.GetTempPath(), $"{Roots}{Environment.ProcessId}");
-        return new(new LabPlace(
-            root, string.Create(CultureInfo.InvariantCulture, $"t{Environment.ProcessId}x{Interlocked.Increment(ref s_labs)}")));
+        await Swept.Value;
+        var id = string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId}x{Interlocked.Increment(ref s_labs)}");
+        return new(new LabPlace(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}"));
     }
 
     /// <summary>Runs <c>orch lab VERB</c> on this lab.</summary>
@@ -169,7 +170,7 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         foreach (var root in Directory.EnumerateDirectories(Path.GetTempPath(), Roots + "*"))
         {
-            if (!int.TryParse(Path.GetFileName(root)[Roots.Length..], CultureInfo.InvariantCulture, out var pid)
+            if (!int.TryParse(Path.GetFileName(root)[Roots.Length..].Split('x')[0], CultureInfo.InvariantCulture, out var pid)
                 || Directory.Exists($"/proc/{pid}"))
                 continue;
             foreach (var left in Directory.EnumerateDirectories(root).Select(Path.GetFileName))

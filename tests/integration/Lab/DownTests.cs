@@ -86,7 +86,8 @@ public sealed class DownTests
     public async Task Two_labs_of_the_same_network_do_not_meet()
     {
         await using var one = await LabCluster.UpAsync(1, "--apart");
-        await using var two = await LabCluster.UpAsync(2, "--apart");
+        await using var two = await LabCluster.PlanAsync(beside: one);
+        (await two.LabAsync("up", "2", "--apart")).Succeeded();
         Assert.Equal(one.Address("host1"), two.Address("host1"));
         (await two.InsideAsync("host1", "busybox", "ping", "-c1", two.Address("host2"))).Succeeded();
         Assert.NotEqual(0, (await one.InsideAsync("host1", "busybox", "ping", "-c1", "-W1", two.Address("host2"))).ExitCode);

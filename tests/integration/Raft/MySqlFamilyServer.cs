@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MySqlConnector;
+using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
@@ -15,13 +16,12 @@ public abstract class MySqlFamilyServer : IDisposable
 
     /// <param name="program">The server.</param>
     /// <param name="settings">What only this kind of server knows.</param>
-    /// <param name="installer">Makes an empty data directory; <c>--datadir</c> and <c>--user</c> are added.</param>
+    /// <param name="installer">Makes an empty data directory; <see cref="Places"/> are added.</param>
     private protected MySqlFamilyServer(string program, string[] settings, string[] installer)
     {
         (this.program, this.settings) = (program, settings);
         using (var install = Process.Start(
-            new ProcessStartInfo("sh", [
-                "-c", "exec \"$0\" \"$@\" 2>&1", installer[0], "--no-defaults", .. installer[1..], $"--datadir={root["data"]}", "--user=root"])
+            new ProcessStartInfo("sh", ["-c", "exec \"$0\" \"$@\" 2>&1", installer[0], "--no-defaults", .. installer[1..], .. Places])
             {
                 RedirectStandardOutput = true, UseShellExecute = false,
             })!)
@@ -39,16 +39,19 @@ public abstract class MySqlFamilyServer : IDisposable
 
     internal string Uri => $"mysql://root@localhost/journal?socket={Socket}";
 
+    /// <summary>A server that starts deletes all temporary tables in its <c>tmpdir</c>, also those of another server.</summary>
+    private string[] Places => [$"--datadir={root["data"]}", $"--tmpdir={root.Path}", "--user=root"];
+
     internal void Start(params string[] more)
     {
         server = Process.Start(new ProcessStartInfo(program, [
-            "--no-defaults", $"--datadir={root["data"]}", $"--socket={Socket}", $"--pid-file={root["pid"]}", "--skip-networking",
-            "--user=root", "--innodb-buffer-pool-size=64M", "--max-connections=30", "--table-open-cache=100",
+            "--no-defaults", .. Places, $"--socket={Socket}", $"--pid-file={root["pid"]}", "--skip-networking",
+            "--innodb-buffer-pool-size=64M", "--max-connections=30", "--table-open-cache=100",
             $"--log-error={root["log.err"]}", .. settings, .. more]))
             ?? throw new InvalidOperationException($"{program} cannot be started");
-        for (var n = 0; !Answers(); n++)
+        for (var began = Stopwatch.GetTimestamp(); !Answers();)
         {
-            if (n == 600 || server.HasExited)
+            if (Stopwatch.GetElapsedTime(began) > Shell.Patience || server.HasExited)
                 throw new InvalidOperationException($"{program} does not start: " + File.ReadAllText(root["log.err"]));
             server.WaitForExit(100);
         }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shim.Oci;
@@ -17,7 +18,10 @@ internal sealed class BundleHost : IAsyncDisposable
     {
         foreach (var directory in (string[])["bin", "proc", "sys", "dev", "tmp"])
             Directory.CreateDirectory(folder.At($"rootfs/{directory}"));
-        File.Copy(RuntimeHost.Busybox, folder.At("rootfs/bin/busybox"));
+        // Not written by this process: another test's child would inherit the descriptor, and the file would be busy.
+        using var copy = Process.Start("cp", [RuntimeHost.Busybox, folder.At("rootfs/bin/busybox")]);
+        copy.WaitForExit();
+        Assert.Equal(0, copy.ExitCode);
         foreach (var name in (string[])["sh", "echo", "cat", "sleep", "id", "hostname", "touch", "ls", "true", "tty", "grep"])
             File.CreateSymbolicLink(folder.At($"rootfs/bin/{name}"), "busybox");
     }

@@ -43,7 +43,11 @@ public sealed class EngineWireTests : IDisposable
         var server = OnThread(() =>
         {
             using (var first = listener.Accept())
+            {
                 Answer(first, "a");
+                first.Shutdown(SocketShutdown.Both); // a child that another test is just starting has a copy of the descriptor
+            }
+
             closed.SetResult();
             using var second = listener.Accept();
             Answer(second, "b");

@@ -60,8 +60,10 @@ public sealed class ProbingTests
             host, new HealthConfig { Test = ["CMD", "hang"], Interval = Soon, Timeout = TimeSpan.FromMilliseconds(50), Retries = 1 });
         await FakeHost.UntilAsync(() => Health(host, id).Status == "unhealthy", "it is unhealthy");
         Assert.Contains(9, (await first.Task).Signals);
-        var probe = Health(host, id).Log[0];
-        Assert.Equal((-1, "Health check exceeded timeout (50ms): still thinking"), (probe.ExitCode, probe.Output));
+        // On a busy machine a probe's time can be over before its output is read.
+        const string Late = "Health check exceeded timeout (50ms)";
+        Assert.All(Health(host, id).Log, p => Assert.True(p is { ExitCode: -1, Output: Late or Late + ": still thinking" }, p.Output));
+        await FakeHost.UntilAsync(() => Health(host, id).Log.Any(p => p.Output == Late + ": still thinking"), "a probe's output is told");
     }
 
     [Fact]
