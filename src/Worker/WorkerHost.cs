@@ -41,7 +41,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private WorkerHost(WorkerHostOptions options, ILoggerFactory logs, Opened opened)
     {
-        var (networks, plugins, images, pulls, events, runtime, shimLink) = opened;
+        var (networks, plugins, images, pulls, events, runtime, shimLink, conditions) = opened;
         this.options = options;
         settings = options.Settings;
         this.logs = logs;
@@ -49,6 +49,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         this.plugins = plugins;
         this.pulls = pulls;
         this.shimLink = shimLink;
+        Conditions = conditions;
         Images = images;
         Events = events;
         Unreadable = new SetAside(SetAside.FolderOf(options.DataRoot), logs.CreateLogger<SetAside>());
@@ -102,6 +103,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
 
+    /// <summary>The faults of this host that its operator has to see.</summary>
+    public NodeConditions Conditions { get; }
+
     /// <summary>Receives records of this data root that cannot be read.</summary>
     public SetAside Unreadable { get; }
 
@@ -145,15 +149,16 @@ public sealed partial class WorkerHost : IAsyncDisposable
         foreach (var problem in images.Damaged)
             logs.CreateLogger<WorkerHost>().NotRecovered(problem);
         var found = new PluginHost(options.Plugins, options.Time, logs.CreateLogger<PluginHost>());
+        var conditions = new NodeConditions(options.Time);
         var opened = await HostNetworks.OpenAsync(
             new NetworkOptions
             {
                 InstanceId = InstanceId.Of(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
-                HostNetnsPath = options.HostNetnsPath,
+                HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
                 MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
             },
             shim, options.Time, logs.CreateLogger<HostNetworks>());
-        var host = new WorkerHost(options, logs, new(opened, found, images, backoff, events, runtime, shimLink));
+        var host = new WorkerHost(options, logs, new(opened, found, images, backoff, events, runtime, shimLink, conditions));
         try
         {
             await host.RecoverAsync(stop);
@@ -372,5 +377,5 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>What a host opens before it can exist.</summary>
     private sealed record Opened(
         HostNetworks Networks, PluginHost Plugins, ImageStore Images, PullBackoff Pulls, EngineEvents Events, IRuntime Runtime,
-        IAsyncDisposable? ShimLink);
+        IAsyncDisposable? ShimLink, NodeConditions Conditions);
 }

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Plugins;
 
@@ -19,6 +20,9 @@ internal sealed record NetworkOptions
     public required string ExecRoot { get; init; }
 
     public required string DataRoot { get; init; }
+
+    /// <summary>Receives the faults of the host's networks.</summary>
+    public NodeConditions Conditions { get; init; } = new(TimeProvider.System);
 
     /// <summary>The network namespace to use as the host's; null: the process's own.</summary>
     public string? HostNetnsPath { get; init; }

@@ -16,7 +16,7 @@ internal static class ApplyRules
 {
     /// <summary>The releases that brought new rules, in order: the first brought rules 1.</summary>
     private static readonly Version[] Releases =
-        [new(0, 2, 0), new(0, 3, 0), new(0, 4, 0), new(0, 5, 0), new(0, 6, 0), new(0, 8, 0), new(0, 10, 0)];
+        [new(0, 2, 0), new(0, 3, 0), new(0, 4, 0), new(0, 5, 0), new(0, 6, 0), new(0, 8, 0), new(0, 10, 0), new(0, 11, 0)];
 
     /// <summary>The newest rules that this release knows.</summary>
     internal static int Newest => Releases.Length;
