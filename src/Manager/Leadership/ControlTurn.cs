@@ -46,8 +46,11 @@ internal static class ControlTurn
     ];
 
     /// <summary>Room is made only when every task has a node or the reason why it has none.</summary>
-    private static Decision Place(ClusterState state, DateTimeOffset now, IdSource ids) =>
-        SchedulePlan.Plan(state, now) is { Commands.Count: > 0 } placed ? placed : RoomPlan.Plan(state, now, ids);
+    private static Decision Place(ClusterState state, DateTimeOffset now, IdSource ids)
+    {
+        var placed = SchedulePlan.Plan(state, now);
+        return placed.Commands.Count > 0 ? placed : RoomPlan.Plan(state, now, ids) with { WakeAt = placed.WakeAt };
+    }
 
     /// <param name="fence">Handles exceptions of rooms and of their commands. Without it the caller gets them.</param>
     /// <param name="rooms">By default all of them.</param>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -51,6 +52,21 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
 
     /// <summary>A task that has to wait for other services is prepared while it waits.</summary>
     internal static TaskState FirstDesired(string? waits) => waits is null ? TaskState.Running : TaskState.Ready;
+
+    /// <summary>
+    /// Whether the task must have ended before the next one of its slot starts: the service says <c>stop-first</c>, or it states no order
+    /// and the task can write to storage that outlives it.
+    /// </summary>
+    internal static bool IsExclusive(Service service, ServiceTask task) => service.Spec.UpdateConfig?.Order switch
+    {
+        "stop-first" => true,
+        "start-first" => false,
+        _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
+    };
+
+    /// <summary>As <see cref="FirstDesired(string?)"/>, for a slot that is filled again while its former task may still stop.</summary>
+    internal static TaskState FirstDesired(string? waits, Service service, Slot? slot) =>
+        slot is not null && slot.Tasks.Any(t => !TaskSteps.IsGone(t) && IsExclusive(service, t)) ? TaskState.Ready : FirstDesired(waits);
 
     internal NewTask Replacement(
         Service service, TaskId id, TaskState desired, DateTimeOffset? notBefore = null, TaskRelief? relief = null) =>

@@ -28,14 +28,16 @@ internal static class RoomPlan
         };
         var candidates = Candidate.Of(staying);
         var tasks = staying.Tasks.Values.ToLookup(t => t.ServiceId);
+        var affinity = new VolumeAffinity(state, now);
         var change = new List<DesiredChange>();
         var create = new List<NewTask>();
         var explain = new Dictionary<ServiceId, SetUpdateStatus>();
         foreach (var task in waiting.OrderBy(t => t.CreatedAt).ThenBy(t => t.Id))
         {
             var service = state.Services[task.ServiceId];
-            if (Allowed(candidates, task).Any(c => SchedulePlan.Passes(task, c))
-                || Leaving(service, tasks[service.Id], task).FirstOrDefault(old => MakesRoom(candidates, old, task)) is not { } old)
+            var allowed = SchedulePlan.Allowed(candidates, task, affinity.Find(task)).ToList();
+            if (allowed.Exists(c => SchedulePlan.Passes(task, c))
+                || Leaving(service, tasks[service.Id], task).FirstOrDefault(old => MakesRoom(allowed, old, task)) is not { } old)
                 continue;
             change.Add(new(old.Id, TaskState.Shutdown));
             create.Add(new(ids.NextTask(), service.Id, service.SpecVersion.Index, old.Slot,
@@ -59,10 +61,9 @@ internal static class RoomPlan
                 && service.UpdateStatus?.Waiting?.StartsWith(UpdateStatus.NoNode, StringComparison.Ordinal) == true))
         .OrderByDescending(old => PlaceOf(old) == PlaceOf(task)).ThenBy(old => old.Slot).ThenBy(old => old.Id);
 
-    private static bool MakesRoom(List<Candidate> candidates, ServiceTask old, ServiceTask task)
+    private static bool MakesRoom(List<Candidate> allowed, ServiceTask old, ServiceTask task)
     {
-        if (candidates.Find(c => c.Node.Id == old.NodeId) is not { } home
-            || (task.NodeId.Value is { Length: > 0 } && task.NodeId != old.NodeId))
+        if (allowed.Find(c => c.Node.Id == old.NodeId) is not { } home)
             return false;
         home.Remove(old);
         var fits = SchedulePlan.Passes(task, home);
@@ -77,9 +78,6 @@ internal static class RoomPlan
         var message = $"{progress}: an old task stops before the new one starts, because there is no room for both: {reason}";
         return new(service.Id, service.SpecVersion.Index, status with { Message = message }) { At = now };
     }
-
-    private static IEnumerable<Candidate> Allowed(IEnumerable<Candidate> candidates, ServiceTask task) =>
-        task.NodeId.Value is { Length: > 0 } ? candidates.Where(c => c.Node.Id == task.NodeId) : candidates;
 
     private static (ServiceId, int, NodeId) PlaceOf(ServiceTask task) =>
         (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : default);

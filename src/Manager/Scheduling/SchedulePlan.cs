@@ -7,6 +7,7 @@ namespace Orchestrator.Manager.Scheduling;
 /// <summary>
 /// Gives pending tasks their nodes. Of the nodes that pass every filter, it takes those in the emptiest groups of the service's placement
 /// preferences, of these the one with the fewest tasks of the service, then the one with the fewest tasks at all, then the first by id.
+/// A task whose slot has local volumes gets only their node (<see cref="VolumeAffinity"/>).
 /// </summary>
 internal static class SchedulePlan
 {
@@ -19,11 +20,15 @@ internal static class SchedulePlan
         var candidates = Candidate.Of(state);
         var placed = new List<TaskPlacement>();
         var explained = new List<TaskExplanation>();
-        foreach (var task in waiting)
+        var affinity = new VolumeAffinity(state, now);
+        DateTimeOffset? wake = null;
+
+        // Pinned tasks come first, so that no other task takes the room that their predecessors have left.
+        foreach (var (task, pin) in waiting.Select(t => (Task: t, Pin: affinity.Find(t))).OrderBy(t => t.Pin is null))
         {
-            var allowed = task.NodeId.Value is { Length: > 0 } ? candidates.Where(c => c.Node.Id == task.NodeId) : candidates;
+            wake = Decision.Earlier(wake, pin?.Until);
             var refusals = new int[Filter.All.Length];
-            var passing = allowed.Where(c => Passes(task, c, refusals)).ToList();
+            var passing = Allowed(candidates, task, pin).Where(c => Passes(task, c, refusals)).ToList();
             var best = Spread.Emptiest(task, passing)
                 .OrderBy(c => c.TasksOf(task.ServiceId)).ThenBy(c => c.Tasks).ThenBy(c => c.Node.Id).FirstOrDefault();
             if (best is not null)
@@ -31,7 +36,7 @@ internal static class SchedulePlan
                 best.Add(task);
                 placed.Add(new(task.Id, best.Node.Id));
             }
-            else if (Explain(task, refusals) is var reason && task.Status.Err != reason)
+            else if (Explain(task, refusals, pin) is var reason && task.Status.Err != reason)
             {
                 explained.Add(new(task.Id, reason));
             }
@@ -42,8 +47,12 @@ internal static class SchedulePlan
             commands.Add(new PlaceTasks(placed) { At = now });
         if (explained.Count > 0)
             commands.Add(new ExplainTasks(explained) { At = now });
-        return new(commands);
+        return new(commands, wake);
     }
+
+    /// <summary>The nodes to which the filters are applied.</summary>
+    internal static IEnumerable<Candidate> Allowed(IEnumerable<Candidate> candidates, ServiceTask task, VolumePin? pin) =>
+        (pin?.Node.Id ?? task.NodeId) is { Value.Length: > 0 } only ? candidates.Where(c => c.Node.Id == only) : candidates;
 
     internal static bool Passes(ServiceTask task, Candidate node) => Filter.All.All(f => f.Passes(task, node));
 
@@ -60,10 +69,12 @@ internal static class SchedulePlan
         return true;
     }
 
-    private static string Explain(ServiceTask task, int[] refusals)
+    private static string Explain(ServiceTask task, int[] refusals, VolumePin? pin)
     {
         var reasons = refusals.Select((count, i) => (count, i)).Where(r => r.count > 0)
             .OrderByDescending(r => r.count).ThenBy(r => r.i).Select(r => Filter.All[r.i].Explain(task, r.count)).ToList();
+        if (pin is not null)
+            reasons.Add($"the task stays with its volume {pin.Volume} on node {pin.Node.Description?.Hostname}, unless that is drained");
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";
     }
 }

@@ -23,6 +23,19 @@ public sealed record Service
 
     /// <summary>Set while the service's tasks are being removed; such a service no longer shows in the API.</summary>
     public bool PendingDelete { get; init; }
+
+    /// <summary>Where slots have their local volumes, as far as only deleted tasks told it. Not in Docker's API.</summary>
+    public IReadOnlyList<VolumeLocation> VolumeLocations { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The node on which a slot last used local volumes.</summary>
+public sealed record VolumeLocation
+{
+    public int Slot { get; init; }
+    [JsonPropertyName("NodeID")] public NodeId NodeId { get; init; }
+
+    /// <summary>The volumes' names, as the service's spec has them.</summary>
+    public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>What the allocator gave the service.</summary>

@@ -39,14 +39,14 @@ internal sealed class Scene
     }
 
     /// <summary>Takes turns of the control plane until it has nothing to say; how many it took.</summary>
-    internal int Settle()
+    internal int Settle(int rules = 0)
     {
         for (var turns = 0; turns < 20; turns++)
         {
             var decision = ControlTurn.Plan(State, Now, Ids);
             if (decision.Commands.Count == 0)
                 return turns;
-            Do(new Turn(decision.Commands) { At = Now });
+            Do(new Turn(decision.Commands) { At = Now, Rules = rules });
         }
 
         throw new InvalidOperationException("the control plane never rests");

@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Orchestration.Drains;
 /// <summary>
 /// Empties drained nodes. A running task is stopped when its replacement on another node (its relief) runs and is healthy. Tasks that do
 /// not run yet and those of global services are stopped at once. So are a job's tasks, because their work must not be done twice at the
-/// same time.
+/// same time, and exclusive ones (<see cref="Slot.IsExclusive"/>): their replacements start when they have ended.
 /// </summary>
 /// <remarks>
 /// A drain is always carried out in the end. If no node can take the relief, the task is stopped after <see cref="NoRoom"/>, or at once
@@ -76,7 +76,8 @@ internal static class DrainPlan
         {
             var moves = !service.Spec.Mode.IsGlobal && RestartRule.MayMove(task);
             var relief = slot.ReliefOf(task) ?? slot.SuccessorOf(service, task);
-            if (!moves || service.Spec.Mode.IsJob || !Serves(task) || relief is null && !AnyOther(state))
+            if (!moves || service.Spec.Mode.IsJob || Slot.IsExclusive(service, task) || !Serves(task)
+                || relief is null && !AnyOther(state))
             {
                 Change.Add(new(task.Id, TaskState.Shutdown));
                 if (moves && relief is null)

@@ -34,7 +34,8 @@ internal static class GlobalPlan
                     && slot is not { IsFilled: true })
                 {
                     create.Add(new(
-                        ids.NextTask(), service.Id, service.SpecVersion.Index, 0, node.Id, Slot.FirstDesired(gates.HoldsStart(service))));
+                        ids.NextTask(), service.Id, service.SpecVersion.Index, 0, node.Id,
+                        Slot.FirstDesired(gates.HoldsStart(service), service, slot)));
                 }
             }
         }

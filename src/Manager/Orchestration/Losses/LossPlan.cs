@@ -41,7 +41,7 @@ internal static class LossPlan
                         if (HasTakenOver(relief))
                             change.Add(new(task.Id, TaskState.Shutdown));
                     }
-                    else if (ReplacedAt(state, silent[task.NodeId]) is { } due && due > now)
+                    else if (NodeLoss.ReplacedAt(state, silent[task.NodeId]) is { } due && due > now)
                     {
                         wake = Decision.Earlier(wake, due);
                     }
@@ -74,10 +74,6 @@ internal static class LossPlan
     internal static bool IsSilent(Node node) => node.Status is { State: NodeState.Down, SilentSince: not null };
 
     internal static bool IsSilent(ClusterState state, NodeId node) => state.Nodes.TryGetValue(node, out var known) && IsSilent(known);
-
-    /// <summary>When the tasks of a node that is down are replaced; null: they are at once.</summary>
-    internal static DateTimeOffset? ReplacedAt(ClusterState state, Node node) =>
-        node.Status.SilentSince + (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter;
 
     private static bool HasTakenOver(ServiceTask relief) =>
         relief.Status is { State: TaskState.Running, Err: null } && relief.DesiredState == TaskState.Running

@@ -17,12 +17,13 @@ internal static class ReplicaPlan
             if (service.Spec.Mode.IsGlobal || service.Spec.Mode.IsJob)
                 continue;
             var want = (int)(service.Spec.Mode.Replicated?.Replicas ?? 1);
-            var filled = slots.Where(s => s.IsFilled).Select(s => s.Number).ToHashSet();
+            var byNumber = slots.ToDictionary(s => s.Number);
             for (var number = 1; number <= want; number++)
             {
-                if (!filled.Contains(number))
+                var slot = byNumber.GetValueOrDefault(number);
+                if (slot is not { IsFilled: true })
                     create.Add(new(ids.NextTask(), service.Id, service.SpecVersion.Index, number, default,
-                        Slot.FirstDesired(gates.HoldsStart(service))));
+                        Slot.FirstDesired(gates.HoldsStart(service), service, slot)));
             }
 
             remove.AddRange(slots.Where(s => s.Number > want).SelectMany(s => s.Tasks)

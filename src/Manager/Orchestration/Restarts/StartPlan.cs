@@ -26,6 +26,8 @@ internal static class StartPlan
                         wake = Decision.Earlier(wake, due);
                     else if (gates.HoldsStart(service) is { } reason)
                         Explain(task, reason, explain);
+                    else if (ExclusiveUntil(state, service, slot) is { } lost && lost > now)
+                        wake = Decision.Earlier(wake, lost);
                     else if (!slot.Tasks.Any(other => other.Id != task.Id && StillStops(state, other, task.NodeId)))
                         start.Add(new(task.Id, TaskState.Running));
                 }
@@ -39,6 +41,15 @@ internal static class StartPlan
             commands.Add(new ExplainTasks(explain) { At = now });
         return new(commands, wake);
     }
+
+    /// <summary>
+    /// Until when an exclusive task that has to stop counts as running although its node is silent: three missed heartbeats do not mean
+    /// that it has ended.
+    /// </summary>
+    private static DateTimeOffset? ExclusiveUntil(ClusterState state, Service service, Slot slot) => slot.Tasks
+        .Where(t => t.DesiredState > TaskState.Running && t.Status.State is >= TaskState.Assigned and <= TaskState.Running
+            && LossPlan.IsSilent(state, t.NodeId) && Slot.IsExclusive(service, t))
+        .Max(t => NodeLoss.ReplacedAt(state, state.Nodes[t.NodeId]));
 
     private static void Explain(ServiceTask task, string reason, List<TaskExplanation> explain)
     {

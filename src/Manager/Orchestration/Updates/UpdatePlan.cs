@@ -1,5 +1,4 @@
 using Orchestrator.Manager.Orchestration.Dependencies;
-using Orchestrator.Manager.Orchestration.Losses;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 
@@ -16,9 +15,9 @@ internal static class UpdatePlan
     {
         var commands = new List<Command>();
         var gates = new Gates(state);
-        var down = state.Nodes.Values.Where(n => n.Status.State == NodeState.Down).ToLookup(n => !(LossPlan.ReplacedAt(state, n) > now));
+        var down = state.Nodes.Values.Where(n => n.Status.State == NodeState.Down).ToLookup(n => !(NodeLoss.ReplacedAt(state, n) > now));
         var lost = down[true].Select(n => n.Id).ToHashSet();
-        var next = down[false].Min(n => LossPlan.ReplacedAt(state, n));
+        var next = down[false].Min(n => NodeLoss.ReplacedAt(state, n));
         DateTimeOffset? wake = null;
         foreach (var (service, slots) in Slot.All(state).Where(s => !s.Service.Spec.Mode.IsJob))
         {

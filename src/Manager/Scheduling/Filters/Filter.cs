@@ -22,7 +22,7 @@ internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<Se
                 $"scheduling constraints not satisfied on {Nodes(n)}: {string.Join(", ", task.Spec.Placement?.Constraints ?? [])}"),
         new((task, node) => VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Node.Description, plugin)),
             (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
-        new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}"),
+        new((task, node) => HasPlatform(task, node.Node), (_, n) => $"unsupported platform on {Nodes(n)}"),
         new((task, node) => !task.HostPorts.Any(node.HasHostPort), (task, n) => $"host-mode port already in use on {Nodes(n)}: {string.Join(", ", task.HostPorts.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.PublishedPort}/{p.Protocol}")))}"),
         new((task, node) => task.NetworksAttachments.All(a => node.Knows(a.NetworkId)),
             (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
@@ -65,10 +65,10 @@ internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<Se
             && (reserved.MemoryBytes == 0 || reserved.MemoryBytes <= node.FreeMemory);
     }
 
-    private static bool HasPlatform(ServiceTask task, Candidate node)
+    internal static bool HasPlatform(ServiceTask task, Node node)
     {
         var platforms = task.Spec.Placement?.Platforms ?? [];
-        var own = node.Node.Description?.Platform ?? new();
+        var own = node.Description?.Platform ?? new();
         return platforms.Count == 0 || platforms.Any(p =>
             (p.Os.Length == 0 || Same(p.Os, own.Os)) && (p.Architecture.Length == 0
                 || Same(HostPlatform.ImageArchitecture(p.Architecture), HostPlatform.ImageArchitecture(own.Architecture))));

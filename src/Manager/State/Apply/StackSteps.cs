@@ -92,7 +92,10 @@ internal static class StackSteps
         draft.LogIn(existing.Id, command.Registries.GetValueOrDefault(wanted.Name));
         if (draft.Rules >= 3)
             stored = SpecMeaning.Complete(stored, existing.Spec);
-        if (draft.Rules >= 3 ? SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
+
+        // A drain tells the stated order stop-first from the default one.
+        var isSameOrder = draft.Rules < 8 || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
+        if (draft.Rules >= 3 ? isSameOrder && SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
             : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec))
             return new("service", wanted.Name, existing.Id.Value, "unchanged");
         ServiceSteps.RefuseChangedIdentity(draft, existing, stored, where);

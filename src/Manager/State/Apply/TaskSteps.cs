@@ -87,10 +87,34 @@ internal static class TaskSteps
 
     internal static void Delete(Draft draft, DeleteTasks command)
     {
-        foreach (var id in command.Ids)
+        var gone = command.Ids.Distinct().Where(draft.Tasks.ContainsKey).Select(id => draft.Tasks[id]).Where(IsGone).ToList();
+        if (draft.Rules >= 8)
+            RememberVolumes(draft, gone);
+        foreach (var task in gone)
+            draft.Remove(task.Id);
+    }
+
+    /// <summary>
+    /// Writes into services where their slots' local volumes are, before the tasks that tell it are deleted: by a short history, a crash
+    /// loop, scaling down, or a job's next run.
+    /// </summary>
+    private static void RememberVolumes(Draft draft, List<ServiceTask> gone)
+    {
+        var users = gone.Where(t => t.Slot > 0 && LocalVolumes.Names(t.Spec).Any()).ToList();
+        if (users.Count == 0)
+            return;
+        var ids = users.Select(t => (TaskId?)t.Id).ToHashSet();
+        var slots = draft.Tasks.Values.ToLookup(t => (t.ServiceId, t.Slot));
+        foreach (var ofService in users.GroupBy(t => t.ServiceId))
         {
-            if (draft.Tasks.TryGetValue(id, out var task) && IsGone(task))
-                draft.Remove(id);
+            if (!draft.Services.TryGetValue(ofService.Key, out var service) || service.PendingDelete)
+                continue;
+            var lost = ofService.Select(t => t.Slot).Distinct()
+                .SelectMany(slot => LocalVolumes.Locations(service, slot, slots[(service.Id, slot)]).Take(1))
+                .Where(best => ids.Contains(best.Task)).Select(best => best.Location).ToList();
+            if (lost.Count == 0)
+                continue;
+            draft.Record(service with { VolumeLocations = [.. lost.UnionBy(service.VolumeLocations, l => l.Slot).OrderBy(l => l.Slot)] });
         }
     }
 

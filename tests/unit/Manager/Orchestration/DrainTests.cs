@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Unit.Manager.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
@@ -183,6 +184,101 @@ public sealed class DrainTests
         scene.Settle();
         Assert.Single(scene.Tasks, t => t.NodeId == Two);
         Assert.Equal(5, scene.Tasks.Count(t => t.DesiredState == TaskState.Running));
+    }
+
+    [Theory]
+    [InlineData("stop-first", null, false, true)]
+    [InlineData(null, "volume", false, true)]
+    [InlineData(null, "bind", false, true)]
+    [InlineData(null, "bind", true, false)]
+    [InlineData(null, "tmpfs", false, false)]
+    [InlineData("start-first", "bind", false, false)]
+    public void A_task_that_must_not_run_twice_ends_before_the_next_starts(string? order, string? mount, bool readOnly, bool stopsFirst)
+    {
+        var spec = Scene.Spec("db") with { UpdateConfig = new() { Order = order } };
+        var source = mount switch { "bind" => "/srv", "volume" => "data", _ => null };
+        var old = RunOne(mount is null
+            ? spec
+            : VolumeAffinityTests.WithMount(spec, new() { Type = mount, Source = source, Target = "/data", ReadOnly = readOnly }));
+        Set(One, NodeAvailability.Drain);
+        var next = scene.Tasks.Single(t => t.NodeId == Two);
+        Assert.Equal(
+            stopsFirst ? (TaskState.Shutdown, TaskState.Ready) : (TaskState.Running, TaskState.Running),
+            (Now(old).DesiredState, next.DesiredState));
+        scene.Report(old, TaskState.Shutdown);
+        scene.Settle();
+        Assert.Equal(TaskState.Running, Now(next).DesiredState);
+    }
+
+    [Fact]
+    public void A_drained_node_that_falls_silent_may_still_run_its_exclusive_task()
+    {
+        RunOne(Exclusive);
+        Set(One, NodeAvailability.Drain);
+        scene.Do(new SetNodeState(One, NodeState.Down, "silent", scene.Now) { At = scene.Now, Rules = 8 });
+        scene.Advance(29);
+        scene.Settle();
+        Assert.Equal(TaskState.Ready, scene.Tasks.Single(t => t.NodeId == Two).DesiredState);
+        scene.Advance(1);
+        scene.Settle();
+        Assert.Equal(TaskState.Running, scene.Tasks.Single(t => t.NodeId == Two).DesiredState);
+    }
+
+    [Fact]
+    public void An_exclusive_global_task_has_ended_before_it_comes_back()
+    {
+        var old = RunOne(Exclusive with { Mode = new() { Global = new() } });
+        Set(One, NodeAvailability.Drain);
+        Set(One, NodeAvailability.Active);
+        NextWaitsFor(old);
+    }
+
+    [Fact]
+    public void An_exclusive_task_has_ended_before_its_slot_is_scaled_up_again()
+    {
+        var old = RunOne(Exclusive);
+        scene.Update(old.ServiceId, spec => spec with { Mode = new() { Replicated = new() { Replicas = 0 } } });
+        scene.Settle();
+        scene.Update(old.ServiceId, spec => spec with { Mode = Exclusive.Mode });
+        scene.Settle();
+        NextWaitsFor(old);
+    }
+
+    [Theory]
+    [InlineData(7, null)]
+    [InlineData(8, "stop-first")]
+    public void A_deploy_that_only_states_the_order_is_stored(int rules, string? stored)
+    {
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [StackSpec.NamespaceLabel] = "s" };
+        foreach (var order in new[] { null, "stop-first" })
+        {
+            var service = Scene.Spec("s_db") with { Labels = labels, UpdateConfig = new() { Parallelism = 1, Order = order } };
+            var deploy = new DeployStack("s", new() { Services = [service] }, [], [new("db")]) { At = scene.Now, Rules = rules };
+            Assert.Null(scene.Do(deploy).Outcome.Refusal);
+        }
+
+        Assert.Equal(stored, scene.State.Services.Values.Single().Spec.UpdateConfig!.Order);
+    }
+
+    private static ServiceSpec Exclusive => Scene.Spec("db") with { UpdateConfig = new() { Order = "stop-first" } };
+
+    private void NextWaitsFor(ServiceTask old)
+    {
+        var next = scene.Tasks.Single(t => t.NodeId == One && t.Id != old.Id);
+        Assert.Equal(TaskState.Ready, next.DesiredState);
+        scene.Report(old, TaskState.Shutdown);
+        scene.Settle();
+        Assert.Equal(TaskState.Running, Now(next).DesiredState);
+    }
+
+    /// <summary>The service's running task on node 1.</summary>
+    private ServiceTask RunOne(ServiceSpec spec)
+    {
+        scene.Create(spec);
+        scene.Settle();
+        scene.Obey();
+        scene.Advance(1);
+        return scene.Tasks.Single(t => t.NodeId == One);
     }
 
     /// <summary>Two tasks, one on each node or both where they may; the one on node 2.</summary>
