@@ -18,6 +18,10 @@ groups:
         expr: max(swarm_manager_nodes{state="down"}) > 0
         for: 1m
         annotations: {summary: "{{ $value }} nodes are down."}
+      - alert: NodeCondition
+        expr: orch_node_conditions > 0
+        for: 1m
+        annotations: {summary: "{{ $labels.instance }} reports {{ $labels.type }}: 'orch info' there has the reason and the remedy."}
       - alert: TasksMissing
         expr: max by (service) (orch_service_tasks_desired) - max by (service) (orch_service_tasks_running) > 0
         for: 5m

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
 
@@ -14,6 +15,9 @@ internal sealed class ApiCertificates(TlsFiles files, TlsParts first, TimeProvid
     private readonly Lock guard = new();
     private TlsParts parts = first;
     private string seen = Look(files);
+
+    /// <summary>Receives the problem of files that cannot be used.</summary>
+    internal NodeConditions? Conditions { get; init; }
 
     /// <summary>Read for each connection. Looking at three files costs little compared to a handshake.</summary>
     internal TlsParts Current
@@ -37,6 +41,9 @@ internal sealed class ApiCertificates(TlsFiles files, TlsParts first, TimeProvid
                     log.ApiCertificatesKept(string.Join("; ", problems));
                 }
 
+                Conditions?.Set(ConditionTypes.CertificateStale, "API", problems.Count == 0
+                    ? null
+                    : $"the API keeps its former certificates, because the new files cannot be used: {string.Join("; ", problems)}");
                 return parts;
             }
         }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Backups;
+using Orchestrator.Daemon.Conditions;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
@@ -37,11 +38,11 @@ public sealed class DaemonHost
     private readonly DaemonOptions options;
     private readonly TimeProvider time;
     private readonly LogFilter filter;
-    private readonly ILoggerFactory logs;
+    private readonly LoggedFaults logs;
     private readonly ILogger log;
     private readonly StartedParts parts;
 
-    private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, ILoggerFactory logs)
+    private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, LoggedFaults logs)
     {
         this.startup = startup;
         this.settings = settings;
@@ -79,8 +80,8 @@ public sealed class DaemonHost
 
         UseProxies(loaded.Options);
         var levels = new LogFilter(loaded.Options.Level);
-        using var factory = new ConsoleLog(Console.Error, TimeProvider.System,
-            loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text).Factory(levels);
+        var console = new ConsoleLog(Console.Error, TimeProvider.System, loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text);
+        using var factory = new LoggedFaults(console.Factory(levels), TimeProvider.System);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var signals = new StopSignals(ending);
         try
@@ -104,7 +105,7 @@ public sealed class DaemonHost
         try
         {
             var (failed, worker) = await StartAsync(stop);
-            var reload = new SettingsReload(startup, settings, changed => Use(changed, worker), log);
+            var reload = new SettingsReload(startup, settings, changed => Use(changed, worker), log) { Conditions = worker.Conditions };
             signals.OnReload(() => Reload(reload));
             log.Ready(Release.Version, time.GetElapsedTime(began).TotalMilliseconds,
                 string.Join(", ", [.. options.SocketPaths.Select(p => $"unix://{p}"), .. options.TcpEndpoints.Select(e => $"tcp://{e}")]));
@@ -198,15 +199,17 @@ public sealed class DaemonHost
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
         var membership = new Membership();
-        var (node, router) = Map(worker, membership, DispatcherRpc.Client(channel));
+        var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
+        var (node, router) = Map(worker, membership, monitor, DispatcherRpc.Client(channel));
         var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
         await node.ResumeAsync(stop);
-        await listeners.ListenApiAsync(router, stop);
+        await listeners.ListenApiAsync(router, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
-        StartExport(new(worker, membership, router.Requests));
+        StartExport(new(worker, membership, router.Requests), worker.Conditions);
+        StartLoop("conditions", token => monitor.RunAsync(time, log, token));
         parts.Add("leadership", node.StepAsideAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
     }
@@ -217,21 +220,24 @@ public sealed class DaemonHost
             return;
         var backups = new BackupLoop(wanted, () => membership.Manager, time, log);
         membership.Backups = () => backups.Report;
-        var loops = new LoopSupervisor(time, log, SwarmParts.Jitter);
-        loops.Start("backups", backups.RunAsync, WhenLoopFails.Restart);
-        parts.Add("backups", loops.DisposeAsync);
+        StartLoop("backups", backups.RunAsync);
     }
 
-    private void StartExport(DaemonReport report)
+    private void StartExport(DaemonReport report, NodeConditions conditions)
     {
         if (settings.Otlp is not { } wanted)
             return;
         var http = ExportLoop.Client(wanted);
         parts.Add("client of the metrics collector", http);
+        var export = new ExportLoop(wanted, new ExportSource(report, wanted, time).ReadAsync, http, time, log) { Conditions = conditions };
+        StartLoop("metrics export", export.RunAsync);
+    }
+
+    private void StartLoop(string name, Func<CancellationToken, Task> run)
+    {
         var loops = new LoopSupervisor(time, log, SwarmParts.Jitter);
-        loops.Start("metrics export", new ExportLoop(wanted, new ExportSource(report, wanted, time).ReadAsync, http, time, log).RunAsync,
-            WhenLoopFails.Restart);
-        parts.Add("metrics export", loops.DisposeAsync);
+        loops.Start(name, run, WhenLoopFails.Restart);
+        parts.Add(name, loops.DisposeAsync);
     }
 
     private UserRemap? Remap()
@@ -253,7 +259,7 @@ public sealed class DaemonHost
     /// that run the tasks.
     /// </summary>
     /// <param name="local">The dispatcher of this process's own manager.</param>
-    private (SwarmNode Node, ApiRouter Router) Map(WorkerHost worker, Membership membership, IDispatcher local)
+    private (SwarmNode Node, ApiRouter Router) Map(WorkerHost worker, Membership membership, ConditionMonitor monitor, IDispatcher local)
     {
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
@@ -270,7 +276,7 @@ public sealed class DaemonHost
             Events = worker.Events,
             BuildRunner = worker.BuildRunner,
             Swarm = membership.Info,
-            Warnings = membership.Warnings,
+            Warnings = monitor.Warnings,
             ServiceImages = () => membership.Manager is { } manager ? ServiceImages.Of(manager.Cluster.Current) : [],
             Id = worker.Id,
             NetworkPlugins = worker.NetworkPluginsAsync,

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.Metrics;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -45,10 +46,12 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
     }
 
     /// <summary>Opens the Engine API on every address in the options.</summary>
-    internal async Task ListenApiAsync(ApiRouter router, CancellationToken stop)
+    internal async Task ListenApiAsync(ApiRouter router, NodeConditions conditions, CancellationToken stop)
     {
         var log = logs.CreateLogger("ApiTls");
-        var secured = tls is null ? null : new ApiTls(new ApiCertificates(options.Tls!, tls, time, log), time, log);
+        var secured = tls is null
+            ? null
+            : new ApiTls(new ApiCertificates(options.Tls!, tls, time, log) { Conditions = conditions }, time, log);
         var host = await HttpHost.StartAsync(
             server =>
             {

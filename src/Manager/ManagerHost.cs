@@ -152,16 +152,15 @@ public sealed class ManagerHost : IAsyncDisposable
     internal RaftNode Raft => raft;
 
     /// <summary>Problems that the operator should look into.</summary>
-    public IReadOnlyList<string> Warnings =>
-    [
-        .. cluster.Faults is > 0 and var faults
-            ? [string.Create(CultureInfo.InvariantCulture, $"WARNING: {faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons")]
-            : Array.Empty<string>(),
-        .. presence?.Failure is { } reason
-            ? [$"WARNING: this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}"]
-            : Array.Empty<string>(),
-        .. JournalProblem is { } outage ? [$"WARNING: {outage}"] : Array.Empty<string>(),
-    ];
+    public IEnumerable<(string Subject, string Message)> Problems()
+    {
+        if (cluster.Faults is > 0 and var faults)
+            yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
+        if (presence?.Failure is { } reason)
+            yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");
+        if (JournalProblem is { } outage)
+            yield return ("journal", outage);
+    }
 
     /// <summary>Why writes wait for the journal's server; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;

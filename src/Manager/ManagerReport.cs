@@ -3,6 +3,7 @@ using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager;
 
@@ -13,6 +14,10 @@ internal static class ManagerReport
     internal static void Cluster(MetricList to, ClusterState state, TaskFailures failures)
     {
         to.Gauges("swarm_manager_nodes", "The number of nodes", "state", CountBy(state.Nodes.Values, n => n.Status.State));
+        to.Gauges("orch_cluster_node_conditions", "The conditions of the nodes that are not down",
+            NodeHealth.FromNodes(state.Nodes.Values).SelectMany(
+                node => node.Conditions.CountBy(c => c.Type, StringComparer.Ordinal),
+                (node, type) => new MetricPoint([("node", node.Hostname), ("node_id", node.NodeId), ("type", type.Key)], type.Value)));
         to.Gauges("swarm_manager_tasks_total", "The number of tasks in the cluster object store", "state",
             CountBy(state.Tasks.Values, t => t.Status.State));
         to.Gauge("swarm_manager_services_total", "The number of services in the cluster object store", state.Services.Count);

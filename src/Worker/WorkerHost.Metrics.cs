@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Metrics;
 
 namespace Orchestrator.Worker;
@@ -18,6 +19,10 @@ public sealed partial class WorkerHost
         var disk = new DriveInfo(options.DataRoot);
         to.Gauge("orch_data_root_size_bytes", "The size of the file system with the data root", disk.TotalSize);
         to.Gauge("orch_data_root_available_bytes", "Its free space", disk.AvailableFreeSpace);
+        var raised = Conditions.Current; // every type has a series, so that it does not vanish when its condition is cleared
+        to.Gauges("orch_node_conditions", "The conditions of this node", "type",
+            ConditionTypes.All.Union(raised.Select(c => c.Type), StringComparer.Ordinal)
+                .Select(type => (type, (double)raised.Count(c => c.Type == type))));
         EngineReport.Containers(to, [.. Containers.Snapshots()]);
         EngineReport.Actions(to, Containers.Metrics, Images.Metrics);
         to.Gauge("orch_images", "Images of this host", Images.Count);

@@ -60,7 +60,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Root = Path.Combine(options.DataRoot, "volumes"), Time = options.Time, Log = logs.CreateLogger<VolumeStore>(),
             OnEvent = e => events.Publish("volume", e.Action, e.Name, e.Attributes), Plugins = plugins,
         });
-        attached = new AttachedContainers(() => Containers!.Snapshots(), options.Time, logs.CreateLogger<AttachedContainers>());
+        attached = new AttachedContainers(() => Containers!.Snapshots(), options.Time, logs.CreateLogger<AttachedContainers>())
+        {
+            Conditions = conditions,
+        };
         var services = options.Wrap(new ContainerServices
         {
             Volumes = Volumes,
@@ -78,6 +81,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Root = Path.Combine(options.DataRoot, "containers"),
             MemoryRoot = Path.Combine(options.ExecRoot, "files"),
             Unreadable = Unreadable,
+            Conditions = conditions,
             Metrics = new(options.Time),
             Time = options.Time,
             Log = logs.CreateLogger<ContainerHost>(),
@@ -209,6 +213,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 VolumeDrivers = VolumeDriversAsync,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
+                Conditions = Conditions,
                 Jitter = Jitter,
             },
             attached, new(options.Time, log));

@@ -27,6 +27,9 @@ internal sealed class ClusterWatch(
     /// <summary>Whether to watch all nodes too.</summary>
     internal bool WithNodes { get; init; }
 
+    /// <summary>A daemon that has to be polled knows no conditions, and is then not asked for its nodes.</summary>
+    internal bool NodesOnlyForConditions { get; init; }
+
     /// <summary>Tasks come without their specs and networks, which are most of their text.</summary>
     internal bool IsBrief { get; init; }
 
@@ -105,7 +108,7 @@ internal sealed class ClusterWatch(
                 EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(services))), stop),
         Tasks = tasks is null ? [] : await client.GetAsync<IReadOnlyList<ServiceTask>>(
             EngineClient.Query("/tasks", ("filters", EngineClient.Filters(tasks))), stop),
-        Nodes = WithNodes ? await client.GetAsync<IReadOnlyList<Node>>("/nodes", stop) : [],
+        Nodes = WithNodes && !NodesOnlyForConditions ? await client.GetAsync<IReadOnlyList<Node>>("/nodes", stop) : [],
     });
 
     private void Replace(WatchedChanges everything)

@@ -23,6 +23,9 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
+    /// <summary>Fewer attempts may fail during an election.</summary>
+    private const int FailuresUntilProblem = 3;
+
     private readonly TimeProvider time = services.Time;
     private readonly Func<double> spread = services.Jitter;
     private readonly ILogger log = services.Log;
@@ -30,6 +33,10 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     private readonly Mailbox<bool> news = new(1, WhenFull.DropNewest);
     private readonly SemaphoreSlim turn = new(1);
     private volatile string? roots;
+    private volatile string? problem;
+
+    /// <summary>Why a renewal that is due keeps failing; null: none does.</summary>
+    internal string? Problem => problem;
 
     /// <summary>The role in the certificate that is in use.</summary>
     internal NodeRole Role => box.Current.Role;
@@ -52,6 +59,8 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
             if (!ReferenceEquals(own, planned))
                 (planned, share) = (own, spread());
             var plan = RenewalPlan.Of(own, roots, share, time.GetUtcNow());
+            if (plan.Act == RenewalAct.Wait)
+                problem = null;
             try
             {
                 if (plan.Act == RenewalAct.Renew)
@@ -71,7 +80,10 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
             catch (Exception failure) when (failure is RpcException or CryptographicException)
             {
                 var delay = again.Delay(++failures, spread());
-                log.RenewalFailed((failure as RpcException)?.Detail ?? failure.Message, delay.TotalSeconds, own.Life.Ends);
+                var reason = (failure as RpcException)?.Detail ?? failure.Message;
+                log.RenewalFailed(reason, delay.TotalSeconds, own.Life.Ends);
+                if (plan.Act != RenewalAct.Wait && failures >= FailuresUntilProblem)
+                    problem = $"this node's certificate expires at {own.Life.Ends:u} and cannot be renewed: {reason}";
                 await WaitAsync(delay, stop);
             }
         }

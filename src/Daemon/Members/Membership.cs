@@ -47,14 +47,8 @@ internal sealed class Membership
     /// <summary>Returns the state of the scheduled backups; null if the daemon makes none.</summary>
     internal Func<BackupReport>? Backups { get; set; }
 
-    /// <summary>The manager's warnings for the operator.</summary>
-    internal IReadOnlyList<string> Warnings() =>
-    [
-        .. member?.Manager.Outage is null ? member?.Manager.Host?.Warnings ?? [] : [$"WARNING: {Obstacle}"],
-        .. Backups?.Invoke() is { Problem: { Length: > 0 } problem }
-            ? [$"WARNING: the swarm could not be backed up: {problem}"]
-            : Array.Empty<string>(),
-    ];
+    /// <summary>Warnings about the addresses with which this node takes part.</summary>
+    internal IReadOnlyList<string> Warnings() => member?.AddressProblem is { } problem ? [$"WARNING: {problem}"] : [];
 
     /// <summary>The part of <c>/info</c> about the cluster.</summary>
     internal SwarmInfo Info()
@@ -68,6 +62,7 @@ internal sealed class Membership
         {
             NodeId = own.NodeId.Value,
             NodeAddr = own.Address,
+            Warnings = Warnings(),
             LocalNodeState = member.Manager.Locked ? "locked" : "active",
             RemoteManagers = [.. member.Managers.Known.Select(m => new PeerNode { NodeId = m.NodeId.Value, Addr = m.Address })],
         };

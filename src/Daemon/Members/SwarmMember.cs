@@ -27,6 +27,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     private readonly ManagerBook book;
     private readonly ManagerCertificates authority;
     private readonly CancellationTokenSource leaving = new();
+    private readonly TunnelAddressCheck tunnelAddress = new(TunnelAddressCheck.IsOnInterface);
     private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool ready;
@@ -75,6 +76,12 @@ internal sealed class SwarmMember : IAsyncDisposable
 
     /// <summary>True once the cluster port is open, until the member ends.</summary>
     internal bool Ready => ready;
+
+    /// <summary>Why tunnels cannot end at this node's address; null: they can.</summary>
+    internal string? AddressProblem => tunnelAddress.Problem(Identity.Current);
+
+    /// <summary>Why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
+    internal string? RenewalProblem => renewal.Problem;
 
     /// <summary>Opens the cluster port, and starts the agent and the other loops.</summary>
     /// <param name="turns">Taken by each change of the node's role.</param>

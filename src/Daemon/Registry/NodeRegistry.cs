@@ -43,6 +43,9 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
         }
     }
 
+    /// <summary>Why the registry's port is not open; null: it is, or none is wanted.</summary>
+    internal string? Problem => table?.Spec?.Port is > 0 and var wanted ? port?.ProblemOf(wanted) : null;
+
     /// <summary>The newest table from the managers; null: the registry was never used.</summary>
     internal RegistryTable? Table => table;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker;
 
@@ -15,6 +16,9 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
     private readonly Lock guard = new();
     private ImmutableSortedDictionary<string, ImmutableArray<string>> values = inForce.Values;
 
+    /// <summary>Receives the differences between the file and the settings in force.</summary>
+    internal required NodeConditions Conditions { get; init; }
+
     /// <summary>Reads the file again. With a problem in it, nothing changes.</summary>
     internal void Run(DateTimeOffset now)
     {
@@ -26,13 +30,20 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
                 if (next.Problems.IsEmpty)
                     Use(next);
                 else
-                    log.NotReloaded(string.Join("; ", next.Problems));
+                    Refuse(string.Join("; ", next.Problems));
             }
             catch (Exception failure)
             {
-                log.NotReloaded(failure.ToString()); // this is a signal handler: the exception would end the daemon
+                Refuse(failure.ToString()); // this is a signal handler: the exception would end the daemon
             }
         }
+    }
+
+    private void Refuse(string problems)
+    {
+        log.NotReloaded(problems);
+        Conditions.Set(
+            ConditionTypes.SettingsNotApplied, "", $"the changed settings are not valid, so the former ones stay in force: {problems}");
     }
 
     private void Use(LoadedSettings next)
@@ -47,6 +58,9 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
         log.Reloaded(plan.Live.IsEmpty ? "nothing" : string.Join(", ", plan.Live));
         if (!plan.AfterRestart.IsEmpty)
             log.NeedsRestart(string.Join(", ", plan.AfterRestart));
+        Conditions.Set(ConditionTypes.SettingsNotApplied, "", plan.AfterRestart.IsEmpty
+            ? null
+            : $"these settings keep their former values until the daemon is restarted: {string.Join(", ", plan.AfterRestart)}");
     }
 
     /// <summary>The event <c>daemon reload</c>, with the settings that are in force now, as Docker writes them.</summary>

@@ -15,7 +15,25 @@ public static class ClusterEvents
             failures.Follow(change);
             if (Of(change) is { } message)
                 publish(message);
+            if (change is { Lagged: false, Before: Node before, After: Node after })
+            {
+                foreach (var condition in ConditionChanges(before, after))
+                    publish(condition);
+            }
         }
+    }
+
+    /// <summary>One event for each condition that was raised or cleared. Another message of the same condition makes none.</summary>
+    internal static IEnumerable<EventMessage> ConditionChanges(Node before, Node after)
+    {
+        return Only(before, after, "condition.cleared").Concat(Only(after, before, "condition.raised"));
+
+        IEnumerable<EventMessage> Only(Node having, Node lacking, string attribute) => having.Status.Conditions
+            .Where(c => !lacking.Status.Conditions.Any(other => other.Type == c.Type && other.Subject == c.Subject))
+            .Select(c => Message("node", "update", after.Id.Value, after.Description?.Hostname ?? "", new(StringComparer.Ordinal)
+            {
+                [attribute] = c.Type, ["condition.subject"] = c.Subject, ["condition.message"] = c.Message,
+            }));
     }
 
     /// <summary>Returns null for changes that Docker has no event for (tasks) and for those that an operator does not see.</summary>

@@ -16,7 +16,7 @@ public sealed class HealthApi
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", request =>
     {
-        var health = Of(door.Manager) with { Backups = node.Backups };
+        var health = Of(door.Manager) with { Backups = node.Backups, Nodes = NodeHealth.FromNodes(door.State.Nodes.Values) };
         return request.ReplyAsync(health, health.Problem.Length == 0 ? 200 : 503);
     });
 

@@ -53,10 +53,13 @@ internal sealed class NodeApi(ClusterDoor door)
             },
         };
 
-    /// <summary>Adds what the node's operator has to do.</summary>
-    private Node Told(Node node) => HostRanges.Tell(door.State, node) is { } message
-        ? node with { Status = node.Status with { Message = node.Status.Message ?? message } }
-        : node;
+    /// <summary>Adds what the node's operator has to do. Docker's clients know no conditions, but they show the message.</summary>
+    private Node Told(Node node)
+    {
+        var message = string.Join(
+            "; ", node.Status.Conditions.Select(c => c.Message).Prepend(HostRanges.Tell(door.State, node)).OfType<string>());
+        return message.Length == 0 ? node : node with { Status = node.Status with { Message = node.Status.Message ?? message } };
+    }
 
     private Task ListAsync(ApiRequest request)
     {

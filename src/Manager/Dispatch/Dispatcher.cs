@@ -118,10 +118,9 @@ internal sealed class Dispatcher : IDispatcher
     public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)
     {
         var period = sessions.Period;
-        sessions.Heard(request, period);
-        if (request.Description is not null)
+        if (sessions.Heard(request, period))
             registration.Changed();
-        return Task.FromResult(new HeartbeatReply { Period = period * (1 - (options.Jitter() / 2)) });
+        return Task.FromResult(new HeartbeatReply { Period = period * (1 - (options.Jitter() / 2)), Time = time.GetUtcNow() });
     }
 
     public async Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop)

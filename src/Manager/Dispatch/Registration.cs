@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -8,6 +9,7 @@ namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
 /// Writes what nodes offer to the log: when their sessions begin, and when it changes, for example when a host gets or loses a route.
+/// Their conditions are written with it.
 /// </summary>
 internal sealed class Registration(Cluster cluster, SessionTable sessions, TimeProvider time)
 {
@@ -42,11 +44,16 @@ internal sealed class Registration(Cluster cluster, SessionTable sessions, TimeP
     /// <summary>Records that the node is ready, with its description and addresses, unless the state says so already.</summary>
     internal async Task RegisterAsync(Session session, CancellationToken caller)
     {
-        var request = session.Request;
-        if (IsStored(request, cluster.Current.Nodes.GetValueOrDefault(request.NodeId)))
+        var (request, state) = (session.Request, cluster.Current);
+        if (request.Conditions.Count > 0 && !StoresConditions(state))
+            request = request with { Conditions = [] };
+        if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)))
             return;
         var offered = request.Description with { TlsInfo = null };
-        var register = new RegisterNode(request.NodeId, offered, request.Address, request.DataAddress) { At = time.GetUtcNow() };
+        var register = new RegisterNode(request.NodeId, offered, request.Address, request.DataAddress)
+        {
+            At = time.GetUtcNow(), Conditions = request.Conditions,
+        };
         await session.BeginAsync(WriteAsync, caller);
 
         async Task WriteAsync()
@@ -56,10 +63,13 @@ internal sealed class Registration(Cluster cluster, SessionTable sessions, TimeP
         }
     }
 
+    /// <summary>Whether all managers know conditions.</summary>
+    internal static bool StoresConditions(ClusterState state) => ApplyRules.InForce(state) >= 8;
+
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }
         && (request.Address.Length == 0 || request.Address == node.ClusterAddr || request.Address == node.Status.Addr)
-        && request.DataAddress == (node.DataPathAddr ?? "")
+        && request.DataAddress == (node.DataPathAddr ?? "") && request.Conditions.SequenceEqual(node.Status.Conditions)
         && ModelJson.Write(known with { TlsInfo = null }).AsSpan()
             .SequenceEqual(ModelJson.Write(request.Description with { TlsInfo = null }));
 }

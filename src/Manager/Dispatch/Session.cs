@@ -30,9 +30,18 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
     /// <summary>Which endpoint table the node has applied. Protected by the session table's lock.</summary>
     internal EndpointProgress Progress { get; } = new();
 
+    /// <summary>Protected by the session table's lock.</summary>
+    internal ConditionThrottle Conditions { get; } = new(request.Conditions);
+
     internal void Offer(NodeDescription now)
     {
         request = request with { Description = now };
+        HasOffer = true;
+    }
+
+    internal void Offer(IReadOnlyList<NodeCondition> now)
+    {
+        request = request with { Conditions = now };
         HasOffer = true;
     }
 

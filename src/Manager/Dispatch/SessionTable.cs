@@ -84,6 +84,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     internal Session Open(SessionRequest request, CancellationToken caller)
     {
         var node = request.NodeId;
+        request = request with { Conditions = ConditionLimits.Apply(request.Conditions) };
         lock (guard)
         {
             var term = running ?? throw NotLeading();
@@ -122,8 +123,10 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     }
 
     /// <summary>Records that the node is alive, which endpoint table it uses, and what it offers if that has changed.</summary>
-    internal void Heard(HeartbeatRequest heartbeat, TimeSpan period)
+    /// <returns>Whether the node has something to store.</returns>
+    internal bool Heard(HeartbeatRequest heartbeat, TimeSpan period)
     {
+        var conditions = heartbeat.Conditions is null ? null : ConditionLimits.Apply(heartbeat.Conditions);
         lock (guard)
         {
             var session = Get(heartbeat.NodeId, heartbeat.SessionId);
@@ -133,6 +136,15 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
                 progressed.Beat();
             if (heartbeat.Description is { } offered)
                 session.Offer(offered);
+            if (conditions is not null)
+                session.Conditions.Report(conditions, Now);
+
+            // Compared at every heartbeat, so that conditions are also stored after a failed write, or when the last manager was upgraded.
+            var state = cluster.Current;
+            if (state.Nodes.TryGetValue(heartbeat.NodeId, out var node)
+                && session.Conditions.Take(node.Status.Conditions, Now) is { } due && Registration.StoresConditions(state))
+                session.Offer(due);
+            return session.HasOffer;
         }
     }
 

@@ -137,8 +137,12 @@ internal sealed record ContainerAddress(string Key, AttachedAddress Given);
 /// <summary>Adds a node that proved its right to join. It is ready when its agent has opened a session.</summary>
 internal sealed record JoinNode(Node Node) : Command;
 
-/// <summary>A node's agent opened a session: the node is ready, and this is its description.</summary>
-internal sealed record RegisterNode(NodeId Id, NodeDescription Description, string Address, string DataAddress = "") : LeaderCommand;
+/// <summary>A node's agent has a session: the node is ready, and these are its description and conditions.</summary>
+internal sealed record RegisterNode(NodeId Id, NodeDescription Description, string Address, string DataAddress = "") : LeaderCommand
+{
+    /// <summary>A member and not a command of its own, because managers of older releases ignore members that they do not know.</summary>
+    public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
+}
 
 /// <summary>A node proved that it uses a certificate of this issuer, and said which roots it trusts.</summary>
 internal sealed record ConfirmNodeTls(NodeId Id, TlsInfo Tls) : Command;

@@ -109,7 +109,7 @@ internal sealed class MemberRules
         [typeof(InfoPlugins)] = "* Authorization=null",
         [typeof(RegistryFacts)] = "*",
         [typeof(RegistryIndex)] = "*",
-        [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster",
+        [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster -Warnings",
         [typeof(DiskUsageReply)] = "*",
         [typeof(EventActor)] = "*",
 

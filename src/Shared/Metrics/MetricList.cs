@@ -40,6 +40,9 @@ public sealed class MetricList
     public MetricList Gauges(string name, string help, string label, IEnumerable<(string Label, double Value)> values) =>
         Add(name, MetricKind.Gauge, help, Points(label, values));
 
+    /// <summary>A gauge whose values have several labels.</summary>
+    public MetricList Gauges(string name, string help, IEnumerable<MetricPoint> points) => Add(name, MetricKind.Gauge, help, [.. points]);
+
     /// <summary>A gauge whose labels are facts, and whose value is always 1.</summary>
     public MetricList Facts(string name, string help, params ReadOnlySpan<(string Label, string Value)> facts) =>
         Add(name, MetricKind.Gauge, help, [new([.. facts], 1)]);

@@ -107,6 +107,7 @@ public static class ModelJson
     /// </summary>
     private static bool IsNullMeaningful(object owner, Func<object, object?> get) => owner switch
     {
+        Protocol.HeartbeatRequest => true, // no conditions: all were cleared
         ContainerConfig config =>
             get(owner) is { } value && (ReferenceEquals(value, config.Entrypoint) || ReferenceEquals(value, config.Cmd)),
         Protocol.Assignments assignments => get(owner) is { } value && ReferenceEquals(value, assignments.Networks),

@@ -6,7 +6,7 @@ public sealed record NodeCondition
     /// <summary>One of <see cref="ConditionTypes"/>. It is text, so that a manager passes on the types of later releases.</summary>
     public string Type { get => field ?? ""; init; } = "";
 
-    /// <summary>Tells apart the conditions of one type, as <c>8080/tcp</c> or <c>/var/lib/orch</c> does; empty if there is only one.</summary>
+    /// <summary>Tells apart the conditions of one type, as <c>8080/tcp</c> or <c>/var/lib/orch</c> does; may be empty.</summary>
     public string Subject { get => field ?? ""; init; } = "";
 
     /// <summary>The fault and its remedy, for the operator.</summary>
@@ -36,4 +36,51 @@ public static class ConditionTypes
 
     /// <summary>The host's firewall drops traffic of the cluster or of containers.</summary>
     public const string FirewallBlocks = "FirewallBlocks";
+
+    /// <summary>The address of the node's tunnels is on none of its interfaces, as behind NAT.</summary>
+    public const string AddressNotLocal = "AddressNotLocal";
+
+    /// <summary>A container uses an address of a cluster's network that the managers have not assigned to it.</summary>
+    public const string AddressConflict = "AddressConflict";
+
+    /// <summary>The node has no session with a manager. Only the node itself shows this one.</summary>
+    public const string ManagerUnreachable = "ManagerUnreachable";
+
+    /// <summary>The node's manager is locked, has lost its journal's server, or could not apply log entries.</summary>
+    public const string ManagerDegraded = "ManagerDegraded";
+
+    /// <summary>The node's certificate cannot be renewed, or the new certificates of its API cannot be used.</summary>
+    public const string CertificateStale = "CertificateStale";
+
+    /// <summary>Scheduled backups fail.</summary>
+    public const string BackupFailing = "BackupFailing";
+
+    /// <summary>The cluster's registry cannot be used at this node.</summary>
+    public const string RegistryDown = "RegistryDown";
+
+    /// <summary>The daemon runs with other settings than its configuration file has.</summary>
+    public const string SettingsNotApplied = "SettingsNotApplied";
+
+    /// <summary>The daemon runs without records that it could not read.</summary>
+    public const string RecordsUnreadable = "RecordsUnreadable";
+
+    /// <summary>The daemon could not take over everything that the previous one left.</summary>
+    public const string RecoveryIncomplete = "RecoveryIncomplete";
+
+    /// <summary>An enabled managed plugin cannot be started.</summary>
+    public const string PluginDown = "PluginDown";
+
+    /// <summary>A receiver of metrics or of containers' logs does not take them.</summary>
+    public const string ExportFailing = "ExportFailing";
+
+    /// <summary>Work of the daemon fails again and again.</summary>
+    public const string RepeatedFailure = "RepeatedFailure";
+
+    /// <summary>The types of this release.</summary>
+    public static IReadOnlyList<string> All { get; } =
+    [
+        TunnelDown, NetworkBroken, PortConflict, DiskPressure, ClockSkew, FirewallBlocks, AddressNotLocal, AddressConflict,
+        ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied, RecordsUnreadable,
+        RecoveryIncomplete, PluginDown, ExportFailing, RepeatedFailure,
+    ];
 }

@@ -150,6 +150,9 @@ public sealed record NodeStatus
     /// that has left the cluster. Not in Docker's API.
     /// </summary>
     public DateTimeOffset? SilentSince { get; init; }
+
+    /// <summary>The faults that the node reported last. Not in Docker's API, and not reported by nodes before release 0.11.0.</summary>
+    public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }
 
 public sealed record ManagerStatus

@@ -139,6 +139,9 @@ public sealed record SwarmInfo
     public int? Nodes { get; init; }
     public int? Managers { get; init; }
     public Swarm? Cluster { get; init; }
+
+    /// <summary>Warnings about the way in which this node takes part, which <c>swarm init</c> and <c>swarm join</c> print.</summary>
+    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }
 
 public sealed record PeerNode
@@ -159,6 +162,40 @@ public sealed record HealthReply
 
     /// <summary>The scheduled backups of the answering manager; null if it makes none. A failed one leaves the manager healthy.</summary>
     public BackupReport? Backups { get; init; }
+
+    /// <summary>The nodes that are not down and have conditions. They leave the manager healthy.</summary>
+    public IReadOnlyList<NodeHealth> Nodes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The conditions of one node.</summary>
+public sealed record NodeHealth
+{
+    [JsonPropertyName("NodeID")] public string NodeId { get => field ?? ""; init; } = "";
+    public string Hostname { get => field ?? ""; init; } = "";
+    public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
+
+    /// <summary>The nodes with conditions, by hostname. Those of a node that is down may be long over, so it is left out.</summary>
+    public static IReadOnlyList<NodeHealth> FromNodes(IEnumerable<Node> nodes) =>
+    [
+        .. nodes.Where(n => n.Status is { State: not NodeState.Down, Conditions.Count: > 0 })
+            .Select(n => new NodeHealth
+            {
+                NodeId = n.Id.Value,
+                Hostname = n.Description?.Hostname is { Length: > 0 } name ? name : n.Id.Value,
+                Conditions = n.Status.Conditions,
+            })
+            .OrderBy(n => n.Hostname, StringComparer.Ordinal),
+    ];
+
+    /// <summary>One warning for each condition, and one for all beyond the first twenty.</summary>
+    public static IReadOnlyList<string> Warnings(IEnumerable<NodeHealth> nodes)
+    {
+        const int MaxLines = 20;
+        var lines = nodes.SelectMany(n => n.Conditions, (n, c) => $"WARNING: node {n.Hostname}: {c.Message}").ToList();
+        return lines.Count <= MaxLines
+            ? lines
+            : [.. lines[..MaxLines], "WARNING: the nodes have more conditions: \"orch node inspect --pretty NODE\" shows those of one"];
+    }
 }
 
 /// <summary>The state of a manager's scheduled backups.</summary>

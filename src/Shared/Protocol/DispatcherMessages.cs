@@ -12,6 +12,8 @@ public sealed record SessionRequest
     public string Address { get => field ?? ""; init; } = "";
     /// <summary>The address of the node's tunnels, if its operator set one; empty: <see cref="Address"/>.</summary>
     public string DataAddress { get => field ?? ""; init; } = "";
+    /// <summary>The node's conditions. Releases before 0.11.0 neither send nor read them.</summary>
+    public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>A manager and the address of its cluster port.</summary>
@@ -157,12 +159,17 @@ public sealed record HeartbeatRequest
     public ulong Endpoints { get; init; }
     /// <summary>The node's description, if it has changed since the node last sent it in this session.</summary>
     public NodeDescription? Description { get; init; }
+    /// <summary>All of the node's conditions, if they have changed since the node last sent them in this session.</summary>
+    public IReadOnlyList<NodeCondition>? Conditions { get; init; }
 }
 
 public sealed record HeartbeatReply
 {
     /// <summary>When the next heartbeat is due.</summary>
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Period { get; init; }
+
+    /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>
+    public DateTimeOffset? Time { get; init; }
 }
 
 public sealed record TaskStatusReport

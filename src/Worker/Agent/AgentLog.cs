@@ -27,9 +27,6 @@ internal static partial class AgentLog
     [LoggerMessage(8, LogLevel.Information, "Took over {Count} tasks from the previous daemon")]
     public static partial void TasksTakenOver(this ILogger log, int count);
 
-    [LoggerMessage(9, LogLevel.Warning, "Could not publish a port: {Reason}")]
-    public static partial void PortTaken(this ILogger log, string reason);
-
     [LoggerMessage(10, LogLevel.Warning, "Could not create network {Network}: {Reason}")]
     public static partial void NetworkFailed(this ILogger log, string network, string reason);
 

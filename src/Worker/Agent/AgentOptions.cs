@@ -24,6 +24,9 @@ internal sealed record AgentOptions
 
     public string Address { get; init; } = "";
 
+    /// <summary>The host's conditions, which the agent reports and adds to. Null: it reports none (the simulation).</summary>
+    public NodeConditions? Conditions { get; init; }
+
     /// <summary>The folder of the agent's task records; null: it keeps none (the simulation).</summary>
     public string? RecordsRoot { get; init; }
 

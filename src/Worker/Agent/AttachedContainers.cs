@@ -83,6 +83,9 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         }
     }
 
+    /// <summary>Receives the containers whose addresses the managers refuse.</summary>
+    internal NodeConditions? Conditions { get; init; }
+
     public void Changed() => changes.TrySend(true);
 
     /// <summary>Sends the list after each change until cancelled: when the node leaves the cluster or the daemon stops.</summary>
@@ -138,14 +141,21 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         {
             all = AttachedList.Of(containers(), [.. wishes.Select(w => w.Container)]);
             var reply = await now.Dispatcher.AttachAsync(new() { NodeId = now.Node, SessionId = session, Containers = all }, stop);
+            var conflicts = new List<(string, string)>();
             foreach (var (container, given) in all.Zip(reply.Addresses))
             {
                 if (wishes.Find(w => ReferenceEquals(w.Container, container)) is { } wish)
+                {
                     wish.Answer(given, session, reply.Sequence);
+                }
                 else if (given.Problem is { } problem)
+                {
                     log.AddressLost(container.Name, problem);
+                    conflicts.Add((container.Name, $"container {container.Name} has lost its address and needs a restart: {problem}"));
+                }
             }
 
+            Conditions?.SetAll(ConditionTypes.AddressConflict, conflicts);
             return true;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)

@@ -73,9 +73,7 @@ internal sealed class ContainerTaskExecutor(
     {
         foreach (var odd in NetworkTables.Unreadable(table))
             log.AddressUnreadable(odd);
-        var result = await networks.ApplyServicesAsync(NetworkTables.Of(table, epoch.Value), stop);
-        foreach (var conflict in result.Conflicts)
-            log.PortTaken(conflict.Reason);
+        await networks.ApplyServicesAsync(NetworkTables.Of(table, epoch.Value), stop);
     }
 
     /// <remarks>The service's registry credentials are not stored on disk, so a download waits until the manager has sent them.</remarks>

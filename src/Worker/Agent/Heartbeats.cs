@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent;
@@ -9,14 +8,14 @@ namespace Orchestrator.Worker.Agent;
 /// stop a task on another node.
 /// </summary>
 /// <param name="offer">Changes to it are sent with the next heartbeat.</param>
-/// <param name="offered">The description with which the session began.</param>
-internal sealed class Heartbeats(IDispatcher dispatcher, AgentOptions options, NodeOffer offer, NodeDescription offered, TimeProvider time)
+/// <param name="conditions">Changes to them are sent at once, so that a waiting deploy sees a port that cannot be opened.</param>
+internal sealed class Heartbeats(
+    IDispatcher dispatcher, AgentOptions options, NodeOffer offer, ConditionReporter conditions, TimeProvider time)
 {
     private static readonly TimeSpan FirstPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock guard = new();
     private readonly Pulse news = new();
-    private NodeDescription known = offered;
     private ulong inForce;
     private bool isDue;
 
@@ -25,14 +24,17 @@ internal sealed class Heartbeats(IDispatcher dispatcher, AgentOptions options, N
     internal void InForce(ulong sequence, bool awaited)
     {
         lock (guard)
-            (inForce, isDue) = (Math.Max(inForce, sequence), isDue || awaited);
+            inForce = Math.Max(inForce, sequence);
         if (awaited)
-            news.Beat();
+            SendNow();
     }
 
     /// <summary>Sends heartbeats until the session is cancelled, and cancels the session when a heartbeat fails.</summary>
-    internal async Task SendAsync(string id, CancellationTokenSource session)
+    /// <param name="request">The request with which the session began.</param>
+    internal async Task SendAsync(string id, SessionRequest request, CancellationTokenSource session)
     {
+        var (known, reported) = (request.Description, request.Conditions);
+        var watching = conditions.WatchAsync(reported, SendNow, session.Token);
         var period = FirstPeriod * (1 - (options.Jitter() / 2)); // spread out: after a change of leader all nodes begin at the same time
         try
         {
@@ -42,13 +44,15 @@ internal sealed class Heartbeats(IDispatcher dispatcher, AgentOptions options, N
                 ulong endpoints;
                 lock (guard)
                     (endpoints, isDue) = (inForce, false);
-                var now = offer.Now;
+                var (now, current, sent) = (offer.Now, conditions.Current, time.GetUtcNow());
                 var beat = new HeartbeatRequest
                 {
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
+                    Conditions = ReferenceEquals(current, reported) ? null : current,
                 };
                 var reply = await dispatcher.HeartbeatAsync(beat, session.Token);
-                known = now;
+                (known, reported) = (now, current);
+                conditions.CompareClocks(sent, reply.Time);
                 period = reply.Period > TimeSpan.Zero ? reply.Period : FirstPeriod;
             }
         }
@@ -57,6 +61,17 @@ internal sealed class Heartbeats(IDispatcher dispatcher, AgentOptions options, N
             session.Cancel();
             throw;
         }
+        finally
+        {
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    private void SendNow()
+    {
+        lock (guard)
+            isDue = true;
+        news.Beat();
     }
 
     /// <summary>The timer beats the pulse: a cancellation would cost an idle node an exception for each heartbeat.</summary>

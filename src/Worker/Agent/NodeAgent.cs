@@ -24,6 +24,7 @@ internal sealed class NodeAgent(
     private readonly ConcurrentQueue<TaskRunner> ended = [];
     private readonly BackendAddresses inUse = new(loop.Time);
     private readonly NodeOffer offer = new(options, loop.Time, loop.Log);
+    private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
     private EndpointTable? endpoints;
     private OverlayTable? tunnels;
     private Task repairing = Task.CompletedTask;
@@ -62,6 +63,7 @@ internal sealed class NodeAgent(
             ends.Cancel();
             await Task.WhenAll([reporting, offering, attaching, repairing, .. runners.Values.Select(r => r.Loop)])
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            conditions.Clear();
         }
     }
 
@@ -85,6 +87,7 @@ internal sealed class NodeAgent(
             stop.ThrowIfCancellationRequested();
             var delay = options.Reconnect.Delay(++attempt, options.Jitter());
             log.SessionBroke(reason, delay);
+            conditions.SessionFailed(reason);
             await Task.Delay(delay, time, stop);
         }
     }
@@ -93,13 +96,15 @@ internal sealed class NodeAgent(
     private async Task<bool> HoldSessionAsync(TaskRunnerServices services, CancellationToken stop)
     {
         using var session = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var offered = offer.Now;
-        var heartbeats = new Heartbeats(dispatcher, options, offer, offered, time);
+        var heartbeats = new Heartbeats(dispatcher, options, offer, conditions, time);
         Task? sending = null;
         var last = 0ul;
         try
         {
-            var request = new SessionRequest { NodeId = options.Node, Description = offered, Address = options.Address };
+            var request = new SessionRequest
+            {
+                NodeId = options.Node, Description = offer.Now, Address = options.Address, Conditions = conditions.Current,
+            };
             await foreach (var assignments in dispatcher.SessionAsync(request, session.Token))
             {
                 if (sending is null)
@@ -107,9 +112,10 @@ internal sealed class NodeAgent(
                     if (!assignments.Complete && !assignments.Partial)
                         throw new InvalidOperationException("the first message of the session does not contain all assignments");
                     log.SessionOpen(assignments.SessionId);
+                    conditions.SessionOpened();
                     await reporter.UseSessionAsync(assignments.SessionId, stop);
                     attached?.Begin(assignments.SessionId);
-                    sending = heartbeats.SendAsync(assignments.SessionId, session);
+                    sending = heartbeats.SendAsync(assignments.SessionId, request, session);
                     payloads = NodePayloads.None; // a session begins with the complete set
                 }
                 else if (assignments.Sequence != last + 1)

@@ -34,6 +34,9 @@ public sealed record ContainerServices
     /// <summary>Receives records that cannot be read.</summary>
     public required SetAside Unreadable { get; init; }
 
+    /// <summary>Receives faults that no container's state shows.</summary>
+    public NodeConditions Conditions { get; init; } = new(TimeProvider.System);
+
     public ContainerMetrics Metrics { get; init; } = new(TimeProvider.System);
 
     public required TimeProvider Time { get; init; }

@@ -95,6 +95,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
             throw new ApiException(409, $"plugin is already disabled: plugin {plugin.Name} is disabled");
         await CheckUnusedAsync(plugin, force);
         await programs.StopAsync(plugin);
+        services.Conditions.Set(ConditionTypes.PluginDown, plugin.Name, null);
         Publish("disable", plugin);
         return plugin with { Enabled = false };
     });
@@ -120,6 +121,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
             await CheckUnusedAsync(plugin, force);
             await programs.StopAsync(plugin);
             FolderOf(plugin).Delete();
+            services.Conditions.Set(ConditionTypes.PluginDown, plugin.Name, null);
             Publish("remove", plugin);
             removed = plugin;
             return null;
@@ -177,10 +179,13 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
         try
         {
             await programs.StartAsync(plugin, FolderOf(plugin));
+            services.Conditions.Set(ConditionTypes.PluginDown, plugin.Name, null);
         }
         catch (Exception e) when (!LoopWork.EndsProcess(e))
         {
             services.Log.PluginNotStarted(e, plugin.Name);
+            services.Conditions.Set(
+                ConditionTypes.PluginDown, plugin.Name, $"plugin {plugin.Name} is enabled but cannot be started: {e.Message}");
         }
     }
 

@@ -62,7 +62,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         dns = new DnsShimClient(shim);
         lost = new LostConnections(kernel.Thread, ForgetUnanswered, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ForgetSoon);
-        ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log);
+        ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
         cleanUp = new HostCleanUp(state, kernel, time);
         addresses = new ServiceAddresses(state, kernel, lost.ForgetSoon, log);
@@ -181,6 +181,12 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         {
             await Task.Delay(BetweenLooks, time, stop);
             await FollowHostAsync();
+        }, stop),
+        new LoopWork("network", time, log).ForeverAsync("opening ports that others held", async () =>
+        {
+            await Task.Delay(BetweenLooks, time, stop);
+            if (await kernel.Thread.RunAsync(ports.Conflicts.TableToRetry) is { } table)
+                await publishing.PublishAsync(table, stop);
         }, stop),
         new LoopWork("network", time, log).ForeverAsync("keeping plugins informed", async () =>
         {

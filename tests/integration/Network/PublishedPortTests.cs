@@ -214,9 +214,9 @@ public sealed class PublishedPortTests
 
         var mine = $"{Path.GetFileName(Environment.ProcessPath)![..15]} (pid {Environment.ProcessId})";
         var result = await world.PublishAsync(1, 9000, 80, a);
-        Assert.Equal($"port 9000/tcp is already in use by {mine}", result.Conflicts.Single().Reason);
+        Assert.Equal($"port 9000/tcp is already in use by {mine}; service web is not published there", result.Conflicts.Single().Reason);
         result = await neighbour.PublishAsync(1, 8080, 80, a);
-        Assert.Equal($"port 8080/tcp is already in use by {mine}", result.Conflicts.Single().Reason);
+        Assert.Equal($"port 8080/tcp is already in use by {mine}; service web is not published there", result.Conflicts.Single().Reason);
         result = await world.PublishAsync(2, 8080, 80, a);
         Assert.Equal(
             "port 8080/tcp is already published by container a (a); service web is not published there", result.Conflicts.Single().Reason);

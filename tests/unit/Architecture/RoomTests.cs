@@ -36,10 +36,10 @@ public sealed class RoomTests
     /// would hold the contracts of all model types once more.
     /// </summary>
     [Theory]
-    [InlineData("Orchestrator.Shared.Hosting")]
     [InlineData("Orchestrator.Shared.Metrics")]
     [InlineData("Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Model")]
+    [InlineData("Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model")]
     [InlineData("Orchestrator.Shared.Security", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Http", "Orchestrator.Shared.Metrics", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security",
         "Orchestrator.Shared.Streams")]

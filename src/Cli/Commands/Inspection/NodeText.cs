@@ -21,10 +21,19 @@ internal static class NodeText
             CultureInfo.InvariantCulture, $"Joined at:             \t{node.CreatedAt:yyyy-MM-dd HH:mm:ss.fffffff} +0000 utc"));
         Line("Status:");
         Line($" State:\t\t\t{Word(node.Status.State)}");
-        if (!string.IsNullOrEmpty(node.Status.Message))
-            Line($" Message:              \t{node.Status.Message}");
+        // For Docker's clients the message ends with those of the conditions, which have lines of their own here.
+        var repeated = string.Join("; ", node.Status.Conditions.Select(c => c.Message));
+        var message = node.Status.Message ?? "";
+        if (repeated.Length > 0 && message.EndsWith(repeated, StringComparison.Ordinal))
+            message = message[..^repeated.Length].TrimEnd(';', ' ');
+        if (message.Length > 0)
+            Line($" Message:              \t{message}");
         Line($" Availability:         \t{Word(node.Spec.Availability)}");
         Line($" Address:\t\t{node.Status.Addr}");
+        if (node.Status.Conditions.Count > 0)
+            Line("Conditions:");
+        foreach (var condition in node.Status.Conditions)
+            Line(ShownText.Clean($" {condition.Type} since {condition.Since:u}: {condition.Message}"));
         if (node.ManagerStatus is { } manager)
         {
             Line("Manager Status:");

@@ -28,6 +28,8 @@ internal static class NodeCommands
             new("ManagerStatus", "MANAGER STATUS", n => n.ManagerStatus is { } m ? Manages(m) : ""),
             new("EngineVersion", "ENGINE VERSION",
                 n => n.ManagerStatus?.Seen is { Release.Length: > 0 } seen ? seen.Release : n.Description?.Engine.EngineVersion ?? ""),
+            new("Conditions", "CONDITIONS",
+                n => string.Join(',', n.Status.Conditions.Select(c => c.Type).Distinct(StringComparer.Ordinal))),
         ],
         ["IDShown", "Hostname", "Status", "Availability", "ManagerStatus", "EngineVersion"]);
 
@@ -44,9 +46,12 @@ internal static class NodeCommands
             var nodes = await call.Client.GetAsync<IReadOnlyList<Node>>(
                 EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
             var self = call.Get(quiet) ? "" : (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId;
-            await call.WriteAsync(
-                Listing(self), [.. nodes.OrderBy(n => n.Description?.Hostname, StringComparer.Ordinal)],
-                call.FormatOf("nodesFormat", format, quiet));
+            var (listing, chosen) = (Listing(self), call.FormatOf("nodesFormat", format, quiet));
+            if (nodes.Any(n => n.Status.Conditions.Count > 0))
+                listing = listing.Showing("Conditions", listing.Shown.Count); // last: scripts count the columns before it
+            await call.WriteAsync(listing, [.. nodes.OrderBy(n => n.Description?.Hostname, StringComparer.Ordinal)], chosen);
+            if (chosen is null or "" or "table")
+                await call.WarnAsync(NodeHealth.Warnings(NodeHealth.FromNodes(nodes)));
             return 0;
         });
     }

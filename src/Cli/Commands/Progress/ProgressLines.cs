@@ -25,6 +25,9 @@ internal sealed class ProgressLines(Shell shell)
         await shell.Out.FlushAsync();
     }
 
+    /// <summary>Called after other output: the next lines are drawn below it, not over it.</summary>
+    internal void StartBelow() => drawn = 0;
+
     private async Task RedrawAsync(IReadOnlyList<ServiceProgress> services, int width)
     {
         // ECMA-48: CUU moves up, EL clears the line. Lines are cut, because a wrapped line would break the count of lines to move up.

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
-/// <summary>Shows progress until every named service runs as its spec says, or one has failed.</summary>
+/// <summary>Shows progress until every named service runs as its spec says, or one has failed. Warns of nodes' conditions.</summary>
 internal sealed class ServiceWait(Invocation call)
 {
     /// <summary>A task that starts and dies at once must not count as running.</summary>
@@ -64,11 +64,21 @@ internal sealed class ServiceWait(Invocation call)
         await using var watch = new ClusterWatch(
             call.Client,
             new Dictionary<string, IReadOnlyList<string>> { ["id"] = serviceIds },
-            new Dictionary<string, IReadOnlyList<string>> { ["service"] = serviceIds, ["_up-to-date"] = ["true"] });
+            new Dictionary<string, IReadOnlyList<string>> { ["service"] = serviceIds, ["_up-to-date"] = ["true"] })
+        {
+            WithNodes = true, NodesOnlyForConditions = true,
+        };
+        var warned = new HashSet<string>(StringComparer.Ordinal);
         while (serviceIds.Count > 0)
         {
             await watch.ChangeAsync(Tick, time, stop);
             var seen = Look(watch, serviceIds, blockedSince);
+            if (NodeHealth.Warnings(NodeHealth.FromNodes(watch.Nodes)).Where(warned.Add).ToList() is { Count: > 0 } warnings)
+            {
+                await call.WarnAsync(warnings);
+                lines.StartBelow();
+            }
+
             if (!Quiet)
                 await lines.ShowAsync(seen);
             if (seen.FirstOrDefault(s => s.Outcome == Outcome.Failed) is { } failed)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Net;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
@@ -57,6 +58,8 @@ internal static class BackupCommands
                 DataPathAddr = call.Get(dataPath),
             }, stop);
             await call.Shell.Out.WriteLineAsync(Text(reply));
+            if (IPAddress.TryParse(call.Get(advertise)?.Split(':')[0], out _)) // an interface's address is always one of the host
+                await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;
         });
     }

@@ -32,6 +32,7 @@ internal static class JoinCommand
             var info = await call.Client.GetAsync<InfoReply>("/info", stop);
             await call.Shell.Out.WriteLineAsync(
                 info.Swarm.ControlAvailable ? "This node joined a swarm as a manager." : "This node joined a swarm as a worker.");
+            await call.WarnAsync(info.Swarm.Warnings);
             return 0;
         });
     }

@@ -67,6 +67,8 @@ internal static class SwarmCommands
                 await UnlockCommands.ExplainAsync(call, stop);
             }
 
+            if (request.AdvertiseAddr is not null)
+                await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;
         });
     }

@@ -102,8 +102,7 @@ internal static class SystemCommands
             }
             var info = await call.Client.GetAsync<InfoReply>("/info", stop);
             await shell.Out.WriteAsync(InfoText.Write(info, call.Client.Address));
-            foreach (var warning in info.Warnings)
-                await shell.Error.WriteLineAsync(warning);
+            await call.WarnAsync(info.Warnings);
             return 0;
         });
     }

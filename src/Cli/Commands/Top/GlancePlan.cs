@@ -85,7 +85,8 @@ internal static class GlancePlan
                 $"{Humanized.BinarySize(reserved.Sum(r => r.MemoryBytes))} of {Humanized.BinarySize(total.MemoryBytes)}",
             ])
         {
-            Mood = !isReady ? Mood.Bad : node.Spec.Availability != NodeAvailability.Active ? Mood.Busy : Mood.Good,
+            Mood = !isReady || node.Status.Conditions.Count > 0 ? Mood.Bad
+                : node.Spec.Availability != NodeAvailability.Active ? Mood.Busy : Mood.Good,
             Search = string.Join('\n', tasks.Select(t => t.ServiceName).Distinct(StringComparer.Ordinal)),
             Tasks = tasks.Length,
             Changed = node.UpdatedAt,

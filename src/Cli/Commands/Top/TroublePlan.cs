@@ -59,12 +59,12 @@ internal static class TroublePlan
     /// </summary>
     internal static ImmutableArray<Trouble> Of(ClusterSight sight, DateTimeOffset now) =>
     [
-        .. sight.Nodes.OrderBy(ClusterSight.NameOf, StringComparer.Ordinal).Select(OfNode).OfType<Trouble>(),
+        .. sight.Nodes.OrderBy(ClusterSight.NameOf, StringComparer.Ordinal).SelectMany(OfNode),
         .. sight.Services.OrderBy(s => s.ServiceStatus is { RunningTasks: > 0 }).ThenBy(s => s.Spec.Name, StringComparer.Ordinal)
             .SelectMany(s => OfService(s, sight.TasksOf[s.Id], now)),
     ];
 
-    private static Trouble? OfNode(Node node)
+    private static IEnumerable<Trouble> OfNode(Node node)
     {
         var reason = node switch
         {
@@ -75,12 +75,11 @@ internal static class TroublePlan
             { ManagerStatus.Reachability: Reachability.Unreachable } => "the other managers do not reach this manager",
             _ => null,
         };
-        return reason is null
-            ? null
-            : new(node.Id.Value, ClusterSight.NameOf(node), reason, node.Status.SilentSince)
-            {
-                Owner = ClusterSight.NameOf(node), IsNode = true,
-            };
+        var (id, name) = (node.Id.Value, ClusterSight.NameOf(node));
+        if (reason is not null)
+            yield return new(id, name, reason, node.Status.SilentSince) { Owner = name, IsNode = true };
+        foreach (var condition in node.Status.State == NodeState.Down ? [] : node.Status.Conditions)
+            yield return new(id, name, $"{condition.Type}: {condition.Message}", condition.Since) { Owner = name, IsNode = true };
     }
 
     private static IEnumerable<Trouble> OfService(Service service, IEnumerable<ServiceTask> tasks, DateTimeOffset now)

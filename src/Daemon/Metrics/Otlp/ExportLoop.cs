@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Metrics.Otlp.Messages;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Metrics.Otlp;
 
@@ -25,6 +26,9 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
         PooledConnectionLifetime = TimeSpan.FromMinutes(5), // then its name is looked up again
     });
 
+    /// <summary>Receives the problem of a collector that does not take the reports.</summary>
+    internal NodeConditions? Conditions { get; init; }
+
     internal async Task RunAsync(CancellationToken stop)
     {
         var work = new LoopWork("metrics export", time, log);
@@ -44,6 +48,9 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
                     log.MetricsNotTaken(settings.ToString(), outcome.Problem);
                 else if (plan.Line == ExportLine.Problem)
                     log.MetricsNotTakenAgain(settings.ToString(), memory.Problems + 1, outcome.Problem);
+                Conditions?.Set(ConditionTypes.ExportFailing, "", outcome.Problem is null
+                    ? null
+                    : $"the collector at {settings} does not take the metrics: {outcome.Problem}");
                 (memory, wait) = (plan.Memory, plan.Wait);
             }, stop);
             await Task.Delay(wait.RoundedUp(), time, stop);

@@ -7,6 +7,7 @@ const pause = 3_000;
 
 /** What helps, by the words of the manager or the node. The first that matches is shown. */
 const advices = [
+    [/^[A-Z][a-z]+([A-Z][a-z]+)+: /, ''], // a node's condition names its remedy itself
     [/^the node has left/, 'If it is gone for good, remove it: orch node rm.'],
     [/^the node/, 'Start its daemon, or the host. If it is gone for good, remove the node: its tasks run elsewhere.'],
     [/^the other managers/, 'Check the network between the managers: most of them must reach each other.'],

@@ -95,6 +95,7 @@ function inNode(node, slots, hasTiles) {
             h('h3', h('a', { href: `/nodes/${node.ID}` }, node.Description?.Hostname || node.ID)),
             node.ManagerStatus && h('span.tag', node.ManagerStatus.Leader ? 'leader' : 'manager'),
             state !== 'ready' && h('span.tag.fails', state),
+            state === 'ready' && node.Status.Conditions?.length > 0 && h('span.tag.fails', count(node.Status.Conditions.length, 'condition')),
             node.Spec.Availability !== 'active' && h('span.tag.waits', node.Spec.Availability === 'drain' ? 'drained' : 'paused')),
         h('p.room', room(used.cpus, (resources.NanoCPUs ?? 0) / 1e9, cpus => `${Number(cpus.toFixed(1))} CPU`), room(used.memory, resources.MemoryBytes ?? 0, bytes => size(bytes, 1024))),
         !hasTiles ? h('p.soft', { style: { height: heightOf(slots.length) } }, count(slots.length, 'task')) : slots.length > 0 ? tiles(slots, { small: isCrowded(), label: `Tasks on ${node.Description?.Hostname}` }) : h('p.soft', 'No tasks'),

@@ -31,6 +31,9 @@ export const open = view => view.show(() => {
                     ? h('button', { onclick: () => drain(node, slots) }, 'Drain')
                     : h('button', { onclick: () => act(`${about.Hostname} takes tasks again`, `orch node update --availability active ${quote(about.Hostname)}`, () => update(node, { Availability: 'active' })) }, 'Activate'))),
         status.State !== 'ready' && status.Message && h('p.problem', status.Message),
+        status.Conditions?.length > 0 && h('section', { 'aria-labelledby': 'conditions' }, h('h2', { id: 'conditions' }, 'Conditions'),
+            h('ul.problems', status.Conditions.map(condition => h('li.sheet', { key: `${condition.Type} ${condition.Subject}` },
+                h('p.what', condition.Type, ' · ', time(condition.Since)), h('p.reason', condition.Message))))),
         h('section', { 'aria-labelledby': 'tasks' }, h('h2', { id: 'tasks' }, count(slots.length, 'task')),
             slots.length > 0 && [tiles(slots, { label: `Tasks on ${about.Hostname}` }), legend(new Set(slots.map(slot => slot.look)))]),
         h('section.columns',

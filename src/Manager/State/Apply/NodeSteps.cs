@@ -65,7 +65,7 @@ internal static class NodeSteps
             draft.Record(node with
             {
                 Description = description,
-                Status = new() { State = NodeState.Ready, Addr = address },
+                Status = new() { State = NodeState.Ready, Addr = address, Conditions = draft.Rules >= 8 ? command.Conditions : [] },
                 ClusterAddr = port < 0 ? node.ClusterAddr : command.Address,
                 DataPathAddr = string.IsNullOrEmpty(command.DataAddress) ? null : command.DataAddress,
             });
@@ -109,7 +109,10 @@ internal static class NodeSteps
             node with
             {
                 Spec = node.Spec with { Role = NodeRole.Worker },
-                Status = node.Status with { State = NodeState.Down, Message = "the node left the swarm", SilentSince = null },
+                Status = node.Status with
+                {
+                    State = NodeState.Down, Message = "the node left the swarm", SilentSince = null, Conditions = [],
+                },
             });
         AttachmentSteps.DetachAll(draft, command.Id);
     }

@@ -22,6 +22,9 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
     /// <summary>Whether the destination cannot be reached at the moment.</summary>
     internal bool IsAway { get; private set; }
 
+    /// <summary>Receives the reason when the destination cannot be reached, and null when it takes lines again.</summary>
+    internal Action<string?> AwayChanged { get; init; } = _ => { };
+
     /// <summary>Sends the existing lines and then new ones, until the log has ended and all of it was sent.</summary>
     internal async Task RunAsync(Task ended, CancellationToken stop)
     {
@@ -105,7 +108,11 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
             {
                 await connection.SendAsync(message, destination.Messages.Answer, stop);
                 if (IsAway)
+                {
                     log.LogGoesOn(id, destination.Address.ToString());
+                    AwayChanged(null);
+                }
+
                 IsAway = false;
                 return;
             }
@@ -117,7 +124,11 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
             catch (Exception e) when (e is SocketException or IOException or AuthenticationException)
             {
                 if (!IsAway)
+                {
                     log.LogWaits(id, destination.Address.ToString(), e.Message);
+                    AwayChanged(e.Message);
+                }
+
                 IsAway = true;
             }
 

@@ -47,7 +47,12 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
     {
         var directory = new ContainerDirectory(services.Root, container.Id);
         var paths = new LogPaths(LogPlan.Of(directory, container).Path, directory.File("log.sent"));
-        var forwarder = new LogForwarder(container.Id, destination, paths, watch, new(services.Time, services.Log));
+        var forwarder = new LogForwarder(container.Id, destination, paths, watch, new(services.Time, services.Log))
+        {
+            AwayChanged = reason => services.Conditions.Set(
+                ConditionTypes.ExportFailing, container.Name,
+                reason is null ? null : $"the log of container {container.Name} cannot be sent to {destination.Address}: {reason}"),
+        };
         lock (guard)
         {
             if (closing)
@@ -61,6 +66,7 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
                 if (former is not null)
                     await former.Done;
                 await forwarder.RunAsync(ended, stop.Token);
+                forwarder.AwayChanged(null);
             }));
         }
     }

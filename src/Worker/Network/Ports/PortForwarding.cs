@@ -84,8 +84,11 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     /// <summary>Says why a port could not be reserved.</summary>
     internal string Explain(HeldPort port)
-        => state.PublishedBy(port.Protocol, port.HostIp, port.Port)
-            ?? SocketTable.Read().WhoHas(port.Protocol, port.HostIp, port.Port)
+        => state.PublishedBy(port.Protocol, port.HostIp, port.Port) ?? ExplainForeign(port);
+
+    /// <summary>Says which other program has a port.</summary>
+    internal static string ExplainForeign(HeldPort port)
+        => SocketTable.Read().WhoHas(port.Protocol, port.HostIp, port.Port)
             ?? (port.HostIp is { } ip && !IPAddress.Any.Equals(ip)
                 ? $"port {new HostPort(port.Protocol, port.Port)} cannot be published on {ip}: it is in use, or the host does not have that address"
                 : $"port {new HostPort(port.Protocol, port.Port)} is already in use by another process");

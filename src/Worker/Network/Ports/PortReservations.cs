@@ -18,6 +18,8 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
 {
     private const string ServicesOwner = "services";
 
+    internal required PortConflicts Conflicts { get; init; }
+
     /// <summary>Reserves a container's ports: all of them or none.</summary>
     /// <exception cref="NetworkException">A port is taken; the message says by what.</exception>
     internal async Task<ReservedPorts> HoldAsync(SandboxRequest request, CancellationToken stop)
@@ -64,16 +66,27 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
         var refused = conflicts.Select(conflict => new HeldPort(conflict.Protocol, conflict.HostIp, conflict.Port)).ToHashSet();
         foreach (var port in plan.Fresh)
         {
-            if (await HoldForServicesAsync(port) is { } conflict)
-            {
-                conflicts.Add(conflict);
-                refused.Add(ServicePortPlan.Held(port));
-            }
+            if (await TryHoldForServicesAsync([ServicePortPlan.Held(port)]) is not [var taken, ..])
+                continue;
+            var holder = await kernel.Thread.RunAsync(() => forwarding.Explain(taken));
+            conflicts.Add(new(port.Protocol, port.HostIp, port.Port, $"{holder}; service {port.ServiceName} is not published there"));
+            refused.Add(taken);
         }
 
-        foreach (var conflict in conflicts)
-            log.PortNotPublished(table.Version, conflict.Reason);
-        var released = await kernel.Thread.RunAsync(() => forwarding.Publish(table, refused));
+        foreach (var port in await UnreservedAsync(table))
+        {
+            if (await TryHoldForServicesAsync([ServicePortPlan.Held(port)]) is not [var taken, ..])
+                continue;
+            var holder = await kernel.Thread.RunAsync(() => PortForwarding.ExplainForeign(taken));
+            conflicts.Add(new(port.Protocol, port.HostIp, port.Port, $"{holder}; its clients reach service {port.ServiceName} instead"));
+        }
+
+        var released = await kernel.Thread.RunAsync(() =>
+        {
+            var closed = forwarding.Publish(table, refused);
+            Conflicts.Record(table, [.. conflicts]);
+            return closed;
+        });
         if (!released.IsEmpty)
         {
             try
@@ -96,28 +109,47 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
         .Append(Holdable(ServicesOwner, state.Services.Ports.Select(ServicePortPlan.Held)));
 
     /// <summary>Makes the shim hold exactly these ports.</summary>
-    internal Task SyncAsync(ImmutableArray<PortHold> holds, CancellationToken stop) => shim.SyncAsync(new PortSync(holds), stop);
+    internal async Task SyncAsync(ImmutableArray<PortHold> holds, CancellationToken stop)
+    {
+        await shim.SyncAsync(new PortSync(holds), stop);
+        if (holds.Any(hold => hold is { Owner: ServicesOwner, Ports.IsEmpty: false }))
+            await kernel.Thread.RunAsync(() => Conflicts.ReservationsUnchecked = true);
+    }
 
     private PortHold Holdable(string owner, IEnumerable<HeldPort> ports) =>
         new(owner, [.. ports.Where(port => kernel.Bridges.HasAddress(port.HostIp))]);
 
-    private async Task<PortInUse?> HoldForServicesAsync(PublishedPort port)
+    /// <summary>
+    /// The ports of the table that the kernel forwards although the shim may not hold them: after a reboot another program can be first.
+    /// </summary>
+    private async Task<List<PublishedPort>> UnreservedAsync(ServiceTable table)
     {
-        if (!await kernel.Thread.RunAsync(() => kernel.Bridges.HasAddress(port.HostIp)))
-            return null; // only the host that has the address answers on it
+        var (suspects, checksAll) = await kernel.Thread.RunAsync(() =>
+        {
+            var all = Conflicts.ReservationsUnchecked;
+            Conflicts.ReservationsUnchecked = false;
+            var published = state.Services.Ports.Select(ServicePortPlan.Held).Where(port => all || Conflicts.Contains(port)).ToHashSet();
+            return (table.Ports.Where(port => published.Contains(ServicePortPlan.Held(port))).ToList(), all);
+        });
+        if (!checksAll)
+            return suspects;
+        var taken = await TryHoldForServicesAsync([.. suspects.Select(ServicePortPlan.Held)]);
+        return taken.IsEmpty ? [] : suspects;
+    }
+
+    /// <summary>Reserves all of the ports or none, and returns those that others have.</summary>
+    private async Task<ImmutableArray<HeldPort>> TryHoldForServicesAsync(ImmutableArray<HeldPort> ports)
+    {
+        var hold = await kernel.Thread.RunAsync(() => Holdable(ServicesOwner, ports)); // only the host that has an address answers on it
         try
         {
-            var held = await shim.HoldAsync(new PortHold(ServicesOwner, [ServicePortPlan.Held(port)]), CancellationToken.None);
-            return held.Taken.IsEmpty
-                ? null
-                : new PortInUse(
-                    port.Protocol, port.HostIp, port.Port, await kernel.Thread.RunAsync(() => forwarding.Explain(held.Taken[0])));
+            return hold.Ports.IsEmpty ? [] : (await shim.HoldAsync(hold, CancellationToken.None)).Taken;
         }
         catch (ShimException error)
         {
             // The kernel forwards without the shim. Only the reservation is missing until the next resync.
             log.PortsNotHeld(error.Message);
-            return null;
+            return [];
         }
     }
 }

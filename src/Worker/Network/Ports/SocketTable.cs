@@ -21,15 +21,17 @@ internal sealed class SocketTable
     /// <summary>An error message that names the process that uses the port; null if the port is free.</summary>
     internal string? WhoHas(PortProtocol protocol, IPAddress? hostIp, int port)
     {
-        var found = sockets.FirstOrDefault(
-            socket => socket.Protocol == (byte)protocol && socket.Port == port && Meets(socket.Address, hostIp));
-        if (found is null)
+        if (Find(protocol, hostIp, port) is not { } found)
             return null;
         var name = new HostPort(protocol, port);
         return FindProcess(found.Inode) is var (process, pid)
             ? $"port {name} is already in use by {process} (pid {pid})"
             : $"port {name} is already in use by another process";
     }
+
+    /// <summary>The socket that has the port. Much cheaper than <see cref="WhoHas"/>, which searches all processes.</summary>
+    internal BoundSocket? Find(PortProtocol protocol, IPAddress? hostIp, int port) =>
+        sockets.FirstOrDefault(socket => socket.Protocol == (byte)protocol && socket.Port == port && Meets(socket.Address, hostIp));
 
     private static bool Meets(IPAddress bound, IPAddress? wanted)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
@@ -10,7 +11,7 @@ public sealed class SessionTableTests : IDisposable
 {
     private static readonly Node Node = Scene.NodeOf(1, NodeRole.Manager);
     private readonly CancellationTokenSource term = new();
-    private readonly TurnedClock clock = new();
+    private readonly SteppedClock clock = new();
     private readonly SessionTable sessions;
 
     public SessionTableTests()
@@ -52,9 +53,9 @@ public sealed class SessionTableTests : IDisposable
     {
         sessions.Begin(term.Token);
         using var session = Open();
-        clock.Turn(sessions.Period * 4);
+        clock.Advance(sessions.Period * 4);
         Assert.Empty(sessions.TakeLate(sessions.Now, asleep: sessions.Period * 2));
-        clock.Turn(sessions.Period);
+        clock.Advance(sessions.Period);
         Assert.Equal([Node.Id], sessions.TakeLate(sessions.Now, asleep: TimeSpan.Zero));
         Assert.True(session.Ended.IsCancellationRequested);
     }
@@ -75,16 +76,5 @@ public sealed class SessionTableTests : IDisposable
     {
         var refusal = Assert.Throws<RpcException>(call);
         return (refusal.Status, refusal.Detail);
-    }
-
-    private sealed class TurnedClock : TimeProvider
-    {
-        private long now;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => now;
-
-        internal void Turn(TimeSpan by) => now += by.Ticks;
     }
 }

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 public sealed class SpecShapeTests
 {
     [Theory]
-    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete")]
+    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "")]
     [InlineData("Task", typeof(ServiceTask), "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief")]
@@ -23,7 +23,7 @@ public sealed class SpecShapeTests
     [InlineData("ContainerWaitResponse", typeof(ContainerWaitReply), "")]
     [InlineData("SystemInfo", typeof(InfoReply), "IPv4Forwarding")]
     [InlineData("SystemVersion", typeof(VersionReply), "")]
-    [InlineData("SwarmInfo", typeof(SwarmInfo), "")]
+    [InlineData("SwarmInfo", typeof(SwarmInfo), "Warnings")]
     [InlineData("EventMessage", typeof(EventMessage), "status id from")]
     [InlineData("HostConfig", typeof(HostConfig), "")]
     [InlineData("EndpointSettings", typeof(EndpointSettings), "")]

@@ -1,0 +1,98 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Members;
+using Orchestrator.Linux;
+using Orchestrator.Manager;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Daemon.Conditions;
+
+/// <summary>Raises and clears the conditions that no event announces, by polling the disks and the state of the daemon's parts.</summary>
+internal sealed class ConditionMonitor(NodeConditions conditions, Membership membership, LoggedFaults logged, string dataRoot)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    private readonly Lock guard = new();
+
+    internal async Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop)
+    {
+        var work = new LoopWork("conditions", time, log);
+        while (true)
+        {
+            work.Try("checking the daemon's parts", CheckParts);
+            work.Try("checking the disks", CheckDisks);
+            work.Try("checking for unreadable records", CheckRecords);
+            await Task.Delay(PollInterval, time, stop);
+        }
+    }
+
+    /// <summary>The warnings of <c>info</c>: this node's conditions and, on a manager, those of the other nodes.</summary>
+    internal IReadOnlyList<string> Warnings()
+    {
+        CheckParts();
+        var self = membership.Member?.Identity.Current.NodeId;
+        var others = membership.Manager?.Cluster.Current.Nodes.Values.Where(n => n.Id != self) ?? [];
+        return
+        [
+            .. conditions.Current.Select(c => $"WARNING: {c.Message}").Union(membership.Warnings(), StringComparer.Ordinal),
+            .. NodeHealth.Warnings(NodeHealth.FromNodes(others)),
+        ];
+    }
+
+    private void CheckParts()
+    {
+        lock (guard)
+        {
+            var member = membership.Member is { Ready: true } ready ? ready : null;
+            conditions.SetAll(
+                ConditionTypes.ManagerDegraded,
+                member?.Manager.Obstacle is { } obstacle ? [("", obstacle)] : member?.Manager.Host?.Problems() ?? []);
+            conditions.Set(ConditionTypes.CertificateStale, "node", member?.RenewalProblem);
+            conditions.Set(
+                ConditionTypes.RegistryDown, "",
+                member?.Registry.Problem is { } closed ? $"the cluster's registry cannot be used at this node: {closed}" : null);
+            conditions.Set(
+                ConditionTypes.BackupFailing, "",
+                membership.Backups?.Invoke().Problem is { Length: > 0 } problem ? $"the swarm could not be backed up: {problem}" : null);
+
+            // A cluster of one node has no tunnels.
+            conditions.Set(
+                ConditionTypes.AddressNotLocal, "",
+                member?.Manager.Host?.Cluster.Current.Nodes.Count == 1 ? null : member?.AddressProblem);
+            conditions.SetAll(ConditionTypes.RepeatedFailure, logged.Current(ConditionTypes.RepeatedFailure));
+            conditions.SetAll(ConditionTypes.RecoveryIncomplete, logged.Current(ConditionTypes.RecoveryIncomplete));
+        }
+    }
+
+    private void CheckDisks()
+    {
+        var root = FileSystemUsage.Read(dataRoot);
+        CheckDisk("the data root", dataRoot, root);
+
+        // The journal's folder may be a mount or a link to a disk of its own.
+        var journal = ManagerHost.JournalDirectory(dataRoot);
+        var own = Directory.Exists(journal) ? FileSystemUsage.Read(journal) : root;
+        if (own.Id == root.Id && own.Bytes == root.Bytes)
+            conditions.Set(ConditionTypes.DiskPressure, journal, null);
+        else
+            CheckDisk("the journal", journal, own);
+    }
+
+    private void CheckDisk(string what, string path, FileSystemUsage usage)
+    {
+        var before = conditions.Current.FirstOrDefault(c => c.Type == ConditionTypes.DiskPressure && c.Subject == path)?.Message;
+        conditions.Set(
+            ConditionTypes.DiskPressure, path,
+            DiskPressurePlan.Judge($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
+    }
+
+    private void CheckRecords()
+    {
+        var folder = SetAside.FolderOf(dataRoot);
+        conditions.Set(
+            ConditionTypes.RecordsUnreadable, "",
+            Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()
+                ? $"the daemon runs without the records in {folder}, which it could not read: repair them and put them back, or delete them"
+                : null);
+    }
+}
