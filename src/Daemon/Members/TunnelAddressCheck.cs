@@ -14,14 +14,15 @@ internal sealed class TunnelAddressCheck(Func<IPAddress, bool> isLocal)
     /// <summary>An address that was found is not looked for again: the tunnels report when it goes away.</summary>
     private volatile string? found;
 
-    /// <summary>The problem and its remedy; null if the host has the address, or has a named one for its tunnels.</summary>
+    /// <summary>The problem and its remedy; null if the host has or once had the address, or has another one for its tunnels.</summary>
     internal string? Problem(NodeIdentity own)
     {
-        if (own.DataPathAddr.Length > 0 || own.Address == found || !AddressText.TryRead(own.Address, out var address)
-            || address.AddressFamily != AddressFamily.InterNetwork || IPAddress.IsLoopback(address))
+        if (own.DataPathAddr.Length > 0 || own.AddressLink.Length > 0 || own.Address == found
+            || !AddressText.TryRead(own.Address, out var address) || address.AddressFamily != AddressFamily.InterNetwork
+            || IPAddress.IsLoopback(address))
             return null;
         if (!isLocal(address))
-            return $"the advertised address {address} is not an address of this host, as behind NAT: overlay networks and published ports do not work between this node and others. Leave the swarm, and run init or join again with --data-path-addr and an address of this host that the other nodes reach without translation";
+            return $"the advertised address {address} is not an address of this host, so overlay networks and published ports do not work between this node and others. If the host is behind NAT, leave the swarm and run init or join again with --data-path-addr and an address of this host that the other nodes reach without translation";
         found = own.Address;
         return null;
     }

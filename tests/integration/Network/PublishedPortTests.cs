@@ -5,6 +5,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Ports;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Network;
 
@@ -226,6 +227,28 @@ public sealed class PublishedPortTests
         var inUse = await world.Networks.FindPortsInUseAsync(
             [new(PortProtocol.Tcp, null, 9000, 80), new(PortProtocol.Tcp, null, 9001, 80)], default);
         Assert.Equal(9000, Assert.Single(inUse).Port);
+    }
+
+    [Fact]
+    public async Task A_port_that_a_program_took_while_no_shim_held_it_is_a_conflict_until_the_program_goes()
+    {
+        var stop = TestContext.Current.CancellationToken;
+        await using var world = await NetworkWorld.CreateAsync();
+        await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
+        var a = await world.ContainerAsync("a", "web");
+        await world.PublishAsync(1, 9000, 80, a);
+        await new PortShimClient(world.Shim).ReleaseAsync("services", ports: null, stop);
+        await using (await Server.StartAsync(world.HostNs, 9000, "other"))
+        {
+            await world.Networks.ResyncAsync(stop);
+            for (ulong version = 2; version <= 3; version++)
+            {
+                var conflict = Assert.Single((await world.PublishAsync(version, 9000, 80, a)).Conflicts);
+                Assert.EndsWith("its clients reach service web instead", conflict.Reason, StringComparison.Ordinal);
+            }
+        }
+
+        Assert.Empty((await world.PublishAsync(4, 9000, 80, a)).Conflicts);
     }
 
     [Fact]

@@ -91,7 +91,9 @@ internal static class NodeAddCommand
                 return state.NodeId;
             }
             await there.SendAsync(HttpMethod.Post, "/swarm/join", request, stop);
-            return (await there.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId;
+            state = (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
+            await call.WarnAsync(state.Warnings);
+            return state.NodeId;
         }
         catch (EngineException refused)
         {
