@@ -74,10 +74,16 @@ remove | purge)
     if [ -e "$unit" ]; then
         systemctl disable --quiet --now orch.service
     fi
-    if [ -x "$program" ]; then
-        if [ "$1" = purge ]; then "$program" system teardown --yes; else "$program" system teardown --keep-data --yes; fi
+    if [ -x "$program" ] && [ "$1" = purge ]; then
+        "$program" system teardown --yes || fail "the data is not deleted; '$0 remove' removes only the program"
+    elif [ -x "$program" ]; then
+        # The teardown refuses a data root of others. That does not stop the removal, unless containers may be left running.
+        "$program" system teardown --keep-data --yes || [ ! -S /run/orch/shim.sock ]
     fi
-    rm -f "$unit" "$program" "$prefix/share/bash-completion/completions/orch" "$manual"/orch.1 "$manual"/orch-*.1
+    rm -f "$unit" "$program" "$prefix/share/bash-completion/completions/orch"
+    for page in "$manual"/orch.1 "$manual"/orch-*.1; do
+        if grep -qs '^\.TH "ORCH[^"]*" 1 "" "orch ' "$page"; then rm "$page"; fi # other programs may have such names
+    done
     systemctl daemon-reload
     if [ "$1" = purge ]; then
         rm -f /etc/orch/daemon.json

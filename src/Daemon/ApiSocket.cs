@@ -1,43 +1,72 @@
 using System.Globalization;
-using System.Net.Sockets;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Daemon;
 
-/// <summary>Prepares the file of a unix socket, and sets who may use it.</summary>
-internal static class ApiSocket
+/// <summary>
+/// A unix socket of the Engine API. Its file exists for as long as the daemon can start containers, because they may mount it. Clients
+/// that connect while the daemon starts wait in the backlog.
+/// </summary>
+internal sealed class ApiSocket : IDisposable
 {
-    /// <summary>Removes a socket that a former daemon has left.</summary>
-    /// <exception cref="DaemonException">Another daemon answers on the socket, or the file is not a socket.</exception>
-    internal static async Task ClearAsync(string path, CancellationToken stop)
+    private readonly string path;
+    private readonly FileStatus? file;
+
+    private ApiSocket(string path, SafeFileHandle listener) => (this.path, file, Listener) = (path, FileOps.Status(path), listener);
+
+    internal SafeFileHandle Listener { get; }
+
+    /// <param name="group">See <see cref="Share"/>.</param>
+    /// <exception cref="DaemonException">The path is in use, or there is no such group.</exception>
+    internal static ApiSocket Open(string path, string? group)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        if (!File.Exists(path))
-            return;
-        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        Clear(path);
+        var socket = new ApiSocket(path, UnixListener.Bind(path));
         try
         {
-            await probe.ConnectAsync(new UnixDomainSocketEndPoint(path), stop);
+            Share(path, group);
+            UnixListener.Listen(socket.Listener);
+            return socket;
         }
-        catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionRefused
-            && FileOps.Status(path) is not { Kind: FileKind.Regular })
+        catch
         {
-            File.Delete(path); // nobody listens on it
-            return;
+            socket.Dispose();
+            throw;
         }
-        catch (SocketException e)
-        {
-            throw new DaemonException(
-                $"{path} exists but cannot be used as the daemon's socket: {e.Message}; remove it, or choose another --host", e);
-        }
-
-        throw new DaemonException($"another daemon answers on {path}; stop it, or start this one with another --host");
     }
 
-    /// <summary>Lets a group use the socket, too. Kestrel creates it for root only.</summary>
+    /// <summary>Deletes the file, unless another program has put its own there, which can even get the inode of a closed one.</summary>
+    public void Dispose()
+    {
+        if (FileOps.Status(path) is { Kind: FileKind.Socket } now && (now.Device, now.Inode) == (file?.Device, file?.Inode)
+            && (!Listener.IsClosed || !UnixListener.IsListening(path)))
+            File.Delete(path);
+        Listener.Dispose();
+    }
+
+    /// <summary>Removes a socket that a former daemon has left.</summary>
+    /// <exception cref="DaemonException">Another daemon answers on the socket, or the file is not a socket.</exception>
+    internal static void Clear(string path)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        if (FileOps.Status(path) is not { } status)
+            return;
+        if (UnixListener.IsListening(path))
+            throw new DaemonException($"another daemon answers on {path}; stop it, or start this one with another --host");
+        if (status.Kind != FileKind.Socket)
+        {
+            throw new DaemonException(
+                $"{path} exists but cannot be used as the daemon's socket: it is not a socket; remove it, or choose another --host");
+        }
+
+        File.Delete(path);
+    }
+
+    /// <summary>Lets root and a group use the socket.</summary>
     /// <param name="named">The group's name or id; null: <c>docker</c>, otherwise <c>orch</c>, if there is one.</param>
     /// <exception cref="DaemonException">There is no such group.</exception>
-    internal static void Share(string path, string? named = null, string groupFile = "/etc/group")
+    private static void Share(string path, string? named = null, string groupFile = "/etc/group")
     {
         var groups = File.Exists(groupFile) ? File.ReadAllText(groupFile) : "";
         var id = named is null

@@ -8,6 +8,7 @@ using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Daemon.Reach;
 using Orchestrator.Daemon.Registry;
+using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
@@ -28,7 +29,7 @@ namespace Orchestrator.Daemon;
 
 /// <summary>
 /// <c>orch daemon</c>: the engine, the agent and, on a manager, the control plane, behind the API's sockets. The parts start in this order:
-/// worker (with the shim, and the removal of leftovers), cluster socket, manager, API. They stop in the reverse order.
+/// the API's sockets, worker (with the shim, and the removal of leftovers), cluster socket, manager, API. They stop in the reverse order.
 /// </summary>
 public sealed class DaemonHost
 {
@@ -133,7 +134,7 @@ public sealed class DaemonHost
         }
     }
 
-    private string ClusterSocket => Path.Combine(options.ExecRoot, "cluster.sock");
+    private string ClusterSocket => Path.Combine(options.ExecRoot, DaemonOptions.ClusterSocketName);
 
     /// <summary>Sets the proxies for this process's calls to registries, and for builds, which read them from the environment.</summary>
     private static void UseProxies(DaemonOptions options)
@@ -167,12 +168,9 @@ public sealed class DaemonHost
     /// <summary>Returns the worker, and a task that faults when a part of the daemon cannot go on.</summary>
     private async Task<(Task Failed, WorkerHost Worker)> StartAsync(CancellationToken stop)
     {
-        Directory.CreateDirectory(options.DataRoot, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-            | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
-        Directory.CreateDirectory(options.ExecRoot);
-        parts.Add("lock", DaemonLock.Take(options.DataRoot, options.ExecRoot));
-        foreach (var path in options.SocketPaths)
-            await ApiSocket.ClearAsync(path, stop);
+        parts.Add("lock", new InstanceRoots(options.DataRoot, options.ExecRoot).Claim());
+        var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
+        var sockets = listeners.OpenApiSockets(log);
 
         var worker = await WorkerHost.StartAsync(
             new WorkerHostOptions
@@ -188,7 +186,9 @@ public sealed class DaemonHost
                 Remap = Remap(),
                 DefaultLog = options.DefaultLog,
                 DefaultUlimits = options.Ulimits,
-                Defaults = options.Defaults,
+                Defaults = options.Defaults with { HostAddress = options.HostAddress },
+                DefaultBridge = options.DefaultBridge,
+                ApiSockets = options.SocketPaths,
                 Time = time,
             },
             logs,
@@ -199,11 +199,10 @@ public sealed class DaemonHost
         parts.Add("cluster channel", channel);
         var membership = new Membership();
         var (node, router) = Map(worker, membership, DispatcherRpc.Client(channel));
-        var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
         await node.ResumeAsync(stop);
-        await listeners.ListenApiAsync(router, stop);
+        await listeners.ListenApiAsync(router, sockets, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
         StartExport(new(worker, membership, router.Requests));

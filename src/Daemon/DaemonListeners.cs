@@ -6,6 +6,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Daemon;
 
@@ -21,10 +22,13 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
     /// <summary>Bytes of a request before its body.</summary>
     private const int LongestHead = 1 << 20;
 
+    /// <summary>Set by the systemd unit. A daemon that is started by hand, perhaps beside that one, creates no link.</summary>
+    private const string LinkVariable = "ORCH_LINK_DOCKER_SOCKET";
+
     /// <summary>Opens the gRPC socket on which this node's agent calls this node's manager. Only root may use it.</summary>
     internal async Task ListenClusterAsync(string path, Membership membership, CancellationToken stop)
     {
-        await ApiSocket.ClearAsync(path, stop);
+        ApiSocket.Clear(path);
         var rpc = new RpcServer(time, logs.CreateLogger("Orchestrator.Shared.Rpc")) { Local = () => membership.Self };
         DispatcherRpc.Map(rpc, () => membership.Dispatcher);
         var host = await HttpHost.StartAsync(
@@ -44,8 +48,24 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
         parts.Add("cluster socket", () => StopAsync(host, [path]));
     }
 
+    /// <summary>Creates the unix sockets of the Engine API, and the link from Docker's path if the service manager asks for it.</summary>
+    internal IReadOnlyList<ApiSocket> OpenApiSockets(ILogger log)
+    {
+        new DockerSocket(Path.Combine(options.ExecRoot, DaemonOptions.SocketName)).Unlink(); // a crashed daemon may have left it
+        var sockets = new List<ApiSocket>();
+        foreach (var path in options.SocketPaths)
+        {
+            sockets.Add(ApiSocket.Open(path, options.Group));
+            parts.Add($"socket {path}", sockets[^1]);
+        }
+
+        if (Environment.GetEnvironmentVariable(LinkVariable) == "1" && options.SocketPaths is [var first, ..])
+            Link(new DockerSocket(first), log);
+        return sockets;
+    }
+
     /// <summary>Opens the Engine API on every address in the options.</summary>
-    internal async Task ListenApiAsync(ApiRouter router, CancellationToken stop)
+    internal async Task ListenApiAsync(ApiRouter router, IReadOnlyList<ApiSocket> sockets, CancellationToken stop)
     {
         var log = logs.CreateLogger("ApiTls");
         var secured = tls is null ? null : new ApiTls(new ApiCertificates(options.Tls!, tls, time, log), time, log);
@@ -59,9 +79,9 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
                 // As in Docker: a build's arguments are in the query, and its credentials for every registry in a header.
                 server.Limits.MaxRequestLineSize = LongestHead;
                 server.Limits.MaxRequestHeadersTotalSize = LongestHead;
-                foreach (var path in options.SocketPaths)
+                foreach (var socket in sockets)
                 {
-                    server.ListenUnixSocket(path, endpoint =>
+                    server.ListenHandle((ulong)socket.Listener.DangerousGetHandle(), endpoint =>
                     {
                         endpoint.Protocols = HttpProtocols.Http1;
                         ApiCaller.Use(endpoint);
@@ -83,9 +103,12 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
             ApiTls.Guard(router.DispatchAsync),
             logs,
             stop);
-        foreach (var path in options.SocketPaths)
-            ApiSocket.Share(path, options.Group);
-        parts.Add("API", () => StopAsync(host, options.SocketPaths));
+        parts.Add("API", async () =>
+        {
+            await StopAsync(host, []);
+            foreach (var socket in sockets)
+                socket.Listener.Dispose(); // Kestrel does not close it, and clients would wait until the daemon has ended
+        });
     }
 
     /// <summary>Opens the address for monitoring, if there is one. It needs no certificate, so it has those routes only.</summary>
@@ -96,6 +119,25 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
         var host = await HttpHost.StartAsync(server => server.Listen(address, endpoint => endpoint.Protocols = HttpProtocols.Http1),
             router.Part(WatchRoutes.All).DispatchAsync, logs, stop);
         parts.Add("metrics", () => StopAsync(host, []));
+    }
+
+    private void Link(DockerSocket docker, ILogger log)
+    {
+        try
+        {
+            if (docker.Link() is { } reason)
+                log.DockerSocketNotLinked(reason);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            log.DockerSocketNotLinked(error.Message);
+        }
+
+        parts.Add("link to the socket", () =>
+        {
+            docker.Unlink();
+            return ValueTask.CompletedTask;
+        });
     }
 
     private async ValueTask StopAsync(HttpHost host, IReadOnlyList<string> paths)

@@ -1,10 +1,11 @@
 using System.Globalization;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Daemon;
 
 /// <summary>Reserves a data root for one daemon, and writes the file with its process id.</summary>
-public sealed class DaemonLock : IDisposable
+internal sealed class DaemonLock : IDisposable
 {
     private readonly FileStream file;
     private readonly string pidFile;
@@ -15,8 +16,8 @@ public sealed class DaemonLock : IDisposable
         this.pidFile = pidFile;
     }
 
-    /// <exception cref="DaemonException">Another daemon uses the data root.</exception>
-    public static DaemonLock Take(string dataRoot, string execRoot)
+    /// <exception cref="DaemonException">Another daemon uses one of the roots.</exception>
+    internal static DaemonLock Take(string dataRoot, string execRoot)
     {
         var pidPath = Path.Combine(execRoot, "orch.pid");
         FileStream lockFile;
@@ -29,6 +30,12 @@ public sealed class DaemonLock : IDisposable
             var who = File.Exists(pidPath) ? $" (pid {File.ReadAllText(pidPath).Trim()})" : "";
             throw new DaemonException(
                 $"another daemon{who} uses the data root {dataRoot}; stop it, or start this one with its own --data-root and --exec-root", e);
+        }
+
+        if (UnixListener.IsListening(Path.Combine(execRoot, DaemonOptions.ClusterSocketName)))
+        {
+            lockFile.Dispose();
+            throw new DaemonException($"another daemon uses the exec root {execRoot}; stop it, or start this one with its own --exec-root");
         }
 
         File.WriteAllText(pidPath, Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n");

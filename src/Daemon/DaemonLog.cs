@@ -88,6 +88,9 @@ internal static partial class DaemonLog
     [LoggerMessage(43, LogLevel.Error, "The changed settings are not valid, so the former ones stay in force: {Problems}")]
     public static partial void NotReloaded(this ILogger log, string problems);
 
+    [LoggerMessage(60, LogLevel.Information, "/var/run/docker.sock does not lead to this daemon: {Reason}")]
+    public static partial void DockerSocketNotLinked(this ILogger log, string reason);
+
     [LoggerMessage(44, LogLevel.Warning, "{Warning}")]
     public static partial void SettingWithoutEffect(this ILogger log, string warning);
 

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Security;
 using Orchestrator.Worker;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;
+using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Daemon;
 
@@ -16,6 +17,12 @@ public sealed record DaemonOptions
 {
     public const string DefaultDataRoot = "/var/lib/orch";
     public const string DefaultExecRoot = "/run/orch";
+
+    /// <summary>The API's default socket, in the exec root.</summary>
+    internal const string SocketName = "orch.sock";
+
+    /// <summary>The socket on which the agent calls this node's manager, in the exec root.</summary>
+    internal const string ClusterSocketName = "cluster.sock";
 
     /// <summary>The directory for state that survives a reboot.</summary>
     public string DataRoot { get; init; } = DefaultDataRoot;
@@ -59,6 +66,12 @@ public sealed record DaemonOptions
 
     /// <summary>The ranges for networks of this host, in the same forms; empty: Docker's.</summary>
     public IReadOnlyList<string> LocalAddressPools { get; init; } = [];
+
+    /// <summary>The host's address for published ports that name none; null: every address.</summary>
+    public string? Ip { get; init; }
+
+    /// <summary>The settings of the default network's bridge.</summary>
+    public BridgeSettings DefaultBridge { get; init; } = new();
 
     /// <summary><c>debug</c>, <c>info</c>, <c>warn</c>, <c>error</c> or <c>fatal</c>.</summary>
     public string LogLevel { get; init; } = "info";
@@ -145,12 +158,14 @@ public sealed record DaemonOptions
 
     /// <summary>The paths of the API's unix sockets.</summary>
     internal IReadOnlyList<string> SocketPaths => Hosts.Count == 0
-        ? [Path.Combine(ExecRoot, "orch.sock")]
+        ? [Path.Combine(ExecRoot, SocketName)]
         : [.. Hosts.Where(h => !ApiAddress.IsTcp(h)).Select(h => h["unix://".Length..])];
 
     /// <summary>The API's addresses over TCP.</summary>
     internal IReadOnlyList<IPEndPoint> TcpEndpoints =>
         [.. Hosts.Where(ApiAddress.IsTcp).Select(h => ApiAddress.Listen(h, out _)).OfType<IPEndPoint>()];
+
+    internal IPAddress? HostAddress => AddressText.TryRead(Ip ?? "", out var address) && !address.Equals(IPAddress.Any) ? address : null;
 
     internal IPEndPoint? MetricsEndpoint =>
         MetricsAddress is { Length: > 0 } address ? OptionsCheck.ReadMetricsAddress(address, out _) : null;

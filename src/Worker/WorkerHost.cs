@@ -77,6 +77,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             UserNamespace = remap => UserNamespaces.Ensure(Path.Combine(options.ExecRoot, "userns"), remap.Uids, remap.Gids),
             Root = Path.Combine(options.DataRoot, "containers"),
             MemoryRoot = Path.Combine(options.ExecRoot, "files"),
+            DockerSocket = new(options.ApiSockets is [var first, ..] ? first : null),
             Unreadable = Unreadable,
             Metrics = new(options.Time),
             Time = options.Time,
@@ -156,6 +157,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 InstanceId = InstanceId.Of(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
                 HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
                 MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
+                HostAddress = options.Defaults.HostAddress,
             },
             shim, options.Time, logs.CreateLogger<HostNetworks>());
         var host = new WorkerHost(options, logs, new(opened, found, images, backoff, events, runtime, shimLink, conditions));
@@ -304,6 +306,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         var scratch = Path.Combine(options.ExecRoot, "build");
         var running = await Containers.RecoverAsync(stop);
+        var sockets = new SocketMounts(Containers, options.ApiSockets, Conditions, logs.CreateLogger<WorkerHost>());
+        if (sockets.ReplaceAll() is { IsEmpty: false } lost)
+            loops.Start("lost sockets", token => sockets.ClearConditionsAsync(lost, options.Time, token), WhenLoopFails.Restart);
         await Images.ReleaseAllButAsync(Containers.Snapshots().Select(c => c.Id).ToHashSet(StringComparer.Ordinal), stop);
         if (Directory.Exists(scratch))
             FileTree.Delete(scratch);
@@ -365,7 +370,15 @@ public sealed partial class WorkerHost : IAsyncDisposable
             SHA256.HashData(Encoding.UTF8.GetBytes($"{InstanceId.Of(options.DataRoot)}/{EndpointPlan.DefaultNetwork}")));
         var bridge = (await networks.ListNetworksAsync(stop))
             .FirstOrDefault(n => n.Name == EndpointPlan.DefaultNetwork) ?? new HostNetwork { Id = id, Name = EndpointPlan.DefaultNetwork };
-        await networks.EnsureNetworkAsync(bridge with { Subnets = [] }, stop);
+        try
+        {
+            await networks.EnsureNetworkAsync(bridge with { Subnets = [], Bridge = options.DefaultBridge }, stop);
+        }
+        catch (NetworkException inUse) when (bridge.Bridge != options.DefaultBridge)
+        {
+            throw new NetworkException($"the settings icc and ip-masq cannot take effect: {inUse.Message}. "
+                + "Stop the containers with 'orch system teardown --keep-data --yes', or take the change back");
+        }
     }
 
     private static void Publish(EngineEvents events, ImageEvent happened) =>

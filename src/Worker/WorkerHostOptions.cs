@@ -2,6 +2,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Plugins;
 
@@ -26,6 +27,12 @@ public sealed record WorkerHostOptions
     /// The network namespace that is used as the host's; null: the daemon's own. The shim must have been started in the same one.
     /// </summary>
     public string? HostNetnsPath { get; init; }
+
+    /// <summary>The unix sockets of the Engine API. They must exist already, because containers may mount them.</summary>
+    public IReadOnlyList<string> ApiSockets { get; init; } = [];
+
+    /// <summary>The settings of the default network's bridge.</summary>
+    public BridgeSettings DefaultBridge { get; init; } = new();
 
     /// <summary>The engine version that the node reports to the cluster.</summary>
     public required string EngineVersion { get; init; }

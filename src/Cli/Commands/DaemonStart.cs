@@ -16,21 +16,22 @@ internal sealed class DaemonStart(string name, Func<bool> isAlive, string log, T
     /// <exception cref="CommandException">The daemon ended, or did not answer in time. The message contains the end of its log.</exception>
     internal async Task AnswersAsync(EngineClient client, CancellationToken stop)
     {
-        var began = time.GetTimestamp();
         var untilItAnswers = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new()
             {
-                ShouldHandle = new PredicateBuilder()
-                    .Handle<EngineUnreachableException>(_ => isAlive() && time.GetElapsedTime(began) <= Timeout),
+                ShouldHandle = new PredicateBuilder().Handle<EngineUnreachableException>(_ => isAlive()),
                 MaxRetryAttempts = int.MaxValue,
                 Delay = TimeSpan.FromMilliseconds(20),
             })
             .Build();
+        // A daemon that starts accepts connections before it answers on them.
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            await untilItAnswers.ExecuteAsync(async token => await client.SendAsync(HttpMethod.Get, "/_ping", token), stop);
+            await untilItAnswers.ExecuteAsync(async token => await client.SendAsync(HttpMethod.Get, "/_ping", token), both.Token);
         }
-        catch (EngineUnreachableException)
+        catch (Exception e) when (e is EngineUnreachableException || (e is OperationCanceledException && !stop.IsCancellationRequested))
         {
             var how = isAlive() ? $"did not answer within {Timeout.TotalSeconds:F0} s" : "ended before it answered";
             throw new CommandException($"{name} {how}. The end of its log, {log}:\n{Tail(log)}");

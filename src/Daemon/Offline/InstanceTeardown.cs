@@ -1,31 +1,63 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Daemon.Roots;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Recovery;
 
 namespace Orchestrator.Daemon.Offline;
 
-/// <summary>Removes everything that one instance has created on this host, after its daemon has stopped.</summary>
-public static class InstanceTeardown
+/// <summary>The extent of a teardown.</summary>
+public enum TeardownExtent
 {
-    /// <summary>
-    /// Holds the instance's lock while it works, so that no daemon can start on the two roots. The caller removes the roots themselves.
-    /// </summary>
-    /// <returns>What could not be removed.</returns>
-    /// <exception cref="DaemonException">A daemon uses the roots.</exception>
-    public static Task<IReadOnlyList<string>> RunAsync(string dataRoot, string execRoot, CancellationToken stop) =>
-        LockedAsync(dataRoot, execRoot, () => HostTeardown.RunAsync(dataRoot, execRoot, NullLoggerFactory.Instance, stop));
+    Everything,
 
-    /// <summary>
-    /// Stops the containers and removes what only exists until a reboot. The caller removes the exec root; the data root stays complete.
-    /// </summary>
-    /// <inheritdoc cref="RunAsync"/>
-    public static Task<IReadOnlyList<string>> SuspendAsync(string dataRoot, string execRoot, CancellationToken stop) =>
-        LockedAsync(dataRoot, execRoot, () => HostTeardown.SuspendAsync(dataRoot, execRoot, NullLoggerFactory.Instance, stop));
+    /// <summary>Processes, networks, mounts, cgroups and the exec root. The containers are stopped as their users would.</summary>
+    KeepData,
+}
 
-    private static async Task<IReadOnlyList<string>> LockedAsync(string dataRoot, string execRoot, Func<Task<IReadOnlyList<string>>> work)
+/// <summary>The result of a teardown.</summary>
+/// <param name="Failed">What could not be removed, each with its reason.</param>
+/// <param name="Kept">A sentence for each root that stays because it has files of others.</param>
+public sealed record TeardownResult(IReadOnlyList<string> Failed, IReadOnlyList<string> Kept);
+
+/// <summary>Removes everything that one instance has created on this host, after its daemon has stopped.</summary>
+public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
+{
+    /// <summary>Finds the roots that are not this instance's, so that a mistyped path does no harm.</summary>
+    public IReadOnlyList<Problem> Check() => extent == TeardownExtent.Everything ? roots.Check() : roots.CheckForSuspend();
+
+    /// <summary>Holds the instance's lock while it works, so that no daemon can start on the two roots.</summary>
+    /// <exception cref="DaemonException">A daemon uses the roots, or <see cref="Check"/> finds a problem.</exception>
+    public async Task<TeardownResult> RunAsync(CancellationToken stop)
     {
-        Directory.CreateDirectory(dataRoot);
-        Directory.CreateDirectory(execRoot);
-        using var held = DaemonLock.Take(dataRoot, execRoot);
-        return await work();
+        if (Check() is { Count: > 0 } problems)
+            throw new DaemonException(string.Join("; ", problems));
+        var everything = extent == TeardownExtent.Everything;
+        using (roots.Claim())
+        {
+            var failed = everything
+                ? await HostTeardown.RunAsync(roots.Data, roots.Exec, NullLoggerFactory.Instance, stop)
+                : await HostTeardown.SuspendAsync(roots.Data, roots.Exec, NullLoggerFactory.Instance, stop);
+            new DockerSocket(Path.Combine(roots.Exec, DaemonOptions.SocketName)).Unlink();
+            if (failed.Count == 0 && RootLayout.Exec.FindOwner(roots.Exec, roots.Data) == RootOwner.Orch)
+                failed = InstanceRoots.Clear(roots.Exec, RootLayout.Exec);
+            if (failed.Count == 0 && everything)
+                failed = InstanceRoots.Clear(roots.Data, RootLayout.Data);
+            if (failed.Count > 0)
+                return new(failed, []);
+        }
+
+        if (everything)
+        {
+            // The inner root first, if one lies in the other.
+            (string Path, RootLayout Layout)[] both = [(roots.Exec, RootLayout.Exec), (roots.Data, RootLayout.Data)];
+            var kept = both.OrderByDescending(root => root.Path.Length).Select(root => InstanceRoots.Release(root.Path, root.Layout));
+            return new([], [.. kept.OfType<string>()]);
+        }
+
+        // With files of others the exec root keeps its marker, or the next daemon would refuse it.
+        if (RootLayout.Entries(roots.Exec).All(name => name == RootLayout.Exec.Marker))
+            InstanceRoots.Release(roots.Exec, RootLayout.Exec);
+        return new([], []);
     }
 }

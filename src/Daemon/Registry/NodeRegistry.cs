@@ -82,7 +82,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
             Self = credentials.Current.NodeId, Book = book, Peers = others, Table = () => table,
             Time = parts.Time, Log = parts.Logs.CreateLogger("Orchestrator.Worker.ClusterRegistry"),
         });
-        await ApiSocket.ClearAsync(Socket, stop);
+        ApiSocket.Clear(Socket);
         await using var inner = await HttpHost.StartAsync(
             options =>
             {

@@ -62,6 +62,15 @@ public static class DaemonSettings
         {
             HelpName = "pool",
         },
+        new("--ip", "ip", SettingKind.Text, "Host IP for the published ports of containers and services that name none (default 0.0.0.0)",
+            (o, v) => o with { Ip = v[0] })
+        {
+            HelpName = "ip",
+        },
+        new("--icc", "icc", SettingKind.Switch, "Let the containers of the default network reach each other (default true)",
+            (o, v) => o with { DefaultBridge = o.DefaultBridge with { Isolated = !IsOn(v) } }),
+        new("--ip-masq", "ip-masq", SettingKind.Switch, "Enable IP masquerading for the default network (default true)",
+            (o, v) => o with { DefaultBridge = o.DefaultBridge with { KeepsSources = !IsOn(v) } }),
         new("--log-level", "log-level", SettingKind.Text, "Set the logging level (debug, info, warn, error, fatal)",
             (o, v) => o with { LogLevel = v[0] })
         {

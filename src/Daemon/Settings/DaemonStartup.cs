@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Daemon.Metrics.Otlp;
+using Orchestrator.Daemon.Roots;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Settings;
@@ -18,32 +19,60 @@ public sealed record DaemonStartup
     /// <summary>Only check the settings.</summary>
     public bool Validate { get; init; }
 
-    /// <summary>Reads the configuration file, puts the flags over it, and reads the files that the settings name.</summary>
+    /// <summary>The roots that the daemon would use. A problem in the settings is for the daemon to report.</summary>
+    public (string DataRoot, string ExecRoot) ReadRoots()
+    {
+        var options = SettingsPlan.Merge(Flags, ReadFile([]), []).Options;
+        return (Path.IsPathRooted(options.DataRoot) ? options.DataRoot : DaemonOptions.DefaultDataRoot,
+            Path.IsPathRooted(options.ExecRoot) ? options.ExecRoot : DaemonOptions.DefaultExecRoot);
+    }
+
+    /// <summary>Reads the configuration file, puts the flags over it, and reads the files and roots that the settings name.</summary>
     internal LoadedSettings Load(DateTimeOffset now)
     {
         var problems = new List<Problem>();
-        var path = ConfigFile ?? DefaultFile;
-        var file = FileSettings.None;
-        try
-        {
-            if (ConfigFile is not null || File.Exists(path))
-                file = FileSettings.Read(File.ReadAllBytes(path), path, problems);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            problems.Add(new("--config-file", $"{path} cannot be read: {e.Message}"));
-        }
-
+        var file = ReadFile(problems);
         var loaded = SettingsPlan.Merge(Flags, file, problems);
-        var wrong = new List<Problem>();
-        if (File.Exists(Path.Combine(loaded.Options.DataRoot, "engine-id"))
-            && Directory.Exists(Path.Combine(loaded.Options.DataRoot, "image")))
-            wrong.Add(new("--data-root", $"'{loaded.Options.DataRoot}' holds Docker's data, which orch would damage: name another folder"));
+        var wrong = CheckRoots(loaded.Options).ToList();
         var tls = loaded.Options.Tls?.Read(wrong, now);
         var otlp = new OtlpVariables(Environment.GetEnvironmentVariable, wrong).Read(loaded.Options.OtlpEndpoint);
         return loaded with
         {
             Tls = tls, Otlp = otlp, Problems = [.. loaded.Problems, .. wrong.Select(p => SettingsPlan.Locate(p, Flags, file))],
         };
+    }
+
+    private static IReadOnlyList<Problem> CheckRoots(DaemonOptions options)
+    {
+        if (!Path.IsPathRooted(options.DataRoot) || !Path.IsPathRooted(options.ExecRoot))
+            return [];
+        try
+        {
+            return new InstanceRoots(options.DataRoot, options.ExecRoot).Check();
+        }
+        catch (UnauthorizedAccessException) when (!Environment.IsPrivilegedProcess)
+        {
+            return []; // this user can validate the file, but cannot start a daemon
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return [new("--data-root and --exec-root", $"cannot be read: {e.Message}")];
+        }
+    }
+
+    private FileSettings ReadFile(List<Problem> problems)
+    {
+        var path = ConfigFile ?? DefaultFile;
+        try
+        {
+            if (ConfigFile is not null || File.Exists(path))
+                return FileSettings.Read(File.ReadAllBytes(path), path, problems);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            problems.Add(new("--config-file", $"{path} cannot be read: {e.Message}"));
+        }
+
+        return FileSettings.None;
     }
 }

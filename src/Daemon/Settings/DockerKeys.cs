@@ -5,8 +5,9 @@ namespace Orchestrator.Daemon.Settings;
 
 /// <summary>A key of Docker's <c>daemon.json</c> that orch does not use.</summary>
 /// <param name="Defaults">The values, or a list's items, that say what orch does anyway. An empty value always does.</param>
-/// <param name="Promises">Any other value promises protection that orch would not give: it is refused, and not only named.</param>
-internal sealed record DockerKey(string Name, string Reason, ImmutableArray<string> Defaults, bool Promises = false)
+/// <param name="Promises">Whether another value promises protection that orch would not give. It is refused then, and not only
+/// named.</param>
+internal sealed record DockerKey(string Name, string Reason, ImmutableArray<string> Defaults, Func<FileValue, bool>? Promises = null)
 {
     internal bool IsDefault(FileValue value) => value.Kind switch
     {
@@ -26,19 +27,29 @@ internal static class DockerKeys
 
     private static readonly ImmutableDictionary<string, DockerKey> all = new DockerKey[]
     {
-        new("authorization-plugins", "orch has no authorization plugins, so nothing would check the requests", [], Promises: true),
-        new("icc", "containers of the default network can always reach each other: put them into networks of their own", ["true"],
-            Promises: true),
-        new("seccomp-profile", "set it for each container with --security-opt seccomp=FILE", ["builtin", "default"], Promises: true),
-        new("selinux-enabled", "orch does not label containers for SELinux", ["false"], Promises: true),
+        new("authorization-plugins", "orch has no authorization plugins, so nothing would check the requests", [], Always),
+        new("bridge", "orch always creates the default network, with a bridge of its own", [], value => value.Text == "none"),
+        new("builder", "of the builder's settings, orch has gc.enabled and the default sizes of gc", []),
+        new("builder.entitlements", "every build may use the host's network, and none is privileged", [],
+            value => value.Members.Any(m => m is { Key: "network-host", Value.Kind: JsonTokenType.False })),
+        new("default-network-opts", "set them for each network with --opt", [],
+            value => value.Members.SelectMany(driver => driver.Value.Members).Any(Restricts)),
+        new("default-runtime", OwnRuntime, ["runc", "io.containerd.runc.v2", "orch"],
+            value => value.Text is not ("nvidia" or "amd" or "crun" or "youki")), // others may be sandboxes, such as runsc and kata
+        new("ip-forward", "orch always lets the host forward the packets of containers", ["true"], Always),
+        new("iptables", "orch always sets its own packet rules, and they open published ports in the host's firewall", ["true"], Always),
+        new("nri-opts", "orch has no NRI plugins, so none would check the containers", [],
+            value => value.Members.Any(m => m is { Key: "enable", Value.Kind: JsonTokenType.True })),
+        new("storage-opts", "orch always uses overlay file systems, without a limit for a container's size",
+            ["overlay2.override_kernel_check=true"], value => value.Items.Any(i => i.Text.Contains("size=", StringComparison.Ordinal))),
+        new("seccomp-profile", "set it for each container with --security-opt seccomp=FILE", ["builtin", "default"], Always),
+        new("selinux-enabled", "orch does not label containers for SELinux", ["false"], Always),
         new("allow-direct-routing", "the host's routes decide which other machines reach a container's address", ["false"]),
         new("allow-nondistributable-artifacts", "orch pushes all layers of an image", []),
         new("api-cors-header", "Docker no longer has it either", []),
         new("bip", DefaultBridge, []),
         new("bip6", DefaultBridge, []),
-        new("bridge", "orch creates the bridge of the default network", []),
         new("bridge-accept-fwmark", OwnRules, []),
-        new("builder", "of the builder's settings, orch has gc.enabled and the default sizes of gc", []),
         new("containerd", NoContainerd, []),
         new("containerd-namespace", NoContainerd, []),
         new("containerd-plugin-namespace", NoContainerd, []),
@@ -49,8 +60,6 @@ internal static class DockerKeys
         new("default-gateway", DefaultBridge, []),
         new("default-gateway-v6", DefaultBridge, []),
         new("default-ipc-mode", "set it for each container with --ipc", ["private"]),
-        new("default-network-opts", "set them for each network with --opt", []),
-        new("default-runtime", OwnRuntime, ["runc", "io.containerd.runc.v2", "orch"]),
         new("default-shm-size", "set it for each container with --shm-size", ["64M", "64m", "67108864"]),
         new("default-stop-timeout", "set it for each container with --stop-timeout", ["10"]),
         new("deprecated-key-path", "Docker no longer has it either", []),
@@ -63,26 +72,20 @@ internal static class DockerKeys
         new("host-gateway-ip", "host-gateway is the gateway of the container's network", []),
         new("host-gateway-ips", "host-gateway is the gateway of the container's network", []),
         new("init-path", "orch has its own init", []),
-        new("ip", "name the address in each --publish", ["0.0.0.0"]),
-        new("ip-forward", OwnRules, ["true"]),
         new("ip-forward-no-drop", OwnRules, []),
-        new("ip-masq", OwnRules, ["true"]),
         new("ip6tables", OwnRules, ["true"]),
-        new("iptables", OwnRules, ["true"]),
         new("ipv6", "networks of containers have IPv4 addresses", ["false"]),
         new("live-restore", "containers always keep running while the daemon is down", ["true"]),
         new("mtu", "a network takes its MTU from the host; set another one with --opt com.docker.network.driver.mtu", ["0", "1500"]),
         new("network-control-plane-mtu", "nodes find their MTU by themselves", ["0", "1500"]),
         new("network-diagnostic-port", "orch has no diagnostic server", ["0"]),
         new("node-generic-resources", "orch does not schedule by generic resources", []),
-        new("nri-opts", "orch has no NRI plugins", []),
         new("oom-score-adjust", "set it in the daemon's systemd unit", ["0"]),
         new("pidfile", "the daemon's pid is in orch.pid, in the exec root", []),
         new("raw-logs", "the daemon's log has no colours", ["true", "false"]),
         new("runtimes", OwnRuntime, []),
         new("shutdown-timeout", "containers keep running when the daemon stops", ["15"]),
         new("storage-driver", "orch always uses overlay file systems", ["overlay2", "overlayfs"]),
-        new("storage-opts", "orch always uses overlay file systems", ["overlay2.override_kernel_check=true"]),
         new("swarm-default-advertise-addr", "name the address with 'swarm init --advertise-addr'", []),
         new("swarm-raft-election-tick", "the managers choose their own times", ["0"]),
         new("swarm-raft-heartbeat-tick", "the managers choose their own times", ["0"]),
@@ -94,5 +97,19 @@ internal static class DockerKeys
     internal static IEnumerable<string> Names => all.Keys;
 
     /// <summary>A key also stands for its inner keys.</summary>
-    internal static DockerKey? Find(string name) => all.GetValueOrDefault(name.Split('.')[0]) is { } key ? key with { Name = name } : null;
+    internal static DockerKey? Find(string name) =>
+        (all.GetValueOrDefault(name) ?? all.GetValueOrDefault(name.Split('.')[0])) is { } key ? key with { Name = name } : null;
+
+    private static bool Always(FileValue value) => true;
+
+    /// <summary>Whether an option of a network keeps packets from going where they would go without it, or from being read.</summary>
+    private static bool Restricts(FileMember option) => option.Key[(option.Key.LastIndexOf('.') + 1)..] switch
+    {
+        "encrypted" or "internal" => true,
+        "enable_icc" or "enable_ip_masquerade" => option.Value.Text is not ("1" or "t" or "T" or "true" or "True" or "TRUE"),
+        "host_binding_ipv4" => option.Value.Text != "0.0.0.0",
+        "gateway_mode_ipv4" => option.Value.Text is "isolated" or "routed",
+        "inhibit_ipv4" => option.Value.Text != "false",
+        _ => false,
+    };
 }

@@ -83,7 +83,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
             var value = member.Value;
             if (value.Kind == JsonTokenType.Null || key.IsDefault(value))
                 return;
-            if (key.Promises)
+            if (key.Promises?.Invoke(value) == true)
                 Refuse(member, key.Name, key.Reason);
             else
                 Unused.Add($"{file}:{member.Place}: {key.Name} has no effect: {key.Reason}");

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Daemon.Backups;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Shared.Http;
@@ -76,7 +77,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
         if (Path.IsPathRooted(options.DataRoot)
             && Path.TrimEndingDirectorySeparator(options.DataRoot) == Path.TrimEndingDirectorySeparator(options.ExecRoot))
             Add("--exec-root", "must not be the data root, because its contents are lost at a reboot");
-        if (options.Hosts.Count == 0 && Path.Combine(options.ExecRoot, "orch.sock").Length > LongestSocketPath)
+        if (options.Hosts.Count == 0 && Path.Combine(options.ExecRoot, DaemonOptions.SocketName).Length > LongestSocketPath)
             Add("--exec-root", $"is too long: a socket's path has at most {LongestSocketPath} bytes");
     }
 
@@ -91,6 +92,9 @@ internal sealed class OptionsCheck(DaemonOptions options)
         else if (twice.Count == 0)
             Add("--log-opt", LogOptions.Check(options.LogDriver, options.DefaultLog.Config));
         Add("--dns", options.Defaults.Dns.Where(d => !AddressText.TryRead(d, out _)).Select(d => $"'{d}' is not an IP address"));
+        if (options.Ip is { Length: > 0 } ip
+            && !(AddressText.TryRead(ip, out var address) && address.AddressFamily == AddressFamily.InterNetwork))
+            Add("--ip", $"'{ip}' is not an IPv4 address");
         var malformed = options.DefaultUlimits.Where(l => UlimitValidation.Parse(l) is null).ToList();
         Add("--default-ulimit", malformed.Select(UlimitValidation.Malformed));
         if (malformed.Count == 0)

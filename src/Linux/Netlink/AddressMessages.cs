@@ -12,6 +12,7 @@ public static class AddressMessages
     public const ushort GetRoute = 26;
     public const ushort NewRule = 32;
 
+    private const ushort DeleteAddressType = 21;
     private const ushort DeleteRouteType = 25;
     private const ushort DeleteRuleType = 33;
     private const ushort GetRule = 34;
@@ -48,6 +49,18 @@ public static class AddressMessages
         batch.Attribute(IfaAddress, address);
         if (broadcast is not null)
             batch.Attribute(IfaBroadcast, broadcast);
+        batch.End();
+    }
+
+    public static void DeleteAddress(this NetlinkBatch batch, AddressInfo address)
+    {
+        batch.Begin($"delete address {address.Address}/{address.PrefixLength}", DeleteAddressType, NetlinkFlags.Request);
+        batch.UInt8((byte)AddressFamily.InterNetwork);
+        batch.UInt8((byte)address.PrefixLength);
+        batch.UInt8(0);
+        batch.UInt8(0);
+        batch.UInt32((uint)address.Link);
+        batch.Attribute(IfaLocal, address.Address);
         batch.End();
     }
 

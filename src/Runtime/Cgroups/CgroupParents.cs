@@ -8,6 +8,8 @@ namespace Orchestrator.Runtime.Cgroups;
 /// </summary>
 public static class CgroupParents
 {
+    /// <summary>The extended attribute of the parents that orch has created. Others belong to the operator, and may have limits.</summary>
+    private const string OwnMark = "trusted.orch";
 
     /// <summary>
     /// Creates a v1 group and those above it. No process can join a group with an empty cpuset, so a new group gets its parent's cpuset and
@@ -19,7 +21,7 @@ public static class CgroupParents
             return;
         var parent = Path.GetDirectoryName(directory)!;
         MakeLegacy(parent);
-        if (KernelFile.MakeDirectory(directory) && File.Exists($"{directory}/cpuset.cpus"))
+        if (Create(directory) && File.Exists($"{directory}/cpuset.cpus"))
             KernelFile.Write($"{directory}/cgroup.clone_children", "1");
         FillCpuset(directory);
     }
@@ -51,7 +53,7 @@ public static class CgroupParents
             path.Push(at);
         foreach (var at in path)
         {
-            KernelFile.MakeDirectory(at);
+            Create(at);
             HandDown(at, controllers);
         }
     }
@@ -87,12 +89,43 @@ public static class CgroupParents
     }
 
     /// <summary>
-    /// Removes an empty group, and then those above it that have become empty. The root of a hierarchy and groups in use stay.
+    /// Removes an empty group, and then those above it that have become empty. Groups in use and groups that others have created stay.
     /// </summary>
     public static void RemoveEmpty(string directory)
     {
-        for (var at = directory; KernelFile.TryRemoveDirectory(at, out _); at = Path.GetDirectoryName(at)!)
+        for (var at = directory; MayRemove(at) && KernelFile.TryRemoveDirectory(at, out _); at = Path.GetDirectoryName(at)!)
         {
+        }
+    }
+
+    /// <summary>True if the group did not exist.</summary>
+    private static bool Create(string directory)
+    {
+        if (!KernelFile.MakeDirectory(directory))
+            return false;
+        try
+        {
+            ExtendedAttributes.Set(directory, OwnMark, "1"u8);
+        }
+        catch (LinuxException refused) when (refused.Errno is Errno.EOPNOTSUPP or Errno.EPERM or Errno.ENOENT)
+        {
+            // In a user namespace the group gets no mark, and stays when it is empty.
+        }
+
+        return true;
+    }
+
+    /// <summary>An instance's group is known by its name, because releases before 0.11 set no mark.</summary>
+    private static bool MayRemove(string directory)
+    {
+        try
+        {
+            return (Path.GetFileName(directory) is ['o', 'r', 'c', 'h', '-', .. { Length: 6 } id] && id.All(char.IsAsciiHexDigitLower))
+                || ExtendedAttributes.Get(directory, OwnMark) is not null;
+        }
+        catch (LinuxException gone) when (gone.Errno == Errno.ENOENT)
+        {
+            return true; // the groups above it may be left
         }
     }
 

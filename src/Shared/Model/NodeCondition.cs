@@ -25,6 +25,9 @@ public static class ConditionTypes
     /// <summary>A link, route or packet rule of the node's networks is wrong, and its repair fails.</summary>
     public const string NetworkBroken = "NetworkBroken";
 
+    /// <summary>A container has mounted the socket of an earlier daemon, and the mount could not be replaced.</summary>
+    public const string SocketLost = "SocketLost";
+
     /// <summary>Another program holds a published port.</summary>
     public const string PortConflict = "PortConflict";
 

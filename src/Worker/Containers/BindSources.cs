@@ -9,14 +9,15 @@ internal static class BindSources
     /// <summary>
     /// Creates missing sources of <c>Binds</c> as directories. A missing source of <c>Mounts</c> is an error, with Docker's message.
     /// </summary>
-    internal static void Check(HostConfig host)
+    internal static void Check(HostConfig host, DockerSocket docker)
     {
         var problems = new List<Problem>();
         foreach (var source in MountPlan.Of(host, []).Sources)
         {
-            if (Path.Exists(source.Path))
+            if (Path.Exists(docker.Resolve(source.Path)))
                 continue;
-            if (source.Create)
+            // A directory at the path of its socket would keep Docker from starting.
+            if (source.Create && !DockerSocket.IsNamedBy(source.Path))
                 Directory.CreateDirectory(source.Path);
             else
                 problems.Add(

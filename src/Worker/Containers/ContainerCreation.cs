@@ -42,7 +42,7 @@ internal sealed class ContainerCreation(ContainerServices services, ContainerInd
             EndpointPlan.NamesOf(name ?? "", id, config.Hostname), networks, problems);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
-        BindSources.Check(host);
+        BindSources.Check(host, services.DockerSocket);
         BlockDevices.Find(host);
         var warnings = new List<string>(endpoints.Warnings);
         host = LimitPlan.Adapt(services.Facts.Defaults.Fill(host), services.Facts.Limits, warnings);

@@ -30,6 +30,10 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
     /// <summary>Shared memory that other containers may join.</summary>
     internal string Shm => Path.Combine(Root, "shm");
 
+    /// <summary>Whether the directory is neither a container nor the leftover of one: it is Docker's, or the operator's.</summary>
+    internal bool IsForeign => !Path.Exists(File(ConfigName))
+        && (id.Length != 64 || !id.All(char.IsAsciiHexDigitLower) || Path.Exists(File("config.v2.json")));
+
     internal string File(string name) => Path.Combine(Root, name);
 
     internal void Create()

@@ -19,7 +19,11 @@ internal sealed class ContainerRecovery(ContainerServices services)
         var known = (await services.Runtime.ListAsync(stop))
             .Where(r => !r.Id.StartsWith(PluginPlace.ProgramPrefix, StringComparison.Ordinal))
             .ToDictionary(r => r.Id, StringComparer.Ordinal);
-        FoundContainer[] found = [.. Directory.EnumerateDirectories(services.Root).Select(d => Read(Path.GetFileName(d)))];
+        FoundContainer[] found =
+        [
+            .. Directory.EnumerateDirectories(services.Root).Select(d => Path.GetFileName(d))
+                .Where(id => !new ContainerDirectory(services.Root, id).IsForeign).Select(Read),
+        ];
         var damaged = found.Where(f => f.Damage is not null).ToDictionary(f => f.Id, f => f.Damage!, StringComparer.Ordinal);
         var plan = RecoveryPlan.Of(found, known, services.Time.GetUtcNow());
         services.Volumes.Recover(

@@ -31,6 +31,9 @@ public sealed record ContainerServices
     /// </summary>
     public required string MemoryRoot { get; init; }
 
+    /// <summary>Decides what a bind of Docker's socket mounts.</summary>
+    public DockerSocket DockerSocket { get; init; } = new(null);
+
     /// <summary>Receives records that cannot be read.</summary>
     public required SetAside Unreadable { get; init; }
 

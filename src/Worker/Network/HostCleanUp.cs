@@ -52,6 +52,7 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
             work.Remove($"namespace {path}", () => Namespaces.Unpin(path));
         foreach (var link in OwnLinks())
             work.Remove($"link {link}", () => kernel.Bridges.DeleteLink(link));
+        work.Remove("settings of existing bridges", kernel.Backup.RestoreBridges);
         // Another program may rely on forwarding by now, so it is switched off only if no other bridge exists.
         if (!kernel.Bridges.Links().Any(link => link.Kind == "bridge" && !kernel.Names.IsOwn(link.Name, link.Alias)))
             work.Remove("forwarding", () => BridgeKernel.DisableForwarding(wasSwitchedOn));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
@@ -51,6 +52,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly SandboxSockets sockets = new();
     private readonly WarmNamespaces warm;
     private readonly bool keepsRecords;
+    private readonly IPAddress? hostAddress;
 
     private HostNetworks(NetworkOptions options, HostKernel kernel, IShimCaller shim, TimeProvider time, ILogger<HostNetworks> log)
     {
@@ -58,6 +60,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         this.log = log;
         this.time = time;
         keepsRecords = options.KeepsRecords;
+        hostAddress = options.HostAddress;
         store = new NetworkStore(Path.Combine(options.DataRoot, "network"), new SetAside(SetAside.FolderOf(options.DataRoot), log));
         dns = new DnsShimClient(shim);
         lost = new LostConnections(kernel.Thread, ForgetUnanswered, time, log);
@@ -157,7 +160,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public async Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop)
     {
         await kernel.Thread.RunAsync(() => addresses.Use(table));
-        return await publishing.PublishAsync(table, stop);
+        return await publishing.PublishAsync(table.WithDefaultAddress(hostAddress), stop);
     }
 
     public Task<IReadOnlyList<PortInUse>> FindPortsInUseAsync(ImmutableArray<PortRequest> wanted, CancellationToken stop)
@@ -327,7 +330,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         var file = store.LoadNetworks();
         kernel.Tunnels.Table = store.LoadTunnels() ?? TunnelTable.None;
         sandboxes.Recover(live, work);
-        if (store.LoadServices() is { } services)
+        if (store.LoadServices()?.WithDefaultAddress(hostAddress) is { } services)
         {
             work.Adopt("services' ports and names", () =>
             {

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Plan;
@@ -33,6 +34,9 @@ internal sealed record NetworkOptions
 
     /// <summary>The ranges from which networks without a subnet get one; empty: Docker's default ranges.</summary>
     public IReadOnlyList<SubnetRange> Pools { get; init; } = [];
+
+    /// <summary>The host's address for the ports of services that name none; null: every address.</summary>
+    public IPAddress? HostAddress { get; init; }
 
     /// <summary>The host's plugins, of which some are drivers of networks.</summary>
     public PluginHost Plugins { get; init; } = PluginHost.None;

@@ -89,6 +89,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         kernel.Bridges.DeleteBridge(existing.Bridge);
         if (existing.Network.Bridge.Name is not null)
         {
+            kernel.Backup.RestoreBridge(existing.Bridge);
             // The accepted name may soon belong to another program's bridge.
             kernel.Bridges.WithdrawFromForeignRules();
             kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
@@ -153,6 +154,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
 
         var bridge = BridgeOf(network);
         var mtu = MtuOf(network);
+        kernel.Backup.SaveBridge(network);
         var index = kernel.Bridges.EnsureBridge(bridge, network, mtu);
         var pool = state.Networks.TryGetValue(network.Id, out var before) ? before.Pool : new AddressPool(network.Subnets.AsSpan());
         var first = state.Bridges.Count == 0;
@@ -180,6 +182,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
 
         var bridge = BridgeOf(network);
         var mtu = MtuOf(network);
+        kernel.Backup.SaveBridge(network);
         state.Networks[network.Id] = new NetworkState(network, bridge, kernel.Bridges.EnsureBridge(bridge, network, mtu), mtu, pool);
         EnableForwarding();
     }

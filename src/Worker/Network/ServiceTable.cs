@@ -19,6 +19,10 @@ public sealed record ServiceTable
 
     /// <summary>Missing in files from before virtual addresses existed.</summary>
     public ImmutableArray<VirtualAddress> VirtualAddresses { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <param name="address">The address of the ports that name none; null: every address of the host.</param>
+    internal ServiceTable WithDefaultAddress(IPAddress? address) =>
+        address is null ? this : this with { Ports = [.. Ports.Select(port => port with { HostIp = port.HostIp ?? address })] };
 }
 
 /// <summary>A service's port, balanced over its backends; without a backend connections are refused.</summary>

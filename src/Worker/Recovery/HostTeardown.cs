@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Shim;
@@ -28,14 +29,22 @@ public static partial class HostTeardown
         // The shim's own process is in one of these groups, and removing the networks needs it. So the groups go after the shim has ended.
         if (runtime is not null)
             failed.AddRange(await groups.RemoveAsync(stop));
-        foreach (var point in Mounts.Below(Path.GetFullPath(execRoot)).Concat(Mounts.Below(Path.GetFullPath(dataRoot))))
-        {
-            // The operator may have mounted the roots themselves; those mounts stay.
-            if (point != Path.GetFullPath(execRoot) && point != Path.GetFullPath(dataRoot))
-                await TryAsync(point, () => Unmount(point), failed);
-        }
-
+        foreach (var point in OwnMounts.List(dataRoot, execRoot))
+            await TryAsync(point, () => Unmount(point), failed);
         return failed;
+    }
+
+    /// <summary>Whether the shim of the exec root has containers of an instance with another data root.</summary>
+    public static bool HasContainersOfOthers(string dataRoot, string execRoot)
+    {
+        var folder = ShimPlace.ContainersPath(execRoot);
+        // All containers of a shim are of one instance, and the path of each one's cgroup has the instance's id.
+        return Directory.Exists(folder)
+            && Directory.EnumerateDirectories(folder).Select(own => new ContainerNotes(own)).FirstOrDefault(Runs)?.Launch is { } launch
+            && !launch.CgroupsPath.Contains($"/orch-{InstanceId.Of(dataRoot)}/", StringComparison.Ordinal);
+
+        static bool Runs(ContainerNotes notes) =>
+            notes.Started is { } started && ProcessStat.Read(started.Pid)?.StartTime == started.StartTime;
     }
 
     private static async Task DeleteAllAsync(IRuntime runtime, CancellationToken stop)

@@ -25,30 +25,25 @@ internal static class VolumeDevice
     }
 
     /// <summary>
-    /// Fills an empty device with all that <paramref name="fill"/> creates. If that fails, the device stays empty. A device that the user
-    /// has given to somebody keeps its owner and mode: it is often a directory of the host that others use too.
+    /// Fills an empty device with all that <paramref name="fill"/> creates. The copy is made in a folder of its own and then moved, so a
+    /// failure deletes nothing that other hosts or programs have written to the device meanwhile. A device that the user has given to
+    /// somebody keeps its owner and mode: it is often a directory of the host that others use too.
     /// </summary>
     internal static void Fill(string data, Func<string, bool> fill)
     {
-        var own = FileOps.Status(data) is { } status && (status.Uid, status.Gid) != (0, 0) ? status : (FileStatus?)null;
+        var copy = Directory.CreateDirectory(Path.Combine(data, $".orch-copy-{Guid.NewGuid():N}")).FullName;
         try
         {
-            fill(data);
-            if (own is { } kept)
-            {
-                using var folder = FileOps.OpenDirectory(data);
-                FileOps.ChangeOwner(folder, ".", kept.Uid, kept.Gid);
-                FileOps.ChangeMode(folder, ".", kept.Permissions);
-            }
+            if (!fill(copy))
+                return;
+            var status = FileOps.Status(copy);
+            VolumeFolder.MoveMissing(copy, data);
+            if (FileOps.Status(data) is { Uid: 0, Gid: 0 } && status is { } image)
+                VolumeFolder.CopyAttributes(copy, image, data);
         }
-        catch
+        finally
         {
-            // The device was empty. Next time, a partial copy would be taken for a complete one, so it is removed.
-            using var folder = FileOps.OpenDirectory(data);
-            foreach (var name in FileTree.Names(folder))
-                FileTree.Delete(folder, name);
-
-            throw;
+            FileTree.Delete(copy);
         }
     }
 

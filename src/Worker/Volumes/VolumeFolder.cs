@@ -150,26 +150,30 @@ internal sealed class VolumeFolder(string root, string name)
             FileTree.Delete(Filling);
         if (FileOps.Status(Filled) is not { } status)
             return;
-        using (var data = FileOps.OpenDirectory(Data))
+        MoveMissing(Filled, Data);
+        CopyAttributes(Filled, status, Data);
+        FileTree.Delete(Filled);
+    }
+
+    /// <summary>Moves the entries of a directory that the other one does not have.</summary>
+    internal static void MoveMissing(string from, string to)
+    {
+        foreach (var entry in FileTree.Names(from).Where(entry => FileOps.Status(Path.Combine(to, entry)) is null))
+            FileOps.Rename(Path.Combine(from, entry), Path.Combine(to, entry));
+    }
+
+    /// <summary>Gives a directory the owner, mode, extended attributes and time of another.</summary>
+    internal static void CopyAttributes(string from, FileStatus status, string to)
+    {
+        using var folder = FileOps.OpenDirectory(to);
+        FileOps.ChangeOwner(folder, ".", status.Uid, status.Gid);
+        FileOps.ChangeMode(folder, ".", status.Permissions);
+        foreach (var attribute in ExtendedAttributes.List(from))
         {
-            foreach (var entry in FileTree.Names(Filled))
-            {
-                var to = Path.Combine(Data, entry);
-                if (FileOps.Status(to) is null)
-                    FileOps.Rename(Path.Combine(Filled, entry), to);
-            }
-
-            FileOps.ChangeOwner(data, ".", status.Uid, status.Gid);
-            FileOps.ChangeMode(data, ".", status.Permissions);
-            foreach (var attribute in ExtendedAttributes.List(Filled))
-            {
-                if (ExtendedAttributes.Get(Filled, attribute) is { } value)
-                    ExtendedAttributes.Set(Data, attribute, value);
-            }
-
-            FileOps.ChangeTime(data, ".", status.ModifiedSeconds, status.ModifiedNanoseconds);
+            if (ExtendedAttributes.Get(from, attribute) is { } value)
+                ExtendedAttributes.Set(to, attribute, value);
         }
 
-        FileTree.Delete(Filled);
+        FileOps.ChangeTime(folder, ".", status.ModifiedSeconds, status.ModifiedNanoseconds);
     }
 }

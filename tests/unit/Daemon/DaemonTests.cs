@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Daemon;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Shared.Http;
@@ -74,44 +73,6 @@ public sealed class DaemonTests
         Assert.Equal(997u, ApiSocket.GroupId(groups, "orch"));
         Assert.Equal(1234u, ApiSocket.GroupId(groups, "1234"));
         Assert.Null(ApiSocket.GroupId(groups, "wheel"));
-    }
-
-    [Fact]
-    public async Task A_file_that_is_not_a_socket_is_never_removed()
-    {
-        var path = Path.GetTempFileName();
-        try
-        {
-            await Assert.ThrowsAsync<DaemonException>(() => ApiSocket.ClearAsync(path, CancellationToken.None));
-            Assert.True(File.Exists(path));
-        }
-        finally
-        {
-            File.Delete(path);
-        }
-    }
-
-    [Fact]
-    public async Task A_stale_socket_makes_way_and_a_live_one_does_not()
-    {
-        var path = Path.Combine(Path.GetTempPath(), $"orch-{Guid.NewGuid():N}.sock");
-        try
-        {
-            using (var live = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
-            {
-                live.Bind(new UnixDomainSocketEndPoint(path));
-                live.Listen();
-                var refused = await Assert.ThrowsAsync<DaemonException>(() => ApiSocket.ClearAsync(path, CancellationToken.None));
-                Assert.Contains("another daemon answers on", refused.Message, StringComparison.Ordinal);
-            }
-
-            await ApiSocket.ClearAsync(path, CancellationToken.None);
-            Assert.False(File.Exists(path));
-        }
-        finally
-        {
-            File.Delete(path);
-        }
     }
 
     [Fact]

@@ -109,7 +109,7 @@ internal static class DemoCommand
                 HttpMethod.Post, "/swarm/init", new SwarmInitRequest { ListenAddr = "0.0.0.0:2377" }, stop);
         }
         await LoadBaseAsync(call, stop);
-        var path = await DemoFiles.WriteAsync(Path.Combine(DemoHost.ExecRoot, "example"), stop);
+        var path = await DemoFiles.WriteAsync(DemoHost.Example, stop);
         var at = new Shell
         {
             Out = shell.Out,

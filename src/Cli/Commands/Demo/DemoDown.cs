@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Daemon.Offline;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Demo;
@@ -28,21 +29,14 @@ internal static class DemoDown
 
     internal static async Task<int> RunAsync(Invocation call, CancellationToken stop)
     {
+        var teardown = new InstanceTeardown(DemoHost.Roots, TeardownExtent.Everything);
+        TeardownCommand.Check(teardown);
         if (await DemoHost.AnswersAsync(call.Client, stop))
             await LeaveAsync(call, stop);
         await new DemoHost(call.Shell.Time).StopAsync(stop);
-        var left = await TeardownCommand.ClearAsync(DemoHost.DataRoot, DemoHost.ExecRoot, stop);
-        foreach (var what in left)
-            await call.Shell.Error.WriteLineAsync($"could not be removed: {what}");
-        if (left.Count > 0)
-            return 1;
-        foreach (var root in (string[])[DemoHost.ExecRoot, DemoHost.DataRoot])
-        {
-            if (Directory.Exists(root))
-                FileTree.Delete(root);
-        }
-        await call.Shell.Out.WriteLineAsync("Removed the demo.");
-        return 0;
+        foreach (var file in ((string[])[DemoHost.Example, DemoHost.LogFile]).Where(Path.Exists))
+            FileTree.Delete(file);
+        return await TeardownCommand.RunAsync(call.Shell, teardown, "Removed the demo.", stop);
     }
 
     /// <summary>

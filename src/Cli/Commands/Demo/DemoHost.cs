@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Cli.Client;
+using Orchestrator.Daemon.Roots;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Demo;
@@ -15,8 +16,13 @@ internal sealed class DemoHost(TimeProvider time)
     internal const string Socket = ExecRoot + "/orch.sock";
     internal const string LogFile = DataRoot + "/daemon.log";
 
+    /// <summary>The folder with the stack's files.</summary>
+    internal const string Example = ExecRoot + "/example";
+
     private const string PidFile = ExecRoot + "/orch.pid";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    internal static InstanceRoots Roots => new(DataRoot, ExecRoot);
 
     internal static bool LeftAnything => Directory.Exists(DataRoot) || Directory.Exists(ExecRoot);
 
@@ -38,8 +44,9 @@ internal sealed class DemoHost(TimeProvider time)
     /// <summary>Starts the daemon in a session of its own, so that a Ctrl-C here does not reach it, and waits until it answers.</summary>
     internal async Task StartAsync(EngineClient client, CancellationToken stop)
     {
+        if (Roots.Check() is [var problem, ..])
+            throw new CommandException($"the demo cannot start: {problem}");
         Directory.CreateDirectory(DataRoot);
-        Directory.CreateDirectory(ExecRoot);
         var self = Environment.ProcessPath ?? throw new CommandException("the path of the running program is unknown");
         string[] program = Path.GetFileNameWithoutExtension(self) == "dotnet"
             ? [self, Path.Combine(AppContext.BaseDirectory, "orch.dll")]

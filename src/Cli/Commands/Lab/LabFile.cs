@@ -55,6 +55,7 @@ internal sealed class LabFile : IDisposable
 
     private static async Task<FileStream> HoldAsync(LabPlace place, TimeProvider time, CancellationToken stop)
     {
+        LabFolder.RefuseForeign(place);
         Directory.CreateDirectory(place.Root);
         try
         {

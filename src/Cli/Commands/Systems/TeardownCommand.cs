@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Daemon;
 using Orchestrator.Daemon.Offline;
-using Orchestrator.Linux;
+using Orchestrator.Daemon.Roots;
+using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -17,84 +18,71 @@ internal static class TeardownCommand
 
     private static Command Create(Shell shell)
     {
-        var dataRoot = Flags.Text("--data-root", $"Data root of the instance (default {DaemonOptions.DefaultDataRoot})", "path");
-        var execRoot = Flags.Text("--exec-root", $"Exec root of the instance (default {DaemonOptions.DefaultExecRoot})", "path");
+        var dataRoot = Flags.Text(
+            "--data-root", $"Data root of the instance (default: as in daemon.json, or {DaemonOptions.DefaultDataRoot})", "path");
+        var execRoot = Flags.Text(
+            "--exec-root", $"Exec root of the instance (default: as in daemon.json, or {DaemonOptions.DefaultExecRoot})", "path");
         var keep = Flags.Switch("--keep-data",
             "Stop the containers and remove what would not survive a reboot, but keep the data root: the next daemon continues with it");
         var yes = Flags.Switch("--yes", "Confirm the removal, which cannot be undone", "-y");
         return new Command("teardown", "Remove orch from this host: containers, networks, mounts, cgroups and files").Does(
-            shell, [dataRoot, execRoot, keep, yes], (call, stop) => RunAsync(
-                call,
-                Path.GetFullPath(call.Get(dataRoot) ?? DaemonOptions.DefaultDataRoot, shell.Folder),
-                Path.GetFullPath(call.Get(execRoot) ?? DaemonOptions.DefaultExecRoot, shell.Folder),
-                call.Get(keep) ? Extent.KernelOnly : Extent.Everything,
-                call.Get(yes),
-                stop));
-    }
-
-    private enum Extent
-    {
-        Everything,
-
-        /// <summary>Processes, networks, mounts and cgroups, but no data.</summary>
-        KernelOnly,
-    }
-
-    private static async Task<int> RunAsync(
-        Invocation call, string dataRoot, string execRoot, Extent extent, bool yes, CancellationToken stop)
-    {
-        if (!Environment.IsPrivilegedProcess)
-            throw new CommandException("the teardown needs root: sudo orch system teardown");
-        string[] roots = [.. new[] { execRoot, dataRoot }.Where(Directory.Exists)];
-        if (roots.Length == 0)
+            shell, [dataRoot, execRoot, keep, yes], (call, stop) =>
         {
-            await call.Shell.Out.WriteLineAsync($"Nothing to remove: neither {dataRoot} nor {execRoot} exists.");
+            if (!Environment.IsPrivilegedProcess)
+                throw new CommandException("the teardown needs root: sudo orch system teardown");
+            var configured = new DaemonStartup().ReadRoots();
+            var exec = Path.GetFullPath(call.Get(execRoot) ?? configured.ExecRoot, shell.Folder);
+            // The unit stops the containers this way at a shutdown, also for a daemon that got its data root by a flag.
+            var data = call.Get(dataRoot) ?? (call.Get(keep) ? InstanceRoots.FindDataRoot(exec) : null) ?? configured.DataRoot;
+            return RunAsync(shell, new InstanceRoots(Path.GetFullPath(data, shell.Folder), exec),
+                call.Get(keep) ? TeardownExtent.KeepData : TeardownExtent.Everything, call.Get(yes), stop);
+        });
+    }
+
+    private static async Task<int> RunAsync(Shell shell, InstanceRoots roots, TeardownExtent extent, bool yes, CancellationToken stop)
+    {
+        string[] existing = [.. new[] { roots.Exec, roots.Data }.Where(Directory.Exists)];
+        if (existing.Length == 0)
+        {
+            await shell.Out.WriteLineAsync($"Nothing to remove: neither {roots.Data} nor {roots.Exec} exists.");
             return 0;
         }
-        foreach (var root in roots)
-            OursOrEmpty(root, root == dataRoot ? ["daemon.lock"] : ["shim.log", "orch.pid"]);
-        if (!yes)
-            throw new CommandException($"this {(extent == Extent.Everything ? $"removes every container, network and image of the instance, and {string.Join(" and ", roots)}" : "stops every container of the instance")}: confirm it with --yes");
 
-        var left = await RefusableAsync(extent == Extent.Everything
-            ? InstanceTeardown.RunAsync(dataRoot, execRoot, stop)
-            : InstanceTeardown.SuspendAsync(dataRoot, execRoot, stop));
-        foreach (var what in left)
-            await call.Shell.Error.WriteLineAsync($"could not be removed: {what}");
-        if (left.Count > 0)
-            return 1;
-        FileTree.Delete(execRoot);
-        if (extent == Extent.Everything)
-            FileTree.Delete(dataRoot);
-        await call.Shell.Out.WriteLineAsync(
-            extent == Extent.Everything ? $"Removed {dataRoot} and {execRoot}." : $"Stopped the containers. The data stays in {dataRoot}.");
-        return 0;
+        var teardown = new InstanceTeardown(roots, extent);
+        Check(teardown);
+        var (effect, done) = extent == TeardownExtent.Everything
+            ? ($"removes every container, network and image of the instance, and {string.Join(" and ", existing)}",
+                $"Removed {roots.Data} and {roots.Exec}.")
+            : ("stops every container of the instance", $"Stopped the containers. The data stays in {roots.Data}.");
+        return yes ? await RunAsync(shell, teardown, done, stop) : throw new CommandException($"this {effect}: confirm it with --yes");
     }
 
-    internal static Task<IReadOnlyList<string>> ClearAsync(string dataRoot, string execRoot, CancellationToken stop) =>
-        RefusableAsync(InstanceTeardown.RunAsync(dataRoot, execRoot, stop));
-
-    private static async Task<IReadOnlyList<string>> RefusableAsync(Task<IReadOnlyList<string>> teardown)
+    /// <exception cref="CommandException">A root is not the instance's.</exception>
+    internal static void Check(InstanceTeardown teardown)
     {
+        if (teardown.Check() is { Count: > 0 } problems)
+            throw new CommandException($"nothing was removed: {string.Join("; ", problems)}");
+    }
+
+    /// <summary>Runs the teardown, prints its result and returns the exit code.</summary>
+    /// <param name="done">The sentence for a teardown that leaves nothing.</param>
+    internal static async Task<int> RunAsync(Shell shell, InstanceTeardown teardown, string done, CancellationToken stop)
+    {
+        TeardownResult result;
         try
         {
-            return await teardown;
+            result = await teardown.RunAsync(stop);
         }
         catch (DaemonException e)
         {
             throw new CommandException($"nothing was removed: {e.Message}");
         }
-    }
 
-    /// <summary>Refuses folders that orch did not create, so that a mistyped path does no harm.</summary>
-    private static void OursOrEmpty(string root, params ReadOnlySpan<string> marks)
-    {
-        foreach (var mark in marks)
-        {
-            if (File.Exists(Path.Combine(root, mark)))
-                return;
-        }
-        if (Directory.EnumerateFileSystemEntries(root).Any())
-            throw new CommandException($"{root} is not a data root or exec root of orch: it contains no {marks[0]}; nothing was removed");
+        foreach (var what in result.Failed)
+            await shell.Error.WriteLineAsync($"could not be removed: {what}");
+        if (result.Failed.Count > 0)
+            return 1;
+        await shell.Out.WriteLineAsync(result.Kept.Count == 0 ? done : $"Removed the files of orch. {string.Join(". ", result.Kept)}.");
+        return 0;
     }
 }

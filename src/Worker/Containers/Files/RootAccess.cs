@@ -95,7 +95,8 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
         {
             Destination = f.Target, Source = recorded.Directory.File(f.Name), Type = "bind", Options = ["bind", "rw"],
         });
-        var binds = MountPlan.Of(container.HostConfig, []).Mounts.Where(m => m.Type == "bind").Concat(own).ToList();
+        var binds = services.DockerSocket.Resolve(MountPlan.Of(container.HostConfig, []).Mounts).Where(m => m.Type == "bind").Concat(own)
+            .ToList();
         return [.. binds.Concat(generated.Where(g => !binds.Exists(b => b.Destination == g.Destination)))
             .OrderBy(m => m.Destination.Count(c => c == '/'))];
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Spec;
@@ -6,6 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Containers.Payloads;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Unpack;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Containers.Life;
@@ -63,7 +65,7 @@ internal sealed class ContainerLaunch(
     {
         var (container, directory) = (recorded.Container, recorded.Directory);
         var (host, modes) = (container.HostConfig, NamespaceModes.Of(container.HostConfig));
-        BindSources.Check(host);
+        BindSources.Check(host, services.DockerSocket);
         if (LinkPlan.Obstacle(container, find) is { } obstacle)
             throw new InvalidContainerException("HostConfig.Links", obstacle);
         WriteFiles(container, sandbox);
@@ -93,7 +95,7 @@ internal sealed class ContainerLaunch(
         return new LaunchRequest
         {
             Id = container.Id,
-            Spec = spec,
+            Spec = WithDockerSocket(spec, layers),
             Root = new OverlayRoot
             {
                 LowerLayers = layers.LowerDirs is []
@@ -109,6 +111,18 @@ internal sealed class ContainerLaunch(
             Console = ConsoleSizes.Of(host.ConsoleSize),
             SeccompUnconfined = SecurityPlan.AllowsAllCalls(host),
         };
+    }
+
+    private OciSpec WithDockerSocket(OciSpec spec, LayerStack layers)
+    {
+        var targets = spec.Mounts.Where(m => m.Source is { } source && DockerSocket.IsNamedBy(source)).Select(m => m.Destination).ToList();
+        if (targets.Count == 0)
+            return spec;
+        // Releases before 0.11 mounted a directory there on a host without Docker. A socket cannot be mounted on its mount point.
+        var files = new LayeredView([recorded.Directory.Upper, .. layers.LowerDirs]);
+        MountPlaces.Remove(recorded.Directory.Upper, layers.LowerDirs,
+            [.. targets.Where(target => files.Find(target)?.Status.Kind == FileKind.Directory).Select(files.Resolve)]);
+        return spec with { Mounts = services.DockerSocket.Resolve(spec.Mounts) };
     }
 
     private UserPlan User(StoredContainer container, LayerStack layers) =>

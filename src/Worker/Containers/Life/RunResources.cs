@@ -124,6 +124,8 @@ internal sealed class RunResources(
         var (container, host) = (recorded.Container, recorded.Container.HostConfig);
         var asked = ContainerNetworks.Asked(host, container.Networking, container.LeftMode);
         var known = await ContainerNetworks.FindAsync(services, container.Config, asked, recorded.State.Attached, CancellationToken.None);
+        if (services.Facts.Defaults.HostAddress is { } address)
+            known = [.. known.Select(n => n with { Bridge = n.Bridge with { HostAddress = n.Bridge.HostAddress ?? address } })];
         var plan = EndpointPlan.Of(container, known, problems);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);

@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Containers.Plan;
@@ -14,6 +15,9 @@ public sealed record ContainerDefaults
 
     /// <summary>Whether set-uid programs and file capabilities give no privileges.</summary>
     public bool NoNewPrivileges { get; init; }
+
+    /// <summary>The host's address for published ports if neither they nor their network name one; null: every address.</summary>
+    public IPAddress? HostAddress { get; init; }
 
     internal HostConfig Fill(HostConfig host) => host with
     {

@@ -61,7 +61,7 @@ internal readonly record struct LinkNames(string InstanceId)
 
     /// <summary>Whether any instance on the host has made the link.</summary>
     internal static bool IsOfAny(string link, string alias) =>
-        link.StartsWith(Common, StringComparison.Ordinal) || alias.StartsWith(CommonAlias, StringComparison.Ordinal);
+        HasInstancePrefix(link) || alias.StartsWith(CommonAlias, StringComparison.Ordinal);
 
     /// <summary>The host's end of a container's n-th interface.</summary>
     internal string Veth(string sandboxId, int index) => VethPrefix + Digest($"{sandboxId}/{index}")[..6];
@@ -81,7 +81,11 @@ internal readonly record struct LinkNames(string InstanceId)
     internal static IPAddress AddressOf(PhysicalAddress mac) => new(mac.GetAddressBytes().AsSpan(2));
 
     private static bool IsOf(string link, char kind) =>
-        link.Length == 15 && link.StartsWith(Common, StringComparison.Ordinal) && link[PrefixLength] == kind;
+        link.Length == 15 && HasInstancePrefix(link) && link[PrefixLength] == kind;
+
+    /// <summary><see cref="Common"/> alone is not enough: <c>orange0</c> is a link of somebody else.</summary>
+    private static bool HasInstancePrefix(string link) => link.Length > PrefixLength
+        && link.StartsWith(Common, StringComparison.Ordinal) && link[Common.Length..PrefixLength].All(char.IsAsciiHexDigitLower);
 
     private static string Digest(string text)
     {

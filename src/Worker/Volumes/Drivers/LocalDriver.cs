@@ -17,7 +17,11 @@ internal sealed class LocalDriver : IVolumeDriver
         // Unmount first: deleting through a mount would delete the files on the volume's device.
         VolumeException.Guard($"remove volume {entry.Volume!.Name}", () =>
         {
-            VolumeDevice.Unmount(entry.Folder.Data);
+            if (DeviceMountPlan.Of(entry.Volume.Options) is not null)
+                VolumeDevice.Unmount(entry.Folder.Data);
+            if (Mounts.Below(entry.Folder.Data) is [var point, ..])
+                throw new VolumeException(
+                    VolumeFault.Conflict, $"remove {entry.Volume.Name}: orch did not mount {point}: unmount it first");
             entry.Folder.Delete();
         });
         return Task.CompletedTask;

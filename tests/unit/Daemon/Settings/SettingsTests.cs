@@ -65,6 +65,45 @@ public sealed class SettingsTests
         Assert.Equal(["daemon.json:6:3: exec-opts has no effect: orch manages cgroups by itself, without systemd"], loaded.Warnings);
     }
 
+    [Theory]
+    [InlineData("authorization-plugins", """["opa"]""")]
+    [InlineData("bridge", "\"none\"")]
+    [InlineData("builder", """{"entitlements": {"network-host": false}}""")]
+    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.host_binding_ipv4": "127.0.0.1"}}""")]
+    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.enable_icc": "false"}}""")]
+    [InlineData("default-network-opts", """{"overlay": {"encrypted": ""}}""")]
+    [InlineData("default-runtime", "\"runsc\"")]
+    [InlineData("ip", "\"::1\"")]
+    [InlineData("ip-forward", "false")]
+    [InlineData("iptables", "false")]
+    [InlineData("nri-opts", """{"enable": true}""")]
+    [InlineData("seccomp-profile", "\"/etc/strict.json\"")]
+    [InlineData("selinux-enabled", "true")]
+    [InlineData("storage-opts", """["overlay2.size=10G"]""")]
+    public void A_promise_of_protection_that_orch_would_not_keep_stops_the_start(string key, string value) =>
+        Assert.Contains($": {key}", Assert.Single(Load($"{{\"{key}\": {value}}}").Problems).Where, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("bridge", "\"br0\"")]
+    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.driver.mtu": "1400"}}""")]
+    [InlineData("default-runtime", "\"nvidia\"")]
+    public void Other_values_of_those_keys_only_get_a_warning(string key, string value)
+    {
+        var loaded = Load($"{{\"{key}\": {value}}}");
+        Assert.Empty(loaded.Problems);
+        Assert.Contains($"{key} has no effect", Assert.Single(loaded.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_keys_of_the_default_network_take_effect()
+    {
+        var loaded = Load("""{"ip": "127.0.0.1", "icc": false, "ip-masq": false}""");
+        Assert.Empty(loaded.Problems);
+        Assert.Equal(System.Net.IPAddress.Loopback, loaded.Options.HostAddress);
+        Assert.Equal(new() { Isolated = true, KeepsSources = true }, loaded.Options.DefaultBridge);
+        Assert.Null(Load("""{"ip": "0.0.0.0"}""").Options.HostAddress);
+    }
+
     [Fact]
     public void All_problems_are_named_at_once_with_their_places()
     {
@@ -75,7 +114,7 @@ public sealed class SettingsTests
               "labels": ["novalue"],
               "log-opts": {"max-file": 3},
               "debug": true,
-              "icc": false,
+              "iptables": false,
               "proxies": {"htp-proxy": "x"},
               "max-concurrent-uploads": 1.5
             }
@@ -86,7 +125,7 @@ public sealed class SettingsTests
                 "daemon.json:3:3: lables: is not a setting of the daemon, did you mean 'labels'?",
                 "daemon.json:5:3: log-opts: must be an object whose values are texts in quotes: {\"max-size\": \"10m\"}",
                 "daemon.json:6:3: debug: is set twice, first in line 2",
-                "daemon.json:7:3: icc: containers of the default network can always reach each other: put them into networks of their own",
+                "daemon.json:7:3: iptables: orch always sets its own packet rules, and they open published ports in the host's firewall",
                 "daemon.json:8:15: proxies.htp-proxy: is not a setting of the daemon, did you mean 'proxies.http-proxy'?",
                 "daemon.json:9:3: max-concurrent-uploads: must be a whole number",
                 "daemon.json:4:13: labels: 'novalue' is not key=value",

@@ -1,0 +1,25 @@
+using System.Text.RegularExpressions;
+
+namespace Orchestrator.Cli.Commands.Lab;
+
+/// <summary>The guard of a lab's folder. <c>lab down</c> deletes that folder, and so does a <c>lab up</c> that fails.</summary>
+internal static partial class LabFolder
+{
+    /// <exception cref="CommandException">The folder has files, and no lab has created it.</exception>
+    internal static void RefuseForeign(LabPlace place)
+    {
+        if (!Directory.Exists(place.Folder) || Directory.Exists(Path.Combine(place.HostFolder(LabPlace.Switch), "etc")))
+            return;
+        var hosts = Path.Combine(place.Folder, "hosts");
+        var paths = Directory.EnumerateFileSystemEntries(place.Folder)
+            .Concat(Directory.Exists(hosts) ? Directory.EnumerateFileSystemEntries(hosts) : []);
+        if (paths.FirstOrDefault(path => !OwnPath().IsMatch(Path.GetRelativePath(place.Folder, path))) is { } foreign)
+            throw new CommandException(
+                $"{place.Folder} is not the folder of a lab, because it has {foreign}: choose another --name or --root");
+    }
+
+    /// <summary>The paths of a lab that is half created or half deleted. <see cref="Linux.FileTree"/> gives folders random names.</summary>
+    [GeneratedRegex(@"^(lab\.json(\.new)?|hosts(/(switch|host[0-9]+))?|[0-9a-f]{32}-[0-9]+)$",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex OwnPath();
+}
