@@ -14,6 +14,9 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
     /// <summary>The address of this host's tunnels to other hosts; empty: <see cref="Address"/>.</summary>
     internal string DataPath { get; init; } = "";
 
+    /// <summary>Whether the operator has chosen <see cref="Address"/>.</summary>
+    internal bool IsNamed { get; init; }
+
     internal const int DefaultPort = 2377;
     internal const string DefaultListen = "0.0.0.0:2377";
 
@@ -51,7 +54,7 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
             return null;
         }
 
-        return new(bound, advertised.Address.ToString(), advertised.ToString());
+        return new(bound, advertised.Address.ToString(), advertised.ToString()) { IsNamed = !string.IsNullOrEmpty(advertise) };
     }
 
     /// <summary>Reads <c>--data-path-addr</c>, an IPv4 address or an interface of this host. Empty if the flag is not set.</summary>

@@ -30,13 +30,16 @@ public sealed record NodeIdentity
     public string DataPathAddr { get => field ?? ""; init; } = "";
 
     /// <summary>
-    /// The interface that had <see cref="Address"/> when this was last checked; empty: none had it, as with the address of a router before
+    /// The interface that had <see cref="Address"/> first; empty: none had it, as with the address of a router before
     /// this host.
     /// </summary>
     public string AddressLink { get => field ?? ""; init; } = "";
 
     /// <summary>The same for <see cref="DataPathAddr"/>.</summary>
     public string DataPathLink { get => field ?? ""; init; } = "";
+
+    /// <summary>Whether the operator has chosen <see cref="Address"/> (<c>--advertise-addr</c>). Releases before 0.11.0 did not record it.</summary>
+    public bool IsAddressNamed { get; init; }
 
     /// <summary>Whether this node is a worker. Otherwise it is a manager.</summary>
     public bool Worker { get; init; }

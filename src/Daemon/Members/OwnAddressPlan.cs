@@ -16,25 +16,28 @@ internal static class OwnAddressPlan
     {
         if (!own.Worker)
             return own;
-        if (LinkOf(own.Address) is { } link)
-            own = own with { AddressLink = link };
-        else if (own.AddressLink.Length > 0 && Now(own.AddressLink) is { } now)
-            own = Moved(own, now);
-        if (LinkOf(own.DataPathAddr) is { } path)
-            own = own with { DataPathLink = path };
-        else if (own.DataPathLink.Length > 0 && Now(own.DataPathLink) is { } now)
-            own = own with { DataPathAddr = now.ToString() };
-        return own;
+        own = own with
+        {
+            AddressLink = own.AddressLink.Length > 0 ? own.AddressLink : LinkOf(own.Address),
+            DataPathLink = own.DataPathLink.Length > 0 ? own.DataPathLink : LinkOf(own.DataPathAddr),
+        };
+        // A link that the operator named may be the private one, and may come up after the daemon. No other link replaces it.
+        if ((OnLink(own.AddressLink, own.Address) ?? (own.IsAddressNamed ? null : Substitute())) is { } address)
+            own = Moved(own, address);
+        return OnLink(own.DataPathLink, own.DataPathAddr) is { } path ? own with { DataPathAddr = path.ToString() } : own;
 
-        string? LinkOf(string address) => addresses.Where(a => a.Address.ToString() == address).Select(a => a.Interface).FirstOrDefault();
+        string LinkOf(string known) => addresses.Where(a => a.Address.ToString() == known).Select(a => a.Interface).FirstOrDefault() ?? "";
 
-        IPAddress? Now(string link)
+        // The link's address that takes the place of the known one; null if the link has none, or still has the known one.
+        IPAddress? OnLink(string link, string known)
         {
             var there = addresses.Where(a => a.Interface == link).Select(a => a.Address).ToList();
-            return toward() is { } used && !IPAddress.IsLoopback(used) && (there.Count == 0 || there.Contains(used))
-                ? used
-                : there.FirstOrDefault();
+            return there.Count == 0 || there.Exists(a => a.ToString() == known) ? null
+                : toward() is { } used && there.Contains(used) ? used : there[0];
         }
+
+        IPAddress? Substitute() =>
+            own.AddressLink.Length > 0 && LinkOf(own.Address).Length == 0 && toward() is { } used && !IPAddress.IsLoopback(used) ? used : null;
     }
 
     private static NodeIdentity Moved(NodeIdentity own, IPAddress now)

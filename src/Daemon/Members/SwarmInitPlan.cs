@@ -24,6 +24,7 @@ internal sealed record SwarmInitPlan(Swarm Swarm, Node FirstNode, ClusterEndpoin
         ListenAddr = Endpoints.Listen.ToString(),
         ClusterAddr = Endpoints.Advertised,
         DataPathAddr = Endpoints.DataPath,
+        IsAddressNamed = Endpoints.IsNamed,
         Member = FirstNode.ManagerStatus!.Member,
         Managers = [new() { NodeId = FirstNode.Id, Address = Endpoints.Advertised, Member = FirstNode.ManagerStatus.Member }],
     };

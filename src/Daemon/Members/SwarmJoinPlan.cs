@@ -22,6 +22,7 @@ internal sealed record SwarmJoinPlan(
         ListenAddr = Endpoints.Listen.ToString(),
         ClusterAddr = Endpoints.Advertised,
         DataPathAddr = Endpoints.DataPath,
+        IsAddressNamed = Endpoints.IsNamed,
         Worker = joined.Credentials.Role == NodeRole.Worker,
         Joined = true,
         Member = joined.Credentials.Role == NodeRole.Manager ? number : null,

@@ -32,6 +32,24 @@ public sealed class OwnAddressTests
     }
 
     [Fact]
+    public void A_link_that_the_operator_named_is_never_replaced_by_another()
+    {
+        var before = OwnAddressPlan.Follow(Worker with { IsAddressNamed = true }, Host("192.0.2.7", "10.0.0.7"), () => null);
+        var open = IPAddress.Parse("198.51.100.3");
+        Assert.Equal(before, OwnAddressPlan.Follow(before, [("wlan0", open)], () => open));
+    }
+
+    [Fact]
+    public void A_link_that_comes_back_takes_the_place_of_its_substitute()
+    {
+        var open = ("wlan0", IPAddress.Parse("198.51.100.3"));
+        var before = OwnAddressPlan.Follow(Worker, Host("192.0.2.7", "10.0.0.7"), () => null);
+        var without = OwnAddressPlan.Follow(OwnAddressPlan.Follow(before, [open], () => open.Item2), [open], () => open.Item2);
+        Assert.Equal(("198.51.100.3", "10.0.0.7"), (without.Address, without.DataPathAddr));
+        Assert.Equal(before, OwnAddressPlan.Follow(without, [open, .. Host("192.0.2.7", "10.0.0.7")], () => open.Item2));
+    }
+
+    [Fact]
     public void An_address_that_the_host_never_had_stays_and_so_does_a_manager_s()
     {
         Assert.Equal(
