@@ -8,6 +8,7 @@ public static class Errno
     public const int ESRCH = 3;
     public const int EINTR = 4;
     public const int EIO = 5;
+    public const int ENXIO = 6;
     public const int ENOEXEC = 8;
     public const int EAGAIN = 11;
     public const int ENOMEM = 12;
@@ -30,5 +31,8 @@ public static class Errno
     public const int EXFULL = 54;
     public const int ENODATA = 61;
     public const int EOPNOTSUPP = 95;
+    public const int EAFNOSUPPORT = 97;
+    public const int ENETDOWN = 100;
+    public const int ENOBUFS = 105;
     public const int EDQUOT = 122;
 }

@@ -205,6 +205,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Node = node,
                 Description = await DescribeAsync(),
                 UsedRanges = UsedRangesAsync,
+                TunnelKey = networks.TunnelKey,
                 Labels = () => settings.LabelValues,
                 VolumeDrivers = VolumeDriversAsync,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),

@@ -10,11 +10,8 @@ public static class AddressMessages
     public const ushort GetAddress = 22;
     public const ushort NewRoute = 24;
     public const ushort GetRoute = 26;
-    public const ushort NewRule = 32;
 
     private const ushort DeleteRouteType = 25;
-    private const ushort DeleteRuleType = 33;
-    private const ushort GetRule = 34;
 
     private const ushort IfaAddress = 1;
     private const ushort IfaLocal = 2;
@@ -24,15 +21,12 @@ public static class AddressMessages
     private const ushort RtaGateway = 5;
     private const ushort RtaSource = 7;
     private const ushort RtaTable = 15;
-    private const ushort FraPriority = 6;
-    private const ushort FraMark = 10;
-    private const ushort FraTable = 15;
-    private const byte ActionToTable = 1;
     private const uint OnLink = 4;
     private const byte TableMain = 254;
     private const byte ProtocolStatic = 4;
     private const byte TypeUnicast = 1;
     private const byte ScopeLink = 253;
+    private const byte ScopeAny = 255;
     private const byte HostLength = 32;
 
     public static void AddAddress(this NetlinkBatch batch, int link, IPAddress address, int prefixLength, IPAddress? broadcast = null)
@@ -85,19 +79,17 @@ public static class AddressMessages
     }
 
     /// <summary>Routes addresses that are on the link itself.</summary>
-    public static void SetLinkRoute(this NetlinkBatch batch, IPNetwork destination, int link)
-    {
-        batch.Begin($"set route to {destination}", NewRoute, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace);
-        RouteHeader(batch, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength) { Scope = ScopeLink });
-        batch.Attribute(RtaDestination, destination.BaseAddress);
-        batch.Attribute(RtaLink, (uint)link);
-        batch.End();
-    }
+    public static void SetLinkRoute(this NetlinkBatch batch, IPNetwork destination, int link) =>
+        LinkRoute(batch, destination, link, NetlinkFlags.Replace);
+
+    /// <summary>The same, but another route to the destination stays, behind the new one.</summary>
+    public static void PrependLinkRoute(this NetlinkBatch batch, IPNetwork destination, int link) =>
+        LinkRoute(batch, destination, link, NetlinkFlags.None);
 
     public static void DeleteRoute(this NetlinkBatch batch, IPAddress destination, int link)
     {
         batch.Begin($"delete route to {destination}", DeleteRouteType, NetlinkFlags.Request);
-        RouteHeader(batch, new(TableMain, 0, 0, HostLength));
+        RouteHeader(batch, new(TableMain, 0, 0, HostLength) { Scope = ScopeAny });
         batch.Attribute(RtaDestination, destination);
         batch.Attribute(RtaLink, (uint)link);
         batch.End();
@@ -115,23 +107,12 @@ public static class AddressMessages
         batch.End();
     }
 
-    /// <summary>Makes the table route the packets that have the mark.</summary>
-    public static void AddMarkRule(this NetlinkBatch batch, uint mark, uint table, uint priority)
+    public static void DeleteDefaultRoute(this NetlinkBatch batch, uint table, int link)
     {
-        batch.Begin($"add rule for mark {mark:x}", NewRule, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Exclusive);
-        MarkRule(batch, mark, table, priority);
-    }
-
-    public static void DeleteMarkRule(this NetlinkBatch batch, uint mark, uint table, uint priority)
-    {
-        batch.Begin($"delete rule for mark {mark:x}", DeleteRuleType, NetlinkFlags.Request);
-        MarkRule(batch, mark, table, priority);
-    }
-
-    public static void DumpRules(this NetlinkBatch batch)
-    {
-        batch.Begin("list routing rules", GetRule, NetlinkFlags.Request | NetlinkFlags.Dump);
-        RouteHeader(batch, default);
+        batch.Begin($"delete default route in table {table}", DeleteRouteType, NetlinkFlags.Request);
+        RouteHeader(batch, new(0, 0, 0) { Scope = ScopeAny });
+        batch.Attribute(RtaTable, table);
+        batch.Attribute(RtaLink, (uint)link);
         batch.End();
     }
 
@@ -152,13 +133,21 @@ public static class AddressMessages
         batch.End();
     }
 
-    // struct fib_rule_hdr has the layout of struct rtmsg, with the action where the type is.
-    private static void MarkRule(NetlinkBatch batch, uint mark, uint table, uint priority)
+    /// <summary>Lists the routes of all tables that use the link.</summary>
+    public static void DumpRoutes(this NetlinkBatch batch, int link)
     {
-        RouteHeader(batch, new(0, 0, ActionToTable));
-        batch.Attribute(FraPriority, priority);
-        batch.Attribute(FraMark, mark);
-        batch.Attribute(FraTable, table);
+        batch.Begin($"list routes of link {link}", GetRoute, NetlinkFlags.Request | NetlinkFlags.Dump);
+        RouteHeader(batch, default);
+        batch.Attribute(RtaLink, (uint)link);
+        batch.End();
+    }
+
+    private static void LinkRoute(NetlinkBatch batch, IPNetwork destination, int link, NetlinkFlags flags)
+    {
+        batch.Begin($"set route to {destination}", NewRoute, NetlinkFlags.Request | NetlinkFlags.Create | flags);
+        RouteHeader(batch, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength) { Scope = ScopeLink });
+        batch.Attribute(RtaDestination, destination.BaseAddress);
+        batch.Attribute(RtaLink, (uint)link);
         batch.End();
     }
 

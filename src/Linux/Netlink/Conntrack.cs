@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using static Orchestrator.Linux.Netlink.NetlinkReader;
 
 namespace Orchestrator.Linux.Netlink;
 
@@ -169,17 +170,5 @@ public static class Conntrack
         }
 
         return answerer is null || original.IsEmpty ? null : new Flow(protocol, port, answerer, answered);
-    }
-
-    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> nest, ushort wanted)
-    {
-        var attributes = new NetlinkReader(nest);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            if (type == wanted)
-                return value;
-        }
-
-        return default;
     }
 }

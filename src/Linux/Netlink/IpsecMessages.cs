@@ -13,12 +13,17 @@ public sealed record SecurityAssociation(IPAddress Source, IPAddress Destination
     public override string ToString() => $"{Source} to {Destination}";
 }
 
+/// <summary>A policy that requires encryption for datagrams to a UDP port. Without an association the kernel drops them.</summary>
+/// <param name="Local">The source of outgoing datagrams; null: any.</param>
+/// <param name="Peer">Their destination; null: any.</param>
+public sealed record SecurityPolicy(int Port, bool IsOutbound, IPAddress? Local = null, IPAddress? Peer = null);
+
 /// <summary>
 /// Requests to the kernel's IPsec (NETLINK_XFRM, linux/xfrm.h): datagrams to one UDP port are encrypted between hosts, in transport mode.
 /// </summary>
 /// <remarks>
-/// The kernel chooses the initialisation vectors: a counter that is combined with a random number for each association (crypto/seqiv.c). So
-/// an association may be created again with the same key.
+/// A new association counts its packets from 1, and the other host drops numbers that it has seen (RFC 4303, section 3.4.3). So an
+/// association that was deleted must not be created again with the same key.
 /// </remarks>
 public static class IpsecMessages
 {
@@ -51,40 +56,33 @@ public static class IpsecMessages
     /// <summary>Marks the entries of orch ("orch" in ASCII), so that it does not change those of other programs.</summary>
     private const uint Owner = 0x6f726368;
 
-    /// <summary>Requires that datagrams to the port are encrypted, in both directions. Without an association they are dropped.</summary>
-    public static void RequireEncryption(this NetlinkBatch batch, int port)
+    /// <summary>Creates the policy, or replaces the one with the same selector.</summary>
+    public static void Add(this NetlinkBatch batch, SecurityPolicy policy)
     {
-        foreach (var direction in (byte[])[0, 1])
-        {
-            batch.Begin($"require encryption for UDP port {port}", UpdatePolicy, NetlinkFlags.Request);
-            batch.Selector(port);
-            batch.Lifetime();
-            batch.UInt32(0); // priority: before all others
-            batch.UInt32(0);
-            batch.UInt8(direction);
-            batch.Zeros(7); // allow, no flags, padding
-            var template = new byte[64];
-            template[20] = Esp;
-            BinaryPrimitives.WriteUInt16LittleEndian(template.AsSpan(24), Ipv4);
-            BinaryPrimitives.WriteUInt32LittleEndian(template.AsSpan(44), Owner);
-            template.AsSpan(52).Fill(0xff); // any algorithm
-            batch.Attribute(Templates, template);
-            batch.End();
-        }
+        batch.Begin($"require encryption for UDP port {policy.Port}", UpdatePolicy, NetlinkFlags.Request);
+        batch.Selector(policy);
+        batch.Lifetime();
+        batch.UInt32(0); // priority: before all others
+        batch.UInt32(0);
+        batch.UInt8(policy.IsOutbound ? (byte)1 : (byte)0);
+        batch.Zeros(7); // allow, no flags, padding
+        var template = new byte[64];
+        template[20] = Esp;
+        BinaryPrimitives.WriteUInt16LittleEndian(template.AsSpan(24), Ipv4);
+        BinaryPrimitives.WriteUInt32LittleEndian(template.AsSpan(44), Owner);
+        template.AsSpan(52).Fill(0xff); // any algorithm
+        batch.Attribute(Templates, template);
+        batch.End();
     }
 
-    /// <summary>Ends what <see cref="RequireEncryption"/> began.</summary>
-    public static void AllowPlain(this NetlinkBatch batch, int port)
+    public static void Delete(this NetlinkBatch batch, SecurityPolicy policy)
     {
-        foreach (var direction in (byte[])[0, 1])
-        {
-            batch.Begin($"no longer require encryption for UDP port {port}", DeletePolicy, NetlinkFlags.Request);
-            batch.Selector(port);
-            batch.UInt32(0);
-            batch.UInt8(direction);
-            batch.Zeros(3);
-            batch.End();
-        }
+        batch.Begin($"no longer require encryption for UDP port {policy.Port}", DeletePolicy, NetlinkFlags.Request);
+        batch.Selector(policy);
+        batch.UInt32(0);
+        batch.UInt8(policy.IsOutbound ? (byte)1 : (byte)0);
+        batch.Zeros(3);
+        batch.End();
     }
 
     public static void Add(this NetlinkBatch batch, SecurityAssociation association)
@@ -139,50 +137,49 @@ public static class IpsecMessages
         batch.End();
     }
 
-    /// <summary>Reads a port for which orch requires encryption; null for the policies of others.</summary>
-    public static int? ReadPort(NetlinkReader.Message message)
+    /// <summary>Reads a policy that orch has made; null for those of others.</summary>
+    public static SecurityPolicy? ReadPolicy(NetlinkReader.Message message)
     {
-        const int port = 32, length = SelectorLength + LifetimeLength + 16, owner = 44;
-        if (message.Type != NewPolicy || message.Body.Length < length)
+        const int source = 16, port = 32, prefixLengths = 42, direction = SelectorLength + LifetimeLength + 8, length = direction + 8;
+        const int owner = 44;
+        var body = message.Body;
+        if (message.Type is not (NewPolicy or UpdatePolicy) || body.Length < length
+            || NetlinkReader.Find(body[length..], Templates) is not { Length: >= owner + 4 } template
+            || BinaryPrimitives.ReadUInt32LittleEndian(template[owner..]) != Owner)
             return null;
-        var attributes = new NetlinkReader(message.Body[length..]);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            if (type == Templates && value.Length >= owner + 4 && BinaryPrimitives.ReadUInt32LittleEndian(value[owner..]) == Owner)
-                return BinaryPrimitives.ReadUInt16BigEndian(message.Body[port..]);
-        }
-
-        return null;
+        return new(
+            BinaryPrimitives.ReadUInt16BigEndian(body[port..]), IsOutbound: body[direction] == 1,
+            body[prefixLengths + 1] == 0 ? null : new IPAddress(body.Slice(source, 4)),
+            body[prefixLengths] == 0 ? null : new IPAddress(body[..4]));
     }
 
-    /// <summary>Reads an association that orch has made; null for those of others.</summary>
+    /// <summary>
+    /// Reads an association that orch has made; null for those of others. The key is empty if the kernel hides it (kernel_lockdown(7)).
+    /// </summary>
     public static SecurityAssociation? ReadAssociation(NetlinkReader.Message message)
     {
         const int identity = SelectorLength, source = identity + 24, owner = source + 16 + LifetimeLength + 16, length = owner + 16;
         var body = message.Body;
-        if (message.Type != NewAssociation || body.Length < length || BinaryPrimitives.ReadUInt32LittleEndian(body[owner..]) != Owner)
+        if (message.Type != NewAssociation || body.Length < length || BinaryPrimitives.ReadUInt32LittleEndian(body[owner..]) != Owner
+            || NetlinkReader.Find(body[length..], Aead) is not { Length: > NameLength + 8 } cipher)
             return null;
-        var key = "";
-        var attributes = new NetlinkReader(body[length..]);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            if (type == Aead && value.Length > NameLength + 8)
-                key = Convert.ToHexString(value[(NameLength + 8)..]);
-        }
-
+        var key = cipher[(NameLength + 8)..];
         return new(
-            new(body.Slice(source, 4)), new(body.Slice(identity, 4)), BinaryPrimitives.ReadUInt32BigEndian(body[(identity + 16)..]), key);
+            new(body.Slice(source, 4)), new(body.Slice(identity, 4)), BinaryPrimitives.ReadUInt32BigEndian(body[(identity + 16)..]),
+            key.ContainsAnyExcept((byte)0) ? Convert.ToHexString(key) : "");
     }
 
-    /// <summary>struct xfrm_selector: datagrams of any host to any host, to this port.</summary>
-    private static void Selector(this NetlinkBatch batch, int port)
+    /// <summary>struct xfrm_selector.</summary>
+    private static void Selector(this NetlinkBatch batch, SecurityPolicy policy)
     {
-        batch.Zeros(32);
-        batch.UInt16(BinaryPrimitives.ReverseEndianness((ushort)port));
+        batch.Address(policy.Peer ?? IPAddress.Any);
+        batch.Address(policy.Local ?? IPAddress.Any);
+        batch.UInt16(BinaryPrimitives.ReverseEndianness((ushort)policy.Port));
         batch.UInt16(0xffff);
         batch.UInt32(0);
         batch.UInt16(Ipv4);
-        batch.UInt16(0);
+        batch.UInt8(policy.Peer is null ? (byte)0 : (byte)32);
+        batch.UInt8(policy.Local is null ? (byte)0 : (byte)32);
         batch.UInt8(Udp);
         batch.Zeros(11);
     }

@@ -10,6 +10,7 @@ public static class LinkMessages
     public const ushort DeleteLinkType = 17;
     public const ushort GetLink = 18;
     public const uint Up = 1;
+    internal const uint NoArp = 0x80;
 
     private const ushort IflaAddress = 1;
     private const ushort IflaName = 3;
@@ -30,13 +31,8 @@ public static class LinkMessages
     private const ushort VxlanLocal = 4;
     private const ushort VxlanLearning = 7;
     private const ushort VxlanPort = 15;
-    private const ushort BridgePortHairpin = 4;
-    private const ushort BridgePortLearning = 8;
-    private const ushort BridgePortUnicastFlood = 9;
-    private const ushort BridgePortMulticastFlood = 27;
-    private const ushort BridgePortBroadcastFlood = 30;
-    private const ushort BridgePortNeighbourSuppress = 32;
-    private const ushort BridgePortIsolated = 33;
+    private const ushort IflaExtMask = 29;
+    private const uint SkipStatistics = 8;
 
     public static void CreateBridge(this NetlinkBatch batch, string name, PhysicalAddress mac, int mtu)
     {
@@ -118,13 +114,10 @@ public static class LinkMessages
         batch.End();
     }
 
-    /// <summary>
-    /// Lets only frames for known addresses leave by the port. The bridge answers ARP for neighbours behind the port itself, and sends no
-    /// requests there.
-    /// </summary>
-    public static void SetKnownOnly(this NetlinkBatch batch, string portName)
+    /// <summary>Sets all options of a bridge's port.</summary>
+    public static void SetPort(this NetlinkBatch batch, string portName, BridgePortOptions options)
     {
-        batch.Begin($"stop flooding to {portName}", NewLink, NetlinkFlags.Request);
+        batch.Begin($"set the options of bridge port {portName}", NewLink, NetlinkFlags.Request);
         Header(batch, 0, 0, 0);
         batch.Attribute(IflaName, portName);
         using (batch.Open(IflaLinkInfo))
@@ -132,11 +125,8 @@ public static class LinkMessages
             batch.Attribute(InfoSlaveKind, "bridge");
             using (batch.Open(InfoSlaveData))
             {
-                batch.Attribute8(BridgePortLearning, 0);
-                batch.Attribute8(BridgePortUnicastFlood, 0);
-                batch.Attribute8(BridgePortMulticastFlood, 0);
-                batch.Attribute8(BridgePortBroadcastFlood, 0);
-                batch.Attribute8(BridgePortNeighbourSuppress, 1);
+                foreach (var (type, option) in LinkParser.PortAttributes)
+                    batch.Attribute8(type, (options & option) != 0 ? (byte)1 : (byte)0);
             }
         }
 
@@ -171,20 +161,40 @@ public static class LinkMessages
         batch.End();
     }
 
-    /// <summary>
-    /// Lets frames leave by the bridge port they came from. A container that calls its own published port needs this when bridged frames
-    /// pass netfilter.
-    /// </summary>
-    public static void SetHairpin(this NetlinkBatch batch, string portName) =>
-        SetPort(batch, $"set hairpin on {portName}", portName, BridgePortHairpin);
+    public static void SetMtu(this NetlinkBatch batch, string name, int mtu)
+    {
+        batch.Begin($"set the MTU of {name} to {mtu}", NewLink, NetlinkFlags.Request);
+        Header(batch, 0, 0, 0);
+        batch.Attribute(IflaName, name);
+        batch.Attribute(IflaMtu, (uint)mtu);
+        batch.End();
+    }
 
-    /// <summary>Keeps frames of this bridge port from other isolated ports of the bridge.</summary>
-    public static void SetIsolated(this NetlinkBatch batch, string portName) =>
-        SetPort(batch, $"isolate {portName}", portName, BridgePortIsolated);
+    public static void SetMac(this NetlinkBatch batch, string name, PhysicalAddress mac)
+    {
+        batch.Begin($"set the MAC of {name}", NewLink, NetlinkFlags.Request);
+        Header(batch, 0, 0, 0);
+        batch.Attribute(IflaName, name);
+        batch.Attribute(IflaAddress, mac.GetAddressBytes());
+        batch.End();
+    }
+
+    /// <summary>Renames a link and leaves it down: kernels before 6.2 do not rename a link that is up.</summary>
+    public static void Rename(this NetlinkBatch batch, int index, string name)
+    {
+        batch.Begin($"set link {index} down", NewLink, NetlinkFlags.Request);
+        Header(batch, index, 0, Up);
+        batch.End();
+        batch.Begin($"rename link {index} to {name}", NewLink, NetlinkFlags.Request);
+        Header(batch, index, 0, 0);
+        batch.Attribute(IflaName, name);
+        batch.End();
+    }
 
     /// <summary>
     /// Prevents an fe80:: address when the link comes up, which on a bridge port only causes multicast traffic at every attach. The kernel
-    /// refuses this in the request that creates the link.
+    /// refuses this in the request that creates the link. It fails with EAFNOSUPPORT for a link without IPv6, as one whose MTU is
+    /// below 1280 is.
     /// </summary>
     public static void SetNoLinkLocal(this NetlinkBatch batch, string name)
     {
@@ -210,7 +220,7 @@ public static class LinkMessages
     public static void SetUp(this NetlinkBatch batch, string name)
     {
         batch.Begin($"set {name} up", NewLink, NetlinkFlags.Request);
-        Header(batch, 0, Up, Up);
+        Header(batch, 0, Up, Up | NoArp);
         batch.Attribute(IflaName, name);
         batch.End();
     }
@@ -247,6 +257,7 @@ public static class LinkMessages
     {
         batch.Begin("list links", GetLink, NetlinkFlags.Request | NetlinkFlags.Dump);
         Header(batch, 0, 0, 0);
+        batch.Attribute(IflaExtMask, SkipStatistics);
         batch.End();
     }
 
@@ -259,21 +270,6 @@ public static class LinkMessages
     }
 
     // struct ifinfomsg
-    private static void SetPort(NetlinkBatch batch, string operation, string portName, ushort flag)
-    {
-        batch.Begin(operation, NewLink, NetlinkFlags.Request);
-        Header(batch, 0, 0, 0);
-        batch.Attribute(IflaName, portName);
-        using (batch.Open(IflaLinkInfo))
-        {
-            batch.Attribute(InfoSlaveKind, "bridge");
-            using (batch.Open(InfoSlaveData))
-                batch.Attribute8(flag, 1);
-        }
-
-        batch.End();
-    }
-
     private static void Header(NetlinkBatch batch, int index, uint flags, uint change)
     {
         batch.UInt32(0);

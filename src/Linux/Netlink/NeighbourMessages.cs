@@ -8,18 +8,18 @@ namespace Orchestrator.Linux.Netlink;
 public static class NeighbourMessages
 {
     public const ushort NewNeighbour = 28;
+    public const ushort DeleteNeighbourType = 29;
 
-    private const ushort DeleteNeighbourType = 29;
     private const ushort GetNeighbour = 30;
     private const ushort NdaAddress = 1;
     private const ushort NdaMac = 2;
-    private const byte AfBridge = 7;
+    internal const byte AfBridge = 7;
     private const byte OfLink = 2;
     private const byte OfMaster = 4;
-    private const ushort Permanent = 0x80;
+    internal const ushort Permanent = 0x80;
 
     /// <summary>The state of a bridge's entry that does not age. "Permanent" would mean an address of the host itself.</summary>
-    private const ushort Static = 0x40;
+    internal const ushort Static = 0x40;
 
     /// <summary>The flag of a bridge's entry that does not move to another port when a frame with its address arrives there.</summary>
     private const byte Sticky = 0x40;
@@ -83,6 +83,13 @@ public static class NeighbourMessages
     {
         batch.Begin($"list forwarding entries of link {link}", GetNeighbour, NetlinkFlags.Request | NetlinkFlags.Dump);
         Header(batch, AfBridge, link, 0, 0);
+        batch.End();
+    }
+
+    public static void DumpNeighbours(this NetlinkBatch batch)
+    {
+        batch.Begin("list neighbours", GetNeighbour, NetlinkFlags.Request | NetlinkFlags.Dump);
+        Header(batch, (byte)AddressFamily.InterNetwork, 0, 0, 0);
         batch.End();
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Text;
 
 namespace Orchestrator.Linux.Netlink;
@@ -62,6 +63,25 @@ public ref struct NetlinkReader(ReadOnlySpan<byte> data)
         var end = value.IndexOf((byte)0);
         return Encoding.UTF8.GetString(end < 0 ? value : value[..end]);
     }
+
+    /// <summary>The value of the first attribute of this type; empty if there is none.</summary>
+    public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> attributes, ushort wanted)
+    {
+        var reader = new NetlinkReader(attributes);
+        while (reader.NextAttribute(out var type, out var value))
+        {
+            if (type == wanted)
+                return value;
+        }
+
+        return default;
+    }
+
+    /// <summary>A 32-bit attribute in the host's byte order; 0 if the value has another length.</summary>
+    public static int Number(ReadOnlySpan<byte> value) => value.Length == 4 ? BinaryPrimitives.ReadInt32LittleEndian(value) : 0;
+
+    /// <summary>An address attribute; null if the value has another length.</summary>
+    public static IPAddress? Ipv4(ReadOnlySpan<byte> value) => value.Length == 4 ? new IPAddress(value) : null;
 
     private static int Align(int length) => (length + 3) & ~3;
 }

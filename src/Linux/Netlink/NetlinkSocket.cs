@@ -35,11 +35,13 @@ public sealed partial class NetlinkSocket : IDisposable
     private const int MsgTrunc = 0x20;
     private const ushort MessageError = 2;
     private const ushort MessageDone = 3;
+    private const ushort FlagDumpInterrupted = 0x10;
     private const ushort FlagCapped = 0x100;
     private const ushort FlagAckAttributes = 0x200;
     private const ushort ErrorText = 1;
 
     private const int LongestAnswer = 64 * 1024;
+    private const int MaxDumpAttempts = 5;
 
     private readonly SafeFileHandle fd;
 
@@ -47,6 +49,11 @@ public sealed partial class NetlinkSocket : IDisposable
 
     /// <summary>One reply message of a dump or query.</summary>
     public delegate void Receive(NetlinkReader.Message message);
+
+    /// <summary>The number by which notifications name this socket as their cause.</summary>
+    internal uint PortId => field = field != 0 ? field : Bind(groups: 0);
+
+    internal nint Descriptor => fd.DangerousGetHandle();
 
     /// <summary>Opens a socket in the calling thread's network namespace.</summary>
     public static NetlinkSocket Open(NetlinkFamily family)
@@ -86,19 +93,27 @@ public sealed partial class NetlinkSocket : IDisposable
             throw error;
     }
 
-    /// <summary>Sends a dump request and returns the parsed replies.</summary>
+    /// <summary>
+    /// Sends a dump request and returns the parsed replies. A dump that a change has interrupted may lack entries, so it is repeated.
+    /// </summary>
     /// <param name="parse">Null: the reply is left out.</param>
     public List<T> List<T>(Action<NetlinkBatch> request, Func<NetlinkReader.Message, T?> parse)
     {
         var batch = new NetlinkBatch();
         request(batch);
-        var found = new List<T>();
-        Query(batch, message =>
+        for (var attempt = 1; ; attempt++)
         {
-            if (parse(message) is { } item)
-                found.Add(item);
-        });
-        return found;
+            var found = new List<T>();
+            var interrupted = false;
+            Query(batch, message =>
+            {
+                interrupted |= (message.Flags & FlagDumpInterrupted) != 0;
+                if (parse(message) is { } item)
+                    found.Add(item);
+            });
+            if (!interrupted || attempt == MaxDumpAttempts)
+                return found;
+        }
     }
 
     /// <summary>Sends a dump or get request and passes each reply to <paramref name="receiver"/>.</summary>
@@ -111,10 +126,47 @@ public sealed partial class NetlinkSocket : IDisposable
 
     public void Dispose() => fd.Dispose();
 
-    private LinuxException? Exchange(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> forgiven = default)
+    /// <summary>Joins multicast groups, whose numbers are 1 to 32.</summary>
+    internal void Subscribe(ReadOnlySpan<int> groups)
     {
-        if (send(fd, MemoryMarshal.GetReference(batch.Bytes), (nuint)batch.Bytes.Length, 0) == -1)
-            return LinuxException.Last($"{batch.Operation(1)}: netlink send");
+        var mask = 0u;
+        foreach (var group in groups)
+            mask |= 1u << (group - 1);
+        Bind(mask);
+    }
+
+    /// <summary>Passes on the queued notifications. Returns false if the kernel has dropped some.</summary>
+    internal bool ReadQueued(Receive receiver)
+    {
+        for (var isComplete = true; ; isComplete = false)
+        {
+            if (Read(new NetlinkBatch(), receiver, []) is not { } error)
+                return isComplete;
+            if (error.Errno != Errno.ENOBUFS)
+                throw error;
+        }
+    }
+
+    /// <summary>Returns the port ID that the kernel has chosen.</summary>
+    private uint Bind(uint groups)
+    {
+        Span<uint> address = [AfNetlink, 0, groups]; // struct sockaddr_nl
+        var length = address.Length * sizeof(uint);
+        // A socket that has sent something has its port ID already.
+        var isBound = getsockname(fd, ref address[0], ref length) == 0 && address[1] != 0;
+        address[2] = groups;
+        return (isBound && groups == 0) || (bind(fd, address[0], length) == 0 && getsockname(fd, ref address[0], ref length) == 0)
+            ? address[1]
+            : throw LinuxException.Last("bind netlink socket");
+    }
+
+    private LinuxException? Exchange(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> forgiven = default) =>
+        send(fd, MemoryMarshal.GetReference(batch.Bytes), (nuint)batch.Bytes.Length, 0) == -1
+            ? LinuxException.Last($"{batch.Operation(1)}: netlink send")
+            : Read(batch, receiver, forgiven);
+
+    private LinuxException? Read(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> forgiven)
+    {
         var receive = ArrayPool<byte>.Shared.Rent(LongestAnswer);
         try
         {
@@ -187,6 +239,12 @@ public sealed partial class NetlinkSocket : IDisposable
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int setsockopt(SafeFileHandle fd, int level, int name, in int value, int length);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int bind(SafeFileHandle fd, in uint address, int length);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int getsockname(SafeFileHandle fd, ref uint address, ref int length);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial nint send(SafeFileHandle fd, in byte data, nuint length, int flags);

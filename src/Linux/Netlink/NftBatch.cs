@@ -29,6 +29,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     private const uint TypePort = 13;
     private const uint TypeIpv4 = 7;
     private const uint TypeInteger = 4;
+    private const uint TypeLinkIndex = 20;
     private const uint TypeVerdict = 0xffffff00;
     private const NetlinkFlags Create = NetlinkFlags.Request | NetlinkFlags.Create;
 
@@ -127,11 +128,15 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     public void AddAddressPortMemory(string name, TimeSpan time) =>
         AddSet(name, SetTimeout | SetDynamic, (TypeIpv4 << 6) | TypePort, 8, time);
 
+    /// <summary>The same for pairs of links.</summary>
+    public void AddLinkPairMemory(string name, TimeSpan time) =>
+        AddSet(name, SetTimeout | SetDynamic, (TypeLinkIndex << 6) | TypeLinkIndex, 8, time);
+
     /// <summary>A set of IPv4 addresses.</summary>
     public void AddAddressSet(string name) => AddSet(name, 0, TypeIpv4, 4);
 
     /// <summary>
-    /// Timeouts for TCP connections whose one side has finished: they stay as long as others. By default the kernel forgets them after a
+    /// Timeouts for TCP connections whose one side has finished: they stay for the given time. By default the kernel forgets them after a
     /// silent minute, and what the other side still has to send is lost.
     /// </summary>
     public void AddTimeouts(string name, TimeSpan halfClosed)

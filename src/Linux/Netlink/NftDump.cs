@@ -55,6 +55,11 @@ public static class NftDump
         return found;
     }
 
+    /// <summary>The name of the table that a notification concerns; empty for one about a whole transaction.</summary>
+    public static string TableOf(NetlinkReader.Message message) => message.Type == NewGeneration || message.Body.Length < GenericHeader
+        ? ""
+        : NetlinkReader.Text(NetlinkReader.Find(message.Body[GenericHeader..], 1));
+
     /// <summary>A number that grows with every change of any rule in the network namespace.</summary>
     public static uint Generation(NetlinkSocket socket)
     {

@@ -7,6 +7,10 @@ public readonly partial struct NftExpressions
     public const byte Reset = 4;
     public const byte Ack = 16;
 
+    private const uint SetAdd = 0;
+    private const uint SetUpdate = 1;
+    private const uint SetDelete = 2;
+
     /// <summary>The frame carries an IPv4 packet with a TCP segment. For rules of a bridge, which sees all frames.</summary>
     public void IsTcpOverIpv4()
     {
@@ -74,21 +78,21 @@ public readonly partial struct NftExpressions
     public void RememberDestination(string set)
     {
         LoadDestination();
-        Change(set, add: true);
+        Change(set, SetAdd);
     }
 
     /// <summary>Adds the destination's address to the set. An element that exists keeps its time.</summary>
     public void RememberDestinationAddress(string set)
     {
         Payload(NetworkHeader, 16, 4, Register);
-        Change(set, add: true);
+        Change(set, SetAdd);
     }
 
     /// <summary>Removes the source's address from the set.</summary>
     public void ForgetSourceAddress(string set)
     {
         Payload(NetworkHeader, 12, 4, Register);
-        Change(set, add: false);
+        Change(set, SetDelete);
     }
 
     /// <summary>Gives a new connection the timeouts of this object. See <see cref="NftBatch.AddTimeouts"/>.</summary>
@@ -107,12 +111,12 @@ public readonly partial struct NftExpressions
         Payload(TransportHeader, 2, 2, SecondWord);
     }
 
-    private void Change(string set, bool add)
+    private void Change(string set, uint operation)
     {
         using (Expression("dynset"))
         {
             batch.Attribute(1, set);
-            batch.AttributeBig32(3, add ? 0u : 2u);
+            batch.AttributeBig32(3, operation);
             batch.AttributeBig32(4, Register);
         }
     }

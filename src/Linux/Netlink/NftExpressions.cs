@@ -43,18 +43,6 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
 
     public void DestinationIn(IPNetwork network) => AddressIn(16, network);
 
-    /// <summary>The source is not in the set of addresses.</summary>
-    public void SourceNotIn(string set)
-    {
-        Payload(NetworkHeader, 12, 4, Register);
-        using (Expression("lookup"))
-        {
-            batch.Attribute(1, set);
-            batch.AttributeBig32(2, Register);
-            batch.AttributeBig32(5, 1);
-        }
-    }
-
     public void DestinationPort(int port)
     {
         Payload(TransportHeader, 2, 2, Register);

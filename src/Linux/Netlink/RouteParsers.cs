@@ -4,142 +4,82 @@ using System.Net.NetworkInformation;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>A link as the kernel lists it.</summary>
-public sealed record LinkInfo(int Index, string Name, string Kind, uint Flags, int Mtu, int Master, string Alias)
-{
-    /// <summary>Null for a link without one, such as a tunnel.</summary>
-    public PhysicalAddress? Mac { get; init; }
-}
-
 /// <summary>An IPv4 address on a link.</summary>
 public sealed record AddressInfo(int Link, IPAddress Address, int PrefixLength);
 
-/// <summary>An IPv4 route of the main table.</summary>
-public sealed record RouteInfo(IPNetwork Destination, int Link, IPAddress? Gateway);
+/// <summary>An IPv4 route.</summary>
+public sealed record RouteInfo(IPNetwork Destination, int Link, IPAddress? Gateway)
+{
+    public const uint MainTable = 254;
 
-/// <summary>Where a VXLAN endpoint sends the frames for an address.</summary>
-public sealed record ForwardingInfo(int Link, PhysicalAddress Mac, IPAddress Peer);
+    public uint Table { get; init; } = MainTable;
 
-/// <summary>A policy rule that looks at a packet's mark.</summary>
-public sealed record MarkRuleInfo(uint Priority, uint Mark);
+    /// <summary>The preferred source address.</summary>
+    public IPAddress? Source { get; init; }
+}
+
+/// <summary>The kind of a <see cref="NeighbourInfo"/>.</summary>
+public enum NeighbourKind
+{
+    /// <summary>An entry of the ARP table: the address has the MAC.</summary>
+    Arp,
+
+    /// <summary>A forwarding entry of a bridge: the MAC is behind the port.</summary>
+    Bridge,
+
+    /// <summary>A forwarding entry of a VXLAN endpoint: frames for the MAC go to the address.</summary>
+    Tunnel,
+}
+
+/// <summary>A neighbour or a forwarding entry.</summary>
+/// <param name="IsStatic">A program has set it, and it does not age.</param>
+public sealed record NeighbourInfo(NeighbourKind Kind, int Link, IPAddress? Address, PhysicalAddress? Mac, bool IsStatic);
 
 /// <summary>Reads rtnetlink's replies, rtnetlink(7).</summary>
 public static class RouteParsers
 {
-    private const byte TableMain = 254;
+    private const byte Ipv4 = 2;
 
-    public static LinkInfo? Link(NetlinkReader.Message message)
+    public static LinkInfo? Link(NetlinkReader.Message message) => LinkParser.Parse(message);
+
+    public static AddressInfo? Address(NetlinkReader.Message message) =>
+        message.Type == AddressMessages.NewAddress && message.Body.Length >= 8
+            && NetlinkReader.Ipv4(NetlinkReader.Find(message.Body[8..], 2)) is { } address
+            ? new AddressInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), address, message.Body[1])
+            : null;
+
+    /// <summary>Reads a route of the main table.</summary>
+    public static RouteInfo? Route(NetlinkReader.Message message) =>
+        message.Body.Length > 4 && message.Body[4] == RouteInfo.MainTable ? RouteOfAnyTable(message) : null;
+
+    public static RouteInfo? RouteOfAnyTable(NetlinkReader.Message message)
     {
-        if (message.Type != LinkMessages.NewLink || message.Body.Length < 16)
+        if (message.Type != AddressMessages.NewRoute || message.Body.Length < 12 || message.Body[1] > 32)
             return null;
-        var index = BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]);
-        var flags = BinaryPrimitives.ReadUInt32LittleEndian(message.Body[8..]);
-        var (name, kind, alias, mtu, master) = ("", "", "", 0, 0);
-        PhysicalAddress? mac = null;
-        var attributes = new NetlinkReader(message.Body[16..]);
-        while (attributes.NextAttribute(out var type, out var value))
+        var attributes = message.Body[12..];
+        var destination = NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 1)) ?? IPAddress.Any;
+        return new RouteInfo(
+            new IPNetwork(destination, message.Body[1]), NetlinkReader.Number(NetlinkReader.Find(attributes, 4)),
+            NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 5)))
         {
-            switch (type)
-            {
-                case 1: mac = new PhysicalAddress(value.ToArray()); break;
-                case 3: name = NetlinkReader.Text(value); break;
-                case 4: mtu = BinaryPrimitives.ReadInt32LittleEndian(value); break;
-                case 10: master = BinaryPrimitives.ReadInt32LittleEndian(value); break;
-                case 18: kind = Kind(value); break;
-                case 20: alias = NetlinkReader.Text(value); break;
-                default: break;
-            }
-        }
-
-        return new LinkInfo(index, name, kind, flags, mtu, master, alias) { Mac = mac };
+            Table = NetlinkReader.Find(attributes, 15) is { Length: 4 } table ? (uint)NetlinkReader.Number(table) : message.Body[4],
+            Source = NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 7)),
+        };
     }
 
-    public static AddressInfo? Address(NetlinkReader.Message message)
+    /// <summary>Reads an entry that exists, or that a notification reports as deleted. Leaves out a bridge's copies for VLANs.</summary>
+    public static NeighbourInfo? Neighbour(NetlinkReader.Message message)
     {
-        if (message.Type != AddressMessages.NewAddress || message.Body.Length < 8)
+        if (message.Type is not (NeighbourMessages.NewNeighbour or NeighbourMessages.DeleteNeighbourType) || message.Body.Length < 12
+            || message.Body[0] is not (Ipv4 or NeighbourMessages.AfBridge) || !NetlinkReader.Find(message.Body[12..], 5).IsEmpty)
             return null;
-        var attributes = new NetlinkReader(message.Body[8..]);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            if (type == 2)
-                return new AddressInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), new IPAddress(value), message.Body[1]);
-        }
-
-        return null;
-    }
-
-    public static RouteInfo? Route(NetlinkReader.Message message)
-    {
-        if (message.Type != AddressMessages.NewRoute || message.Body.Length < 12 || message.Body[4] != TableMain)
-            return null;
-        IPAddress destination = IPAddress.Any;
-        IPAddress? gateway = null;
-        var link = 0;
-        var attributes = new NetlinkReader(message.Body[12..]);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            switch (type)
-            {
-                case 1: destination = new IPAddress(value); break;
-                case 4: link = BinaryPrimitives.ReadInt32LittleEndian(value); break;
-                case 5: gateway = new IPAddress(value); break;
-                default: break;
-            }
-        }
-
-        return new RouteInfo(new IPNetwork(destination, message.Body[1]), link, gateway);
-    }
-
-    public static ForwardingInfo? Forwarding(NetlinkReader.Message message)
-    {
-        if (message.Type != NeighbourMessages.NewNeighbour || message.Body.Length < 12)
-            return null;
-        PhysicalAddress? mac = null;
-        IPAddress? peer = null;
-        var attributes = new NetlinkReader(message.Body[12..]);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            switch (type)
-            {
-                case 1 when value.Length == 4: peer = new IPAddress(value); break;
-                case 2: mac = new PhysicalAddress(value.ToArray()); break;
-                default: break;
-            }
-        }
-
-        return mac is null || peer is null
-            ? null
-            : new ForwardingInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), mac, peer);
-    }
-
-    public static MarkRuleInfo? MarkRule(NetlinkReader.Message message)
-    {
-        if (message.Type != AddressMessages.NewRule || message.Body.Length < 12)
-            return null;
-        var (priority, mark) = (0u, 0u);
-        var attributes = new NetlinkReader(message.Body[12..]);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            switch (type)
-            {
-                case 6: priority = BinaryPrimitives.ReadUInt32LittleEndian(value); break;
-                case 10: mark = BinaryPrimitives.ReadUInt32LittleEndian(value); break;
-                default: break;
-            }
-        }
-
-        return mark == 0 ? null : new MarkRuleInfo(priority, mark);
-    }
-
-    private static string Kind(ReadOnlySpan<byte> info)
-    {
-        var attributes = new NetlinkReader(info);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            if (type == 1)
-                return NetlinkReader.Text(value);
-        }
-
-        return "";
+        var attributes = message.Body[12..];
+        var state = BinaryPrimitives.ReadUInt16LittleEndian(message.Body[8..]);
+        var kind = message.Body[0] == Ipv4 ? NeighbourKind.Arp
+            : NetlinkReader.Find(attributes, 9).IsEmpty ? NeighbourKind.Tunnel : NeighbourKind.Bridge;
+        return new NeighbourInfo(
+            kind, BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 1)),
+            NetlinkReader.Find(attributes, 2) is { Length: 6 } mac ? new PhysicalAddress(mac.ToArray()) : null,
+            (state & (kind == NeighbourKind.Bridge ? NeighbourMessages.Static : NeighbourMessages.Permanent)) != 0);
     }
 }

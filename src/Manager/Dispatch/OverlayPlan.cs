@@ -17,7 +17,11 @@ internal readonly record struct PlacedEndpoint(RemoteEndpoint Endpoint, bool IsP
 /// <param name="Keys">These nodes' public keys for encrypted tunnels. A node that cannot encrypt is missing.</param>
 /// <param name="Tasks">The tasks on these nodes.</param>
 internal sealed record Placements(
-    int Port, ImmutableSortedDictionary<NodeId, string> DataAddresses, ImmutableArray<PeerKey> Keys, ImmutableArray<PlacedEndpoint> Tasks);
+    int Port, ImmutableSortedDictionary<NodeId, string> DataAddresses, ImmutableArray<PeerKey> Keys, ImmutableArray<PlacedEndpoint> Tasks)
+{
+    /// <summary>The nodes that are ready and answer probes through their tunnels.</summary>
+    internal ImmutableSortedSet<NodeId> Responders { get; init; } = [];
+}
 
 /// <summary>Which tasks on other nodes a node must reach, and where they are.</summary>
 /// <remarks>
@@ -27,6 +31,11 @@ internal sealed record Placements(
 /// </remarks>
 internal static class OverlayPlan
 {
+    /// <summary>Each node probes this many others, and as many probe it. So every node's path is checked at a constant cost.</summary>
+    private const int ProbedPeers = 2;
+
+    private static readonly Version AnswersProbes = new(0, 11, 0);
+
     /// <summary>The part that a node gets.</summary>
     /// <param name="standing">The networks that the node's tasks use.</param>
     internal static OverlayTable Part(Placements all, NodeId node, IReadOnlyCollection<Network> standing)
@@ -42,6 +51,7 @@ internal static class OverlayPlan
         return here with
         {
             Peers = [.. all.DataAddresses.Values.Where(a => a != here.Address).Distinct()],
+            Probed = [.. Successors(all.Responders, node).Select(n => all.DataAddresses[n]).Where(a => a != here.Address)],
             Keys = encrypts ? [.. all.Keys.Where(k => k.Peer != here.Address)] : [],
             Endpoints = [.. all.Tasks
                 .Where(t => t.Endpoint.Peer != here.Address && (t.IsPublished || networks.Contains(t.Endpoint.NetworkId)))
@@ -75,8 +85,17 @@ internal static class OverlayPlan
 
         var keys = addresses.Select(n => (Peer: n.Value, Key: state.Nodes[n.Key].Description?.TunnelKey)).Where(n => n.Key is not null)
             .Select(n => new PeerKey(n.Peer, n.Key!));
-        return new((int)(state.Swarm?.DataPathPort ?? 0), addresses, [.. keys], tasks.ToImmutable());
+        return new((int)(state.Swarm?.DataPathPort ?? 0), addresses, [.. keys], tasks.ToImmutable())
+        {
+            Responders = [.. addresses.Keys.Where(
+                id => state.Nodes[id] is { Status.State: NodeState.Ready } node && !Features.IsOlder(node, AnswersProbes))],
+        };
     }
+
+    /// <summary>The nodes that follow this one in a ring.</summary>
+    private static IEnumerable<NodeId> Successors(ImmutableSortedSet<NodeId> ring, NodeId node) => ring.IndexOf(node) is >= 0 and var at
+        ? Enumerable.Range(at + 1, Math.Min(ProbedPeers, ring.Count - 1)).Select(next => ring[next % ring.Count])
+        : [];
 
     private static IReadOnlyList<OverlayNetwork> Tunnels(IReadOnlyCollection<Network> standing) =>
         [.. standing.Select(

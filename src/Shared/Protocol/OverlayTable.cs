@@ -18,6 +18,11 @@ public sealed record OverlayTable
     public IReadOnlyList<string> Peers { get; init => field = value ?? []; } = [];
 
     /// <summary>
+    /// Those of the peers whose tunnels the node checks: a few that are ready and answer probes. Managers before release 0.11.0 name none.
+    /// </summary>
+    public IReadOnlyList<string> Probed { get; init => field = value ?? []; } = [];
+
+    /// <summary>
     /// The public keys of the other nodes, if the node has an encrypted network. Managers before release 0.5.0 know none.
     /// </summary>
     public IReadOnlyList<PeerKey> Keys { get; init => field = value ?? []; } = [];
@@ -31,7 +36,7 @@ public sealed record OverlayTable
     /// <summary>Whether both have the same content.</summary>
     public bool Matches(OverlayTable? other) => other is not null && Address == other.Address && Port == other.Port
         && Peers.SequenceEqual(other.Peers) && Keys.SequenceEqual(other.Keys) && Networks.SequenceEqual(other.Networks)
-            && Endpoints.SequenceEqual(other.Endpoints);
+            && Endpoints.SequenceEqual(other.Endpoints) && Probed.SequenceEqual(other.Probed);
 }
 
 /// <param name="Vxlan">The network's VXLAN identifier (RFC 7348), the same on every node.</param>

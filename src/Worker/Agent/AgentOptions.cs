@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -12,6 +13,9 @@ internal sealed record AgentOptions
     /// Lists the address ranges that the host itself uses now, so that the managers avoid them. Null: it uses none (the simulation).
     /// </summary>
     public Func<Task<IReadOnlyList<UsedRange>>>? UsedRanges { get; init; }
+
+    /// <summary>The host's key for encrypted tunnels now. Null: that of the description (the simulation).</summary>
+    public TunnelPublicKey? TunnelKey { get; init; }
 
     /// <summary>The engine's labels now. Null: those of the description (the simulation).</summary>
     public Func<IReadOnlyDictionary<string, string>>? Labels { get; init; }

@@ -51,6 +51,7 @@ internal static class NetworkTables
         Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
         Port = table.Port,
         Peers = [.. Read(table.Peers)],
+        Probed = [.. Read(table.Probed)],
         Networks = [.. table.Networks.Select(n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan) { IsEncrypted = n.Encrypted })],
         Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],
         Endpoints =

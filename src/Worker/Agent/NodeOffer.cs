@@ -5,7 +5,8 @@ namespace Orchestrator.Worker.Agent;
 
 /// <summary>
 /// The node's description, kept up to date while the daemon runs: the host's routes change, which the cluster's networks must avoid; its
-/// plugins change, and tasks must go where their volumes' driver is; and the operator changes the engine's labels.
+/// plugins change, and tasks must go where their volumes' driver is; the operator changes the engine's labels; and the host replaces
+/// its key for encrypted tunnels.
 /// </summary>
 internal sealed class NodeOffer(AgentOptions options, TimeProvider time, ILogger log)
 {
@@ -21,6 +22,8 @@ internal sealed class NodeOffer(AgentOptions options, TimeProvider time, ILogger
         {
             if (options.Labels?.Invoke() is { } labels && !Same(labels, known.Engine.Labels))
                 known = known with { Engine = known.Engine with { Labels = labels } };
+            if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)
+                known = known with { TunnelKey = key };
             return known;
         }
     }

@@ -42,5 +42,6 @@ internal static class EngineReport
         .Gauge("orch_published_ports", "Ports that this host forwards to containers and services", counts.Ports)
         .Gauge("orch_service_backends", "Addresses of service tasks to which this host can send connections", counts.Backends)
         .Gauge("orch_service_backends_left_out", "Those that get no new connections from this host, because they did not answer",
-            counts.LeftOut);
+            counts.LeftOut)
+        .Counter("orch_network_repairs_total", "Links, routes, rules and settings that had changed and were repaired", counts.Repairs);
 }

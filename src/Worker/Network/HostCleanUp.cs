@@ -43,7 +43,7 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
     /// <summary>Removes everything. <see cref="AwaitLinksGoneAsync"/> then waits for the last link.</summary>
     internal void RemoveAll(CleanUpWork work)
     {
-        var wasSwitchedOn = kernel.Bridges.WasSwitchedOn();
+        var wasSwitchedOn = HostForwarding.WasSwitchedOn(kernel.Bridges.Links());
         kernel.Tunnels.Use(TunnelTable.None, state.Bridges);
         work.Remove($"nft table {kernel.Names.Table}", () => kernel.Bridges.Apply(RuleSet.Delete(kernel.Names)));
         work.Remove("notes about answers", kernel.Answers.Delete);
@@ -54,7 +54,7 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
             work.Remove($"link {link}", () => kernel.Bridges.DeleteLink(link));
         // Another program may rely on forwarding by now, so it is switched off only if no other bridge exists.
         if (!kernel.Bridges.Links().Any(link => link.Kind == "bridge" && !kernel.Names.IsOwn(link.Name, link.Alias)))
-            work.Remove("forwarding", () => BridgeKernel.DisableForwarding(wasSwitchedOn));
+            work.Remove("forwarding", () => kernel.Forwarding.Disable(wasSwitchedOn));
     }
 
     /// <summary>Waits until the kernel has removed the last link. Reports links that stay.</summary>

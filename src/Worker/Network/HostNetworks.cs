@@ -8,6 +8,7 @@ using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
+using Orchestrator.Worker.Network.Reconciliation;
 using Orchestrator.Worker.Network.Sandboxes;
 using Orchestrator.Worker.Network.Services;
 using Orchestrator.Worker.Network.State;
@@ -34,6 +35,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly PortForwarding forwarding;
     private readonly PortReservations ports;
     private readonly NetworkSetup networks;
+    private readonly HostReconciler reconciler;
     private readonly HostCleanUp cleanUp;
     private readonly HostSandboxes sandboxes;
     private readonly RunningConnections connections;
@@ -64,6 +66,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         forwarding = new PortForwarding(state, kernel, store, lost.ForgetSoon);
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log);
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
+        reconciler = new HostReconciler(state, kernel, forwarding, options.Conditions, log);
         cleanUp = new HostCleanUp(state, kernel, time);
         addresses = new ServiceAddresses(state, kernel, lost.ForgetSoon, log);
         silent = new SilentBackends(state, kernel, time, log);
@@ -113,7 +116,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// <summary>Counts what the networks carry now.</summary>
     internal Task<NetworkCounts> CountAsync() => kernel.Thread.RunAsync(() => new NetworkCounts(
         state.Networks.Count, state.Sandboxes.Values.Sum(file => file.Sandbox.Endpoints.Length), state.WantedPorts().Count,
-        silent.Backends().Count, state.Silent.Count));
+        silent.Backends().Count, state.Silent.Count) { Repairs = reconciler.Repairs });
 
     /// <summary>Lists the ranges that this host uses besides the cluster's networks, which therefore cannot use them here.</summary>
     internal Task<IReadOnlyList<TakenRange>> ListUsedRangesAsync() => kernel.Thread.RunAsync(networks.Ranges.BesideCluster);
@@ -145,12 +148,16 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() =>
     {
-        store.SaveTunnels(table);
+        // Afterwards: the stored table names the peers whose entries the next daemon may remove.
         kernel.Tunnels.Use(table, state.Bridges);
+        store.SaveTunnels(table);
     });
 
     /// <summary>The key that other hosts need for encrypted tunnels to this one; null: this kernel cannot encrypt.</summary>
-    internal Task<string?> TunnelKeyAsync() => kernel.Thread.RunAsync(() => kernel.Tunnels.PublicKey);
+    internal Task<string?> TunnelKeyAsync() => kernel.Thread.RunAsync(() => kernel.Encryption.PublicKey);
+
+    /// <summary>The same key from then on: it changes when the host has lost or given up its encrypted connections.</summary>
+    internal TunnelPublicKey TunnelKey => kernel.TunnelKey;
 
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => kernel.Thread.RunAsync(() => kernel.Tunnels.Mtu);
 
@@ -177,11 +184,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// Follows what others change on this host, backends that do not answer, and plugins that were away, until cancelled.
     /// </summary>
     internal Task WatchAsync(CancellationToken stop) => Task.WhenAll(
-        new LoopWork("network", time, log).ForeverAsync("following the host's links and rules", async () =>
-        {
-            await Task.Delay(BetweenLooks, time, stop);
-            await FollowHostAsync();
-        }, stop),
+        new ReconcileLoop(kernel, reconciler, RetryContainersAsync, time, log).RunAsync(stop),
         new LoopWork("network", time, log).ForeverAsync("keeping plugins informed", async () =>
         {
             await Task.Delay(BetweenLooks, time, stop);
@@ -189,13 +192,22 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
             await returns.GiveUpLeftAsync();
             await discovery.FollowAsync(await kernel.Thread.RunAsync(() => kernel.Tunnels.Table));
         }, stop),
+        new LoopWork("network", time, log).ForeverAsync("probing the tunnels", async () =>
+        {
+            await Task.Delay(BetweenLooks, time, stop);
+            await ProbeTunnelsAsync();
+        }, stop),
         new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
         {
             await Task.Delay(await kernel.Thread.RunAsync(() => silent.HasChoice) ? BetweenAnswers : BetweenLooks, time, stop);
             await FollowAnswersAsync(stop);
         }, stop));
 
-    internal Task FollowHostAsync() => kernel.Thread.RunAsync(networks.FollowHost);
+    /// <summary>Reconciles what the kernel has reported as changed, without the delay of <see cref="WatchAsync"/>.</summary>
+    internal Task FollowHostAsync() => kernel.Thread.RunAsync(() => reconciler.Reconcile(HostChanges.None));
+
+    internal Task ProbeTunnelsAsync() =>
+        kernel.Thread.RunAsync(() => kernel.Probe.Run(kernel.Tunnels.Table, kernel.Tunnels.IsFailing ? 0 : kernel.Monitor.MeshIndex));
 
     /// <summary>Sends new connections, and those that wait for an answer, to backends that do answer.</summary>
     internal async Task FollowAnswersAsync(CancellationToken stop)
@@ -280,6 +292,12 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     private Task PublishAgainAsync(CancellationToken stop) => publishing.PublishAsync(table: null, stop);
 
+    private async Task RetryContainersAsync(CancellationToken stop)
+    {
+        if (await kernel.Thread.RunAsync(() => !state.ContainerFaults.IsEmpty))
+            await PublishAgainAsync(stop);
+    }
+
     /// <summary>Only the publishing loop calls it.</summary>
     private async Task<ServiceTableResult> PublishAsync(ServiceTable? table)
     {
@@ -325,7 +343,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     {
         var work = new CleanUpWork();
         var file = store.LoadNetworks();
-        kernel.Tunnels.Table = store.LoadTunnels() ?? TunnelTable.None;
+        kernel.Tunnels.Adopt(store.LoadTunnels() ?? TunnelTable.None);
         sandboxes.Recover(live, work);
         if (store.LoadServices() is { } services)
         {
@@ -347,6 +365,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     private void Remove(CleanUpWork work)
     {
+        kernel.Tunnels.Adopt(store.LoadTunnels() ?? kernel.Tunnels.Table); // a teardown has not recovered
         cleanUp.RemoveAll(work);
         state.Clear();
         addresses.Clear();

@@ -50,6 +50,9 @@ internal sealed class HostState
     /// <summary>The service table without the backends that do not answer.</summary>
     internal ServiceTable AnsweringServices => SilencePlan.Answering(Services, Silent);
 
+    /// <summary>The running containers whose rules for virtual addresses could not be written, each with the error.</summary>
+    internal ImmutableArray<(string Subject, string Message)> ContainerFaults { get; set; } = [];
+
     /// <summary>The host's other links, as the rules know them.</summary>
     internal ForeignLinks Foreign { get; set; } = ForeignLinks.Routed;
 
@@ -64,7 +67,7 @@ internal sealed class HostState
         Bridged.ToDictionary(network => network.Network.Id, network => network.Bridge, StringComparer.Ordinal);
 
     /// <summary>The networks that have a bridge of orch's own.</summary>
-    private IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => !network.Network.IsOfPlugin);
+    internal IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => !network.Network.IsOfPlugin);
 
     /// <summary>
     /// The ranges of a container's networks that do not contain its own addresses. Containers in them are on the same links. On a

@@ -5,4 +5,8 @@ namespace Orchestrator.Worker.Network;
 /// <param name="Ports">Published ports of containers and services.</param>
 /// <param name="Backends">Addresses of service tasks to which this host can send connections.</param>
 /// <param name="LeftOut">Those that get no new connections, because they did not answer.</param>
-internal readonly record struct NetworkCounts(int Networks, int Endpoints, int Ports, int Backends, int LeftOut);
+internal readonly record struct NetworkCounts(int Networks, int Endpoints, int Ports, int Backends, int LeftOut)
+{
+    /// <summary>The kernel objects that were wrong and have been repaired since the daemon started.</summary>
+    internal long Repairs { get; init; }
+}

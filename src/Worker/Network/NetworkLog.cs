@@ -17,8 +17,8 @@ internal static partial class NetworkLog
     [LoggerMessage(4, LogLevel.Warning, "{Collision}. No container uses it, so it gets another subnet")]
     internal static partial void NetworkMoves(this ILogger log, string collision);
 
-    [LoggerMessage(16, LogLevel.Warning, "Another program has removed the rules for containers. They have been written again")]
-    internal static partial void RulesRemoved(this ILogger log);
+    [LoggerMessage(16, LogLevel.Information, "Repaired what had changed in the kernel ({Count} in all): {Objects}")]
+    internal static partial void NetworkRepaired(this ILogger log, string objects, int count);
 
     [LoggerMessage(17, LogLevel.Warning, "This host cannot note which containers do not answer each other: {Reason}")]
     internal static partial void AnswersNotFollowed(this ILogger log, string reason);
@@ -38,21 +38,11 @@ internal static partial class NetworkLog
         12, LogLevel.Warning, "Could not redirect connection attempts from removed backends; clients must wait for a timeout: {Reason}")]
     internal static partial void ConnectionsNotForgotten(this ILogger log, string reason);
 
-    [LoggerMessage(10, LogLevel.Information, "Could not update the tunnels to other hosts; trying again: {Reason}")]
-    internal static partial void TunnelsLookedAtAgain(this ILogger log, string reason);
-
-    [LoggerMessage(
-        11, LogLevel.Error, "Could not set up the tunnels. Containers on other hosts may be unreachable until the next change: {Reason}")]
+    [LoggerMessage(11, LogLevel.Error, "The tunnels to other hosts are down, and are tried again: {Reason}")]
     internal static partial void TunnelsFailed(this ILogger log, string reason);
 
     [LoggerMessage(19, LogLevel.Information, "This host cannot encrypt networks: {Reason}")]
     internal static partial void CannotEncrypt(this ILogger log, string reason);
-
-    [LoggerMessage(20, LogLevel.Error, "Containers of encrypted networks cannot reach one host: {Reason}")]
-    internal static partial void NotEncrypted(this ILogger log, string reason);
-
-    [LoggerMessage(13, LogLevel.Error, "Could not update the services' addresses in container {Container}. Until the next change they may lead to removed backends: {Reason}")]
-    internal static partial void AddressesNotChanged(this ILogger log, string container, string reason);
 
     [LoggerMessage(15, LogLevel.Warning, "Container {Container} cannot reach the new subnets of network {Network}: {Reason}")]
     internal static partial void RangeNotReached(this ILogger log, string container, string network, string reason);

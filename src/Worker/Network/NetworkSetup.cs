@@ -10,9 +10,6 @@ namespace Orchestrator.Worker.Network;
 /// <summary>Creates, changes and removes networks on this host. Only the network thread uses this object.</summary>
 internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkStore store, PortForwarding ports, ILogger log)
 {
-    /// <summary>The rules' generation when they were last checked.</summary>
-    private uint generation;
-
     /// <summary>The ranges for networks without a subnet; empty: Docker's.</summary>
     internal IReadOnlyList<SubnetRange> Pools { get; init; } = [];
 
@@ -84,7 +81,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
             return;
         }
 
-        kernel.Bridges.Apply(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+        ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
         kernel.Tunnels.Follow(state.Bridges);
         kernel.Bridges.DeleteBridge(existing.Bridge);
         if (existing.Network.Bridge.Name is not null)
@@ -112,28 +109,6 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         kernel.Tunnels.Follow(state.Bridges);
     }
 
-    /// <summary>
-    /// Follows what others change on the host: its links, its switch for forwarding, and its rules. A firewall that is loaded again removes
-    /// what was added to it, and often all other rules too.
-    /// </summary>
-    internal void FollowHost()
-    {
-        if (state.Networks.Count == 0)
-            return;
-        EnableForwarding();
-        if (kernel.Bridges.RulesGeneration() == generation)
-            return;
-        if (!kernel.Bridges.HasRules())
-        {
-            log.RulesRemoved();
-            ports.Rebuild();
-            kernel.Tunnels.Renew(state.Bridges);
-        }
-
-        kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
-        generation = kernel.Bridges.RulesGeneration();
-    }
-
     /// <summary>Why an unused network has to get another subnet, if there is one; else null.</summary>
     private string? Collision(NetworkState network)
     {
@@ -157,11 +132,16 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var pool = state.Networks.TryGetValue(network.Id, out var before) ? before.Pool : new AddressPool(network.Subnets.AsSpan());
         var first = state.Bridges.Count == 0;
         state.Networks[network.Id] = new NetworkState(network, bridge, index, mtu, pool);
-        EnableForwarding();
         if (first)
+        {
             ports.Rebuild();
+        }
         else
-            kernel.Bridges.Apply(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+        {
+            ports.EnableForwarding();
+            ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+        }
+
         kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
         kernel.Tunnels.Follow(state.Bridges);
     }
@@ -181,7 +161,6 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var bridge = BridgeOf(network);
         var mtu = MtuOf(network);
         state.Networks[network.Id] = new NetworkState(network, bridge, kernel.Bridges.EnsureBridge(bridge, network, mtu), mtu, pool);
-        EnableForwarding();
     }
 
     /// <summary>A network whose links and rules belong to its plugin.</summary>
@@ -198,7 +177,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         Demand(wider with { Subnets = more }, Ranges.BesideNetwork(wider.Id, existing.Bridge));
         kernel.Bridges.EnsureBridge(existing.Bridge, wider, existing.Mtu);
         state.Networks[wider.Id] = existing with { Network = wider, Pool = existing.Pool.Widen(more) };
-        kernel.Bridges.Apply(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+        ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
         foreach (var file in state.Sandboxes.Values.Where(file => file.Uses(wider.Id)))
             Reach(file, wider.Name);
 
@@ -221,16 +200,6 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         {
             log.RangeNotReached(file.Request.Hostname, network, error.Message);
         }
-    }
-
-    private void EnableForwarding()
-    {
-        var foreign = kernel.Bridges.EnableForwarding(state.NamedBridges);
-        if (foreign == state.Foreign)
-            return;
-        state.Foreign = foreign;
-        if (state.Networks.Count > 0 && kernel.Bridges.HasRules())
-            kernel.Bridges.Apply(RuleSet.ReplaceForeign(kernel.Names, foreign));
     }
 
     /// <summary>

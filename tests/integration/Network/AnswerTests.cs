@@ -67,7 +67,7 @@ public sealed class AnswerTests
     }
 
     [Fact]
-    public async Task A_half_closed_connection_is_remembered_as_long_as_an_open_one()
+    public async Task A_half_closed_connection_is_remembered_for_an_hour()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
@@ -87,7 +87,7 @@ public sealed class AnswerTests
             Assert.Equal(0, await answers.ReceiveAsync(new byte[1], TestContext.Current.CancellationToken));
             await answers.SendAsync("late"u8.ToArray(), TestContext.Current.CancellationToken); // also acknowledges the end
             Assert.Equal(4, await asks.ReceiveAsync(new byte[8], TestContext.Current.CancellationToken));
-            Assert.True(Left(at) > 3600);
+            Assert.InRange(Left(at), 3000, 3600);
         }
     }
 

@@ -1,79 +1,73 @@
 using System.Globalization;
-using System.Net;
 using System.Text.RegularExpressions;
-using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Tests.Integration.Network;
 
 /// <summary>Two hosts at the ends of a wire, and an encrypted network with a container on each.</summary>
 public sealed partial class EncryptedNetworkTests
 {
-    private const string Id = "sealed";
-
-    private static readonly IPAddress Asking = IPAddress.Parse("10.9.0.2");
-    private static readonly IPAddress Serving = IPAddress.Parse("10.9.0.3");
-
     [Fact]
     public async Task Packets_leave_the_host_encrypted_or_not_at_all()
     {
-        await using var here = await NetworkWorld.CreateAsync();
-        var key = await here.Networks.TunnelKeyAsync();
-        Assert.SkipWhen(
-            key is null, "needs a kernel with IPsec (ESP): scripts/prove-cgroup-v2 v1 '*EncryptedNetworkTests' runs this with Debian's");
-        await using var there = await here.OppositeAsync();
-        var (client, server) = (await JoinAsync(here, Asking), await JoinAsync(there, Serving));
-        await using var web = await Server.StartAsync(server.NetnsPath, 80, "web");
-
-        await MeetAsync(here, NetworkWorld.HostAddress, await there.Networks.TunnelKeyAsync(), Serving);
-        await MeetAsync(there, NetworkWorld.OutsideAddress, key, Asking);
-        Assert.Equal($"web {Asking}", await Wire.FetchAsync(client.NetnsPath, $"{Serving}", 80));
-        var encrypted = Encrypted(here);
+        await using var world = await TunnelWorld.CreateAsync(isEncrypted: true);
+        var near = world.Near;
+        await world.AssertConnectedAsync();
+        var (encrypted, key) = (Encrypted(near), await near.Networks.TunnelKeyAsync());
         Assert.True(encrypted > 0);
 
-        await here.CrashAsync();
-        await here.Networks.RecoverAsync(new HashSet<string> { "c2" }, default);
-        Assert.Equal($"web {Asking}", await Wire.FetchAsync(client.NetnsPath, $"{Serving}", 80));
-        Assert.True(Encrypted(here) > encrypted);
+        await near.CrashAsync();
+        await near.Networks.RecoverAsync(new HashSet<string> { "task" }, default);
+        await world.AssertConnectedAsync();
+        Assert.True(Encrypted(near) > encrypted);
+        Assert.Equal(key, await near.Networks.TunnelKeyAsync());
 
-        await MeetAsync(here, NetworkWorld.HostAddress, key: null, Serving);
-        NetworkWorld.In(client.NetnsPath, "sh", "-c", "! busybox nc -w 1 10.9.0.3 80 </dev/null");
-        Assert.NotEmpty(NetworkWorld.In(here.HostNs, "ip", "xfrm", "policy"));
-        await here.Networks.ApplyTunnelsAsync(new(), default);
-        Assert.Equal("", NetworkWorld.In(here.HostNs, "ip", "xfrm", "state") + NetworkWorld.In(here.HostNs, "ip", "xfrm", "policy"));
+        NetworkWorld.In(near.HostNs, "ip", "xfrm", "policy", "flush");
+        NetworkWorld.In(world.Far.HostNs, "ip", "xfrm", "policy", "flush");
+        AssertCutOff(world);
+        await near.Networks.FollowHostAsync();
+        await world.Far.Networks.FollowHostAsync();
+        await world.AssertConnectedAsync();
+
+        await near.Networks.ApplyTunnelsAsync(await world.TableAsync(near, isEncrypted: true) with { Keys = [] }, default);
+        AssertCutOff(world);
+        Assert.Contains("src 198.51.100.1/32 dst 198.51.100.2/32", Xfrm(near, "policy"), StringComparison.Ordinal);
+        await near.Networks.ApplyTunnelsAsync(new(), default);
+        Assert.Equal("", Xfrm(near, "state") + Xfrm(near, "policy"));
     }
 
-    private static async Task<Sandbox> JoinAsync(NetworkWorld host, IPAddress address)
+    [Fact]
+    public async Task A_host_that_lost_or_gave_up_its_associations_has_a_new_key_so_its_packets_are_no_replays()
     {
-        await host.NetworkAsync(Id, "10.9.0.0/24", "10.9.0.1");
-        var container = $"c{address.GetAddressBytes()[3]}";
-        return await host.Networks.AttachAsync(
-            new SandboxRequest
+        await using var world = await TunnelWorld.CreateAsync(isEncrypted: true);
+        var near = world.Near.Networks;
+        Func<Task>[] losses =
+        [
+            async () => await near.ApplyTunnelsAsync(await world.TableAsync(world.Near, isEncrypted: false) with { Networks = [] }, default),
+            () =>
             {
-                Id = container, Hostname = container, Endpoints = [new EndpointRequest { NetworkId = Id, Address = address }],
+                NetworkWorld.In(world.Near.HostNs, "ip", "xfrm", "state", "flush");
+                return near.FollowHostAsync();
             },
-            default);
+        ];
+        foreach (var lose in losses)
+        {
+            await world.AssertConnectedAsync();
+            var key = near.TunnelKey.Value;
+            await lose();
+            Assert.NotEqual(key, near.TunnelKey.Value);
+            await world.MeetAsync(isEncrypted: true);
+            NetworkWorld.In(world.NearContainer.NetnsPath, "busybox", "ping", "-c1", $"{TunnelWorld.FarAddress}"); // the first packet
+        }
     }
 
-    /// <summary>Tells the host about the other one, which has the container.</summary>
-    /// <param name="key">The other host's public key; null: it cannot encrypt.</param>
-    private static Task MeetAsync(NetworkWorld host, IPAddress local, string? key, IPAddress container)
-    {
-        var peer = local.Equals(NetworkWorld.HostAddress) ? NetworkWorld.OutsideAddress : NetworkWorld.HostAddress;
-        return host.Networks.ApplyTunnelsAsync(
-            new TunnelTable
-            {
-                Local = local, Port = 4789, Peers = [peer], Keys = key is null
-                    ? []
-                    : [new(peer, key)], Networks = [new(Id, 4100) { IsEncrypted = true }],
-                Endpoints = [new(Id, container, peer)],
-            }, default);
-    }
+    private static void AssertCutOff(TunnelWorld world) =>
+        NetworkWorld.In(world.NearContainer.NetnsPath, "sh", "-c", $"! busybox ping -c1 -W1 {TunnelWorld.FarAddress}");
+
+    private static string Xfrm(NetworkWorld host, string what) => NetworkWorld.In(host.HostNs, "ip", "-s", "xfrm", what);
 
     /// <summary>The bytes that the host has encrypted and decrypted.</summary>
     private static long Encrypted(NetworkWorld host) =>
-        Bytes().Matches(NetworkWorld.In(host.HostNs, "ip", "-s", "xfrm", "state"))
-            .Sum(m => long.Parse(m.Groups[1].ValueSpan, CultureInfo.InvariantCulture));
+        Bytes().Matches(Xfrm(host, "state")).Sum(m => long.Parse(m.Groups[1].ValueSpan, CultureInfo.InvariantCulture));
 
     /// <summary>In the part "lifetime current".</summary>
     [GeneratedRegex(@"lifetime current:\s+(\d+)\(bytes\)")]

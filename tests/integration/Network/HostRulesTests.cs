@@ -46,6 +46,39 @@ public sealed class HostRulesTests
         }
     }
 
+    [Theory]
+    [InlineData("ip link add virbr7 up type bridge; for n in 1 2; do ip link set guest$n master virbr7; done", "203.0.113.2/24")]
+    [InlineData("ip address add 203.0.113.254/24 dev guest1; ip address add 192.0.2.254/24 dev guest2", "192.0.2.2/24")]
+    public async Task Guests_on_a_new_bridge_or_on_links_that_forwarded_before_keep_their_traffic(string connect, string second)
+    {
+        await using var world = await NetworkWorld.CreateAsync(bridgeCallsNetfilter: 1);
+        var isRouted = second != "203.0.113.2/24";
+        try
+        {
+            NetworkWorld.In(world.HostNs, "sh", "-ec", $$"""
+                cd /proc/sys/net/ipv4; echo 0 >ip_forward
+                guest() {
+                    ip netns add og$1{{world.Id}}
+                    ip link add guest$1 up type veth peer name eth0 netns og$1{{world.Id}}
+                    ip -n og$1{{world.Id}} address add $2 dev eth0; ip -n og$1{{world.Id}} link set eth0 up
+                    ip -n og$1{{world.Id}} route add default via ${2%.*}.254
+                    echo {{(isRouted ? 1 : 0)}} >conf/guest$1/forwarding
+                }
+                guest 1 203.0.113.1/24; guest 2 {{second}}
+                """);
+            await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
+            NetworkWorld.In(world.HostNs, "sh", "-ec", connect);
+            string[] ping = ["busybox", "ping", "-c1", second.Split('/')[0]];
+            Assert.Contains("1 packets received", NetworkWorld.In($"/run/netns/og1{world.Id}", ping), StringComparison.Ordinal);
+            await world.Networks.RemoveAllAsync(default);
+            Assert.Contains("1 packets received", NetworkWorld.In($"/run/netns/og1{world.Id}", ping), StringComparison.Ordinal);
+        }
+        finally
+        {
+            NetworkWorld.Run("sh", "-c", $"ip netns del og1{world.Id}; ip netns del og2{world.Id}");
+        }
+    }
+
     [Fact]
     public async Task After_a_firewall_was_loaded_anew_containers_get_through_and_its_own_rules_hold_for_them()
     {

@@ -17,8 +17,8 @@ public sealed class IpsecMessagesTests
     {
         Assert.Equal(16 + 224 + (4 + 72 + 36) + (4 + 24 + 128), Length(batch => batch.Add(Sample)));
         Assert.Equal(16 + 24, Length(batch => batch.Delete(Sample)));
-        Assert.Equal(2 * (16 + 168 + 4 + 64), Length(batch => batch.RequireEncryption(4790)));
-        Assert.Equal(2 * (16 + 64), Length(batch => batch.AllowPlain(4790)));
+        Assert.Equal(16 + 168 + 4 + 64, Length(batch => batch.Add(new SecurityPolicy(4790, IsOutbound: true))));
+        Assert.Equal(16 + 64, Length(batch => batch.Delete(new SecurityPolicy(4790, IsOutbound: true))));
     }
 
     /// <summary>The kernel lists associations in the form in which they are made.</summary>
@@ -29,8 +29,21 @@ public sealed class IpsecMessagesTests
         batch.Add(Sample);
         Assert.True(new NetlinkReader(batch.Bytes).NextMessage(out var message));
         Assert.Equal(Sample, IpsecMessages.ReadAssociation(message));
-        Assert.Null(IpsecMessages.ReadPort(message));
+        Assert.Null(IpsecMessages.ReadPolicy(message));
         Assert.DoesNotContain(Sample.Key, batch.Operation(1), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_policy_is_read_as_it_was_made()
+    {
+        SecurityPolicy[] policies = [new(4790, IsOutbound: false), new(4790, IsOutbound: true, Sample.Source, Sample.Destination)];
+        foreach (var policy in policies)
+        {
+            var batch = new NetlinkBatch();
+            batch.Add(policy);
+            Assert.True(new NetlinkReader(batch.Bytes).NextMessage(out var message));
+            Assert.Equal(policy, IpsecMessages.ReadPolicy(message));
+        }
     }
 
     private static int Length(Action<NetlinkBatch> request)

@@ -11,26 +11,28 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// Rules by which the kernel notes which backends do not answer the connections that this host sends them, in tables beside the instance's
 /// own.
 /// <code>
-/// asks        notes the backend of each new connection to a published port, and keeps a half-closed connection as long as others
+/// asks        notes the backend of each new connection to a published port, and keeps a half-closed connection for <see cref="HalfClosedTimeout"/>
 /// replies     strikes out a backend that answers. Drops the first refusal of a backend, if the port has others: a second later the client
 /// asks again, and the
 ///             port's rules choose another one
 /// between     the same notes for connections between containers, which only a bridge sees
 /// </code>
 /// </summary>
-internal sealed class AnswerKernel(LinkNames names, ILogger log) : IDisposable
+internal sealed class AnswerKernel(LinkNames names, NetlinkSocket netfilter, ILogger log)
 {
     internal const string Refused = "refused-once";
     private const string Asked = "asked";
     private const string Shared = "shared";
     private const string HalfClosed = "half-closed";
 
-    /// <summary>As long as established connections (<c>nf_conntrack_tcp_timeout_established</c>).</summary>
-    private static readonly TimeSpan Connected = TimeSpan.FromDays(5);
+    /// <summary>
+    /// How long the kernel remembers a silent connection that one side has closed. Its default of a minute loses a late response. Days, as
+    /// for open connections, would let clients that vanish fill the table.
+    /// </summary>
+    internal static readonly TimeSpan HalfClosedTimeout = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
 
-    private readonly NetlinkSocket netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
     private ImmutableHashSet<HostPort> shared = [];
     private ImmutableArray<NftFamily> present = [];
 
@@ -104,8 +106,6 @@ internal sealed class AnswerKernel(LinkNames names, ILogger log) : IDisposable
         }
     }
 
-    public void Dispose() => netfilter.Dispose();
-
     /// <summary>
     /// Drops the first refusal that a client gets. Its next attempt finds another backend, because the kernel forgets a connection that was
     /// refused. The second refusal passes: then probably no backend is there.
@@ -146,7 +146,7 @@ internal sealed class AnswerKernel(LinkNames names, ILogger log) : IDisposable
         batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
         if (withTimeouts)
         {
-            batch.AddTimeouts(HalfClosed, Connected);
+            batch.AddTimeouts(HalfClosed, HalfClosedTimeout);
             batch.AddRule("asks", rule =>
             {
                 rule.Protocol(NftExpressions.Tcp);

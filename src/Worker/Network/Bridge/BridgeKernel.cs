@@ -11,28 +11,26 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>The host's links, addresses, sysctls and rules. Used only by the thread that is inside the host's network namespace.</summary>
-internal sealed class BridgeKernel : IDisposable
+internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, NetlinkSocket netfilter)
 {
     private const int DefaultMtu = 1500;
-    private const string Forwarding = "net/ipv4/ip_forward";
 
-    /// <summary>Releases before 0.4 switched ip_forward on, and left this mark on their bridges.</summary>
-    private const string ForwardingMark = "(ip_forward was 0)";
-    private static readonly bool HasIpv6 = Directory.Exists("/proc/sys/net/ipv6/conf");
-
-    private readonly NetlinkSocket route = NetlinkSocket.Open(NetlinkFamily.Route);
-    private readonly NetlinkSocket netfilter;
-    private readonly LinkNames names;
-    private readonly ForeignForwarding foreign;
-
-    internal BridgeKernel(LinkNames names)
-    {
-        this.names = names;
-        netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
-        foreign = new ForeignForwarding(netfilter, names);
-    }
+    private readonly ForeignForwarding foreign = new(netfilter, names);
 
     internal IReadOnlyList<LinkInfo> Links() => route.List(LinkMessages.DumpLinks, RouteParsers.Link);
+
+    /// <summary>Null if no link has the name.</summary>
+    internal LinkInfo? FindLink(string name)
+    {
+        try
+        {
+            return route.List(batch => batch.FindLink(name), RouteParsers.Link).FirstOrDefault();
+        }
+        catch (LinuxException missing) when (missing.Errno == Errno.ENODEV)
+        {
+            return null;
+        }
+    }
 
     internal IReadOnlyList<RouteInfo> Routes() => route.List(AddressMessages.DumpRoutes, RouteParsers.Route);
 
@@ -55,10 +53,9 @@ internal sealed class BridgeKernel : IDisposable
             var create = new NetlinkBatch();
             create.CreateBridge(name, LinkNames.Mac(network.Subnets[0].Gateway), mtu);
             create.SetAlias(name, names.Alias(network));
-            if (HasIpv6)
-                create.SetNoLinkLocal(name);
+            create.SetNoLinkLocal(name);
             create.SetUp(name);
-            route.Execute(create);
+            route.Execute(create, Errno.EAFNOSUPPORT);
             link = Links().First(candidate => candidate.Name == name);
         }
         else if (link.Kind != "bridge")
@@ -74,10 +71,40 @@ internal sealed class BridgeKernel : IDisposable
             route.Execute(address);
         }
 
-        WriteSysctl($"net/ipv4/conf/{name}/route_localnet", "1");
-        // A container on two networks sends its answers by the default route, so they may come in by the other bridge.
-        WriteSysctl($"net/ipv4/conf/{name}/rp_filter", "2");
+        EnsureSettings(name);
         return link.Index;
+    }
+
+    /// <summary>Makes a bridge of this instance right again, whatever is wrong with it, and returns its interface index.</summary>
+    internal int RepairBridge(string name, HostNetwork network, int mtu)
+    {
+        var index = EnsureBridge(name, network, mtu);
+        var batch = new NetlinkBatch();
+        batch.SetMtu(name, mtu);
+        // Setting a MAC, even the same one, deletes the link's static neighbours.
+        if (LinkNames.Mac(network.Subnets[0].Gateway) is var mac && !mac.Equals(FindLink(name)?.Mac))
+            batch.SetMac(name, mac);
+        batch.SetUp(name);
+        foreach (var subnet in network.Subnets)
+            batch.AddAddress(index, subnet.Gateway, subnet.Prefix.PrefixLength, Broadcast(subnet.Prefix));
+        route.Execute(batch, Errno.EEXIST);
+        var routed = Routes().Where(entry => entry.Link == index && entry.Gateway is null).Select(entry => entry.Destination);
+        foreach (var prefix in network.Subnets.Select(subnet => subnet.Prefix).Except(routed))
+            Change(more => more.PrependLinkRoute(prefix, index));
+        return index;
+    }
+
+    /// <summary>Corrects a bridge's sysctls, which udev overwrites on every new link. Returns whether one was wrong.</summary>
+    internal static bool EnsureSettings(string bridge) => NetSysctl.Ensure(NetSysctl.OfLink(bridge, "route_localnet"), "1")
+        // A container on two networks sends its answers by the default route, so they may come in by the other bridge.
+        | NetSysctl.Ensure(NetSysctl.OfLink(bridge, "rp_filter"), "2");
+
+    /// <summary>Sends requests about links and routes.</summary>
+    internal void Change(Action<NetlinkBatch> write)
+    {
+        var batch = new NetlinkBatch();
+        write(batch);
+        route.Execute(batch);
     }
 
     /// <summary>The first address of a link, with its subnet; null if the link does not exist or has no address.</summary>
@@ -96,26 +123,18 @@ internal sealed class BridgeKernel : IDisposable
             DeleteLink(name);
     }
 
-    /// <summary>Keeps a bridge port from exchanging frames with other such ports. The host is still reachable.</summary>
-    internal void Isolate(string name)
-    {
-        var batch = new NetlinkBatch();
-        batch.SetIsolated(name);
-        route.Execute(batch);
-    }
-
-    internal void CreateVeth(VethPair pair, SafeFileHandle peerNamespace)
+    internal void CreateVeth(VethPair pair, BridgePortOptions options, SafeFileHandle peerNamespace)
     {
         try
         {
-            MakeVeth(pair, peerNamespace);
+            MakeVeth(pair, options, peerNamespace);
         }
         catch (LinuxException left) when (left.Errno == Errno.EEXIST)
         {
             // Left from the container's last run: the kernel removes namespaces and their links asynchronously and has not reached this one
             // yet.
             DeleteLink(pair.Name);
-            MakeVeth(pair, peerNamespace);
+            MakeVeth(pair, options, peerNamespace);
         }
     }
 
@@ -194,65 +213,19 @@ internal sealed class BridgeKernel : IDisposable
 
     internal void Apply(NetlinkBatch rules) => netfilter.Execute(rules);
 
-    /// <summary>
-    /// Lets the host forward its containers' packets. ip_forward stays as the operator has set it: where it is off, each link has its own
-    /// switch, and <see cref="RuleSet"/> drops packets between links of others. So the host becomes a router only when its operator
-    /// switches ip_forward on.
-    /// </summary>
-    /// <param name="named">This instance's bridges whose names the user has chosen.</param>
-    /// <returns>What the rules have to know about it.</returns>
-    internal ForeignLinks EnableForwarding(ImmutableArray<string> named)
-    {
-        if (ReadSysctl(Forwarding) == "1")
-            return ForeignLinks.Routed;
-        foreach (var link in LinkSwitches().Where(link => ReadSysctl(link) != "1"))
-            WriteSysctl(link, "1");
-        var bridges = Links().Where(link => link.Kind == "bridge" && !link.Name.StartsWith(LinkNames.Common, StringComparison.Ordinal))
-            .ToList();
-        var containers = bridges.Where(link => named.Contains(link.Name) || LinkNames.IsOfAny(link.Name, link.Alias)).ToList();
-        return new(IsRouter: false, [.. bridges.Except(containers).Select(link => link.Name)], [.. containers.Select(link => link.Name)]);
-    }
-
-    /// <summary>Whether an earlier release has switched ip_forward on.</summary>
-    internal bool WasSwitchedOn() => Links().Any(link => link.Alias.EndsWith(ForwardingMark, StringComparison.Ordinal));
-
-    /// <param name="wasSwitchedOn">See <see cref="WasSwitchedOn"/>.</param>
-    internal static void DisableForwarding(bool wasSwitchedOn)
-    {
-        if (wasSwitchedOn)
-            WriteSysctl(Forwarding, "0");
-        else if (ReadSysctl(Forwarding) == "0")
-            LinkSwitches().ToList().ForEach(link => WriteSysctl(link, "0"));
-    }
-
-    public void Dispose()
-    {
-        route.Dispose();
-        netfilter.Dispose();
-    }
-
-    private void MakeVeth(VethPair pair, SafeFileHandle peerNamespace)
+    private void MakeVeth(VethPair pair, BridgePortOptions options, SafeFileHandle peerNamespace)
     {
         var batch = new NetlinkBatch();
         batch.CreateVeth(pair, peerNamespace);
-        batch.SetHairpin(pair.Name);
-        if (HasIpv6)
-            batch.SetNoLinkLocal(pair.Name);
+        batch.SetPort(pair.Name, options);
+        batch.SetNoLinkLocal(pair.Name);
         batch.SetUp(pair.Name);
-        route.Execute(batch);
+        route.Execute(batch, Errno.EAFNOSUPPORT);
     }
 
     private LinkInfo? Uplink() => Routes().FirstOrDefault(candidate => candidate.Destination.PrefixLength == 0)?.Link is { } uplink
         ? Links().FirstOrDefault(link => link.Index == uplink)
         : null;
-
-    /// <summary>
-    /// The switches of all links by which packets come, and of links that are still to come. Packets of a container's own link come by its
-    /// bridge.
-    /// </summary>
-    private static IEnumerable<string> LinkSwitches() =>
-        Directory.EnumerateDirectories("/proc/sys/net/ipv4/conf").Select(folder => Path.GetFileName(folder))
-        .Where(link => link != "all" && !LinkNames.IsVeth(link)).Select(link => $"net/ipv4/conf/{link}/forwarding");
 
     private static IPNetwork NetworkOf(AddressInfo address)
     {
@@ -269,9 +242,4 @@ internal sealed class BridgeKernel : IDisposable
             bytes[bit / 8] |= (byte)(0x80 >> (bit % 8));
         return new IPAddress(bytes);
     }
-
-    // Below /proc/sys/net the kernel shows the calling thread's namespace.
-    private static string ReadSysctl(string name) => File.ReadAllText("/proc/sys/" + name).Trim();
-
-    private static void WriteSysctl(string name, string value) => File.WriteAllText("/proc/sys/" + name, value);
 }

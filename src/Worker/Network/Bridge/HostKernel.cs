@@ -1,24 +1,34 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.Reconciliation;
 
 namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>
 /// The thread inside the host's network namespace, and this instance's links, rules and tunnels there. Only that thread may use
-/// <see cref="Bridges"/>, <see cref="Tunnels"/> and <see cref="Answers"/>.
+/// the parts.
 /// </summary>
 internal sealed class HostKernel : IAsyncDisposable
 {
+    // All changes go through these sockets, so that the monitor can tell them from other programs' changes.
+    private readonly NetlinkSocket route = NetlinkSocket.Open(NetlinkFamily.Route);
+    private readonly NetlinkSocket netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
+
     private HostKernel(NamespaceThread thread, NetworkOptions options, ILogger log)
     {
         Thread = thread;
         Names = new LinkNames(options.InstanceId);
         NetnsFolder = FolderIn(options);
-        Bridges = new BridgeKernel(Names);
-        Tunnels = new Tunnels(Names, Path.Combine(options.ExecRoot, "tunnel.key"), log);
-        Answers = new AnswerKernel(Names, log);
+        Bridges = new BridgeKernel(Names, route, netfilter);
+        Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
+        Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
+        Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
+        Probe = new TunnelProbe(options.Conditions);
+        Answers = new AnswerKernel(Names, netfilter, log);
+        Monitor = new HostMonitor(Names, route, netfilter, Encryption);
     }
 
     internal NamespaceThread Thread { get; }
@@ -29,7 +39,17 @@ internal sealed class HostKernel : IAsyncDisposable
 
     internal Tunnels Tunnels { get; }
 
+    internal TunnelEncryption Encryption { get; }
+
+    internal TunnelPublicKey TunnelKey { get; } = new();
+
+    internal TunnelProbe Probe { get; }
+
+    internal HostForwarding Forwarding { get; }
+
     internal AnswerKernel Answers { get; }
+
+    internal HostMonitor Monitor { get; }
 
     /// <summary>The folder with the containers' network namespaces.</summary>
     internal string NetnsFolder { get; }
@@ -63,9 +83,14 @@ internal sealed class HostKernel : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Thread.RunAsync(Bridges.Dispose);
-        await Thread.RunAsync(Tunnels.Dispose);
-        await Thread.RunAsync(Answers.Dispose);
+        await Thread.RunAsync(() =>
+        {
+            Monitor.Dispose();
+            Probe.Dispose();
+            Encryption.Dispose();
+            route.Dispose();
+            netfilter.Dispose();
+        });
         Thread.Dispose();
     }
 

@@ -11,17 +11,17 @@ internal readonly record struct RuledNetwork(string Bridge, ImmutableArray<IPNet
 
 /// <summary>The links on the host that belong to no instance of this program.</summary>
 /// <param name="IsRouter">The operator has switched ip_forward on, so packets between them may pass.</param>
-/// <param name="Bridges">Their bridges. With br_netfilter, frames that stay on a bridge pass the rules, too.</param>
+/// <param name="Routing">Links for which the operator has switched forwarding on.</param>
 /// <param name="Named">Bridges of containers whose names the user has chosen. They are not foreign, but their names do not show
 /// that.</param>
-internal sealed record ForeignLinks(bool IsRouter, ImmutableArray<string> Bridges, ImmutableArray<string> Named)
+internal sealed record ForeignLinks(bool IsRouter, ImmutableArray<string> Routing, ImmutableArray<string> Named)
 {
     internal static ForeignLinks Routed { get; } = new(IsRouter: true, [], []);
 
     public bool Equals(ForeignLinks? other) =>
-        other is not null && IsRouter == other.IsRouter && Bridges.SequenceEqual(other.Bridges) && Named.SequenceEqual(other.Named);
+        other is not null && IsRouter == other.IsRouter && Routing.SequenceEqual(other.Routing) && Named.SequenceEqual(other.Named);
 
-    public override int GetHashCode() => HashCode.Combine(IsRouter, Bridges.Length);
+    public override int GetHashCode() => HashCode.Combine(IsRouter, Routing.Length);
 }
 
 /// <summary>
@@ -30,7 +30,8 @@ internal sealed record ForeignLinks(bool IsRouter, ImmutableArray<string> Bridge
 /// raw         drops packets to 127.0.0.0/8 that do not come from lo: the bridges' route_localnet must not open the host's loopback
 /// prerouting  for a local destination: protocol . port -> chain of the port, which picks a backend and rewrites the destination
 /// output      the same for the host's own connections
-/// others      unless the host is a router: drops packets from one foreign link to another
+/// others      unless the host is a router: drops packets from one foreign link to another. With br_netfilter, frames that stay on a
+///             bridge pass this chain too, and are accepted
 /// forward     accepts answers. Then drops packets into or out of an internal network, accepts connections to published ports and packets
 /// from the cluster's
 ///             other hosts, which filter what they send, and drops all others that go to another host or into a bridge
@@ -46,6 +47,7 @@ internal static class RuleSet
     internal const string Refused = "refused";
     internal const string RefusedOnAddress = "refused-on-address";
     private const string Others = "others";
+    private const string SameBridge = "same-bridge";
     private static readonly IPNetwork Loopback = new(new IPAddress([127, 0, 0, 0]), 8);
 
     /// <summary>Replaces the whole table in one transaction, whether or not it exists.</summary>
@@ -58,6 +60,7 @@ internal static class RuleSet
         batch.AddPortMap(Ports);
         batch.AddPortSet(Refused);
         batch.AddAddressPortSet(RefusedOnAddress);
+        batch.AddLinkPairMemory(SameBridge, TimeSpan.FromHours(1));
         batch.AddBaseChain("raw", "filter", NftHook.PreRouting, -300);
         batch.AddBaseChain("prerouting", "nat", NftHook.PreRouting, -100);
         batch.AddBaseChain("output", "nat", NftHook.Output, -100);
@@ -157,12 +160,11 @@ internal static class RuleSet
     {
         if (foreign.IsRouter)
             return;
-        foreach (var bridge in foreign.Bridges)
+        foreach (var link in foreign.Routing.Concat(foreign.Named))
         {
             batch.AddRule(Others, rule =>
             {
-                rule.InputName(NftExpressions.Equal, bridge);
-                rule.OutputName(NftExpressions.Equal, bridge);
+                rule.InputName(NftExpressions.Equal, link);
                 rule.Verdict(NftVerdict.Accept);
             });
         }
@@ -171,16 +173,19 @@ internal static class RuleSet
         {
             batch.AddRule(Others, rule =>
             {
-                rule.InputName(NftExpressions.Equal, bridge);
-                rule.Verdict(NftVerdict.Accept);
-            });
-            batch.AddRule(Others, rule =>
-            {
                 rule.OutputName(NftExpressions.Equal, bridge);
                 rule.Verdict(NftVerdict.Accept);
             });
         }
 
+        // Without a list of the bridges: a new one must work at once, and also while the daemon is down.
+        batch.AddRule(Others, rule =>
+        {
+            rule.InputNamePrefix(NftExpressions.NotEqual, LinkNames.Common);
+            rule.InputIsBridge();
+            rule.OutputIsInput(SameBridge);
+            rule.Verdict(NftVerdict.Accept);
+        });
         batch.AddRule(Others, rule =>
         {
             rule.InputNamePrefix(NftExpressions.NotEqual, LinkNames.Common);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
@@ -19,8 +20,6 @@ internal readonly record struct LinkRange(string Interface, IPNetwork Prefix);
 /// </summary>
 internal sealed class SandboxNamespace : IDisposable
 {
-    private const string DisableIpv6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6";
-    private const string HalfClosedTimeout = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait";
     private const int LowestDnsPort = 32768;
     private const int HighestDnsPort = 60999;
 
@@ -55,11 +54,17 @@ internal sealed class SandboxNamespace : IDisposable
                 Namespaces.EnterNetwork(handle);
             // Bridges here are IPv4: without this every eth0 spends its first seconds on duplicate address detection and router
             // solicitation.
-            if (File.Exists(DisableIpv6))
-                File.WriteAllText(DisableIpv6, "1");
-            // A connection to a service whose one side has finished stays as long as others, not for a minute.
-            if (File.Exists(HalfClosedTimeout))
-                File.WriteAllText(HalfClosedTimeout, "432000");
+            NetSysctl.Ensure("ipv6/conf/default/disable_ipv6", "1");
+            NetSysctl.Ensure(
+                "netfilter/nf_conntrack_tcp_timeout_close_wait",
+                AnswerKernel.HalfClosedTimeout.TotalSeconds.ToString(CultureInfo.InvariantCulture));
+            // A new namespace inherits the machine's filter. Clients of a published port may come by a link without the default route.
+            foreach (var filter in (string[])[NetSysctl.OfLink("all", "rp_filter"), NetSysctl.OfLink("default", "rp_filter")])
+            {
+                if (NetSysctl.Read(filter) == "1")
+                    NetSysctl.Ensure(filter, "2");
+            }
+
             var socket = NetlinkSocket.Open(NetlinkFamily.Route);
             var loopback = new NetlinkBatch();
             loopback.SetUp("lo");
@@ -129,6 +134,14 @@ internal sealed class SandboxNamespace : IDisposable
         var batch = new NetlinkBatch();
         AddRoutes(batch, beside);
         route.Execute(batch);
+    }
+
+    /// <summary>Sets the MTU of an interface. Does nothing if the container has renamed or moved it.</summary>
+    internal void SetMtu(string name, int mtu)
+    {
+        var batch = new NetlinkBatch();
+        batch.SetMtu(name, mtu);
+        route.Execute(batch, Errno.ENODEV);
     }
 
     /// <summary>Moves a link to another namespace, under another name. Does nothing if the link does not exist.</summary>

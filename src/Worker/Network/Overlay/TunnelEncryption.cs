@@ -7,12 +7,12 @@ using Orchestrator.Linux.Netlink;
 namespace Orchestrator.Worker.Network.Overlay;
 
 /// <summary>
-/// The encrypted connections to other hosts. They are in the kernel and work while the daemon is down. Encrypted networks have their
-/// tunnels on a UDP port of their own, for which the kernel requires encryption, so it never sends their packets in clear text. Only the
-/// network thread uses this object.
+/// The IPsec associations and policies for other hosts. They are in the kernel and work while the daemon is down. Encrypted networks have
+/// their tunnels on a UDP port of their own, for which the kernel requires encryption. Only the network thread uses this object.
 /// </summary>
 /// <param name="keyPath">The file with this host's key pair.</param>
-internal sealed class TunnelEncryption(string keyPath, ILogger log) : IDisposable
+/// <param name="published">Receives <see cref="PublicKey"/> whenever it changes.</param>
+internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published, ILogger log) : IDisposable
 {
     /// <summary>
     /// The most bytes that encryption adds to a packet: the ESP header, the initialisation vector, the padding and the tag (RFC 4106).
@@ -22,76 +22,114 @@ internal sealed class TunnelEncryption(string keyPath, ILogger log) : IDisposabl
     private NetlinkSocket? ipsec;
     private TunnelIdentity? identity;
     private bool isTried;
+    private string? unavailable;
+    private string? damagedKey;
 
-    /// <summary>What the kernel has, and the table from which that was made; null: it must be read.</summary>
-    private (Protection Kernel, TunnelTable Table)? present;
+    /// <summary>The table that was applied last, by this daemon or an earlier one.</summary>
+    private TunnelTable applied = TunnelTable.None;
+
+    /// <summary>What was made from <see cref="applied"/> with the present key pair; null: it has not been derived.</summary>
+    private IpsecState? made;
+
+    /// <summary>Whether the kernel is known to have <see cref="made"/>.</summary>
+    private bool isVerified;
 
     /// <summary>The key that other hosts need; null: this kernel cannot encrypt.</summary>
     internal string? PublicKey => Open()?.PublicKey;
+
+    /// <summary>Reports changes by other programs; null until IPsec is used.</summary>
+    internal NetlinkMonitor? Monitor { get; private set; }
 
     /// <summary>Leaves out the networks whose packets this kernel cannot encrypt.</summary>
     internal TunnelTable Possible(TunnelTable table) =>
         table.IsEncrypted && PublicKey is null ? table with { Networks = [.. table.Networks.Where(n => !n.IsEncrypted)] } : table;
 
-    /// <summary>The next <see cref="Apply"/> reads what the kernel has, because another program may have changed it.</summary>
-    internal void Doubt() => present = null;
+    /// <summary>Why the table's encrypted networks do not reach all other hosts; null if they do.</summary>
+    internal string? Fault(TunnelTable table) => table.IsEncrypted && !table.Peers.IsEmpty && (unavailable ?? damagedKey) is { } reason
+        ? $"containers on encrypted networks cannot reach other nodes: {reason}"
+        : null;
 
-    /// <summary>Connects to the hosts of the table and requires encryption, or ends both if the table has no encrypted network.</summary>
-    internal void Apply(TunnelTable table)
+    /// <summary>Takes over the table that an earlier daemon has applied.</summary>
+    internal void Adopt(TunnelTable table) => applied = table;
+
+    /// <summary>The next <see cref="Apply"/> reads what the kernel has, because another program may have changed it.</summary>
+    internal void Invalidate() => isVerified = false;
+
+    /// <summary>
+    /// Connects to the hosts of the table and requires encryption, or ends both if the table has no encrypted network. Returns whether it
+    /// has changed the kernel's state.
+    /// </summary>
+    internal bool Apply(TunnelTable table)
     {
-        if (present is { } known ? table.HasSameKeys(known.Table) : !table.IsEncrypted && !File.Exists(keyPath))
-            return;
-        if (Open() is not { } own)
-            return;
-        var have = present?.Kernel ?? Read();
-        present = null;
-        var want = table is { IsEncrypted: true, Local: { } local }
-            ? new Protection(Connections(own, table, local), [table.EncryptedPort])
-            : Protection.None;
-        ipsec!.Execute(Changes(have, want), Errno.ENOENT, Errno.ESRCH);
-        present = (want, table);
+        var isUnused = !table.IsEncrypted && (made?.IsEmpty ?? !File.Exists(keyPath));
+        if (isUnused || (isVerified && table.HasSameKeys(applied)) || Open() is not { } own)
+            return false;
+        // Releases before 0.11.0 deleted associations and kept the key pair.
+        var mayBeSpent = made is null && !own.IsNew;
+        made ??= own.IsNew ? IpsecState.None : Derive(own, applied);
+        var have = isVerified ? made : Read(table, made);
+        isVerified = false;
+        var want = !made.IsEmpty && table.HasSameKeys(applied) ? made : Derive(own, table);
+        if (IpsecState.NeedsNewKey(made, have, want) || (mayBeSpent && have.Associations.IsEmpty))
+            want = Derive(ReplaceKey(), table);
+        var changes = IpsecState.Changes(have, want);
+        ipsec!.Execute(changes, Errno.ENOENT, Errno.ESRCH);
+        (applied, made, isVerified) = (table, want, true);
+        return !changes.IsEmpty;
     }
 
     public void Dispose()
     {
+        Monitor?.Dispose();
         ipsec?.Dispose();
         identity?.Dispose();
     }
 
-    private static NetlinkBatch Changes(Protection have, Protection want)
+    private TunnelIdentity ReplaceKey()
     {
-        var batch = new NetlinkBatch();
-        foreach (var port in want.Ports.Except(have.Ports))
-            batch.RequireEncryption(port);
-        foreach (var gone in have.Connections.Except(want.Connections)) // first: a host's new key takes the place of its former one
-            batch.Delete(gone);
-        foreach (var more in want.Connections.Except(have.Connections))
-            batch.Add(more);
-        foreach (var port in have.Ports.Except(want.Ports))
-            batch.AllowPlain(port);
-        return batch;
+        var next = TunnelIdentity.Create(keyPath);
+        identity!.Dispose();
+        (identity, made) = (next, IpsecState.None);
+        published.Value = next.PublicKey;
+        return next;
     }
 
-    private Protection Read() => new(
-        [.. ipsec!.List(IpsecMessages.DumpAssociations, IpsecMessages.ReadAssociation)],
-        [.. ipsec.List(IpsecMessages.DumpPolicies, IpsecMessages.ReadPort).OfType<int>()]);
-
-    private ImmutableHashSet<SecurityAssociation> Connections(TunnelIdentity own, TunnelTable table, IPAddress local)
+    /// <summary>Reads this instance's entries. Another instance on the host has other peers and another port.</summary>
+    private IpsecState Read(TunnelTable table, IpsecState expected)
     {
-        var all = ImmutableHashSet.CreateBuilder<SecurityAssociation>();
+        var peers = table.Peers.Concat(applied.Peers).ToHashSet();
+        var associations = ipsec!.List(IpsecMessages.DumpAssociations, IpsecMessages.ReadAssociation)
+            .Where(found => peers.Contains(found.Source) || peers.Contains(found.Destination))
+            .Select(found => found.Key.Length > 0 ? found : expected.Associations.FirstOrDefault(a => a with { Key = "" } == found) ?? found);
+        var policies = ipsec.List(IpsecMessages.DumpPolicies, IpsecMessages.ReadPolicy)
+            .Where(found => found.Port == table.EncryptedPort || found.Port == applied.EncryptedPort);
+        return new([.. associations], [.. policies]);
+    }
+
+    private IpsecState Derive(TunnelIdentity own, TunnelTable table)
+    {
+        damagedKey = null;
+        if (table is not { IsEncrypted: true, Local: { } local })
+            return IpsecState.None;
+        var associations = ImmutableHashSet.CreateBuilder<SecurityAssociation>();
         foreach (var peer in table.Keys)
         {
             try
             {
-                all.UnionWith(own.With(peer, local));
+                associations.UnionWith(own.With(peer, local));
             }
             catch (FormatException wrong)
             {
-                log.NotEncrypted(wrong.Message);
+                damagedKey = wrong.Message;
             }
         }
 
-        return all.ToImmutable();
+        // Other programs may send to the same port of other hosts. Here, the tunnels' socket has the port on every address.
+        return new(
+            associations.ToImmutable(),
+            [new(table.EncryptedPort, IsOutbound: false), .. table.Peers.Select(peer => Outbound(table.EncryptedPort, local, peer))]);
+
+        static SecurityPolicy Outbound(int port, IPAddress local, IPAddress peer) => new(port, IsOutbound: true, local, peer);
     }
 
     /// <summary>Tries once whether the kernel has IPsec with the cipher. The attempt loads its modules.</summary>
@@ -108,19 +146,16 @@ internal sealed class TunnelEncryption(string keyPath, ILogger log) : IDisposabl
             batch.Add(trial);
             batch.Delete(trial);
             ipsec.Execute(batch);
+            Monitor = NetlinkMonitor.OpenIpsec(ipsec);
             identity = TunnelIdentity.Open(keyPath);
+            published.Value = identity.PublicKey;
         }
         catch (IOException lacking) // from the kernel, or from the file with the keys
         {
+            unavailable = lacking.Message;
             log.CannotEncrypt(lacking.Message);
         }
 
         return identity;
-    }
-
-    /// <summary>The connections between hosts, and the UDP ports whose packets must use them.</summary>
-    private sealed record Protection(ImmutableHashSet<SecurityAssociation> Connections, ImmutableHashSet<int> Ports)
-    {
-        internal static Protection None { get; } = new([], []);
     }
 }

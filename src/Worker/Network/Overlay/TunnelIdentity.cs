@@ -26,27 +26,36 @@ internal sealed class TunnelIdentity : IDisposable
 
     internal string PublicKey { get; }
 
+    /// <summary>Whether this process has made the key pair, so that no earlier daemon has used it.</summary>
+    internal bool IsNew { get; private init; }
+
     /// <summary>
     /// Loads the key pair, or creates it. The file is in the folder that a reboot empties, as it empties the kernel's connections.
     /// </summary>
     internal static TunnelIdentity Open(string path)
     {
-        var keys = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        if (!File.Exists(path))
+            return Create(path);
+        var keys = ECDiffieHellman.Create();
         try
         {
-            if (File.Exists(path))
-            {
-                keys.ImportPkcs8PrivateKey(File.ReadAllBytes(path), out _);
-                return new(keys);
-            }
+            keys.ImportPkcs8PrivateKey(File.ReadAllBytes(path), out _);
+            return new(keys);
         }
         catch (CryptographicException)
         {
             // The file is damaged. Other hosts learn the new key as after a reboot.
+            keys.Dispose();
+            return Create(path);
         }
+    }
 
+    /// <summary>Creates a key pair, which replaces the one in the file.</summary>
+    internal static TunnelIdentity Create(string path)
+    {
+        var keys = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         WholeFile.Replace(path, keys.ExportPkcs8PrivateKey(), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        return new(keys);
+        return new(keys) { IsNew = true };
     }
 
     /// <summary>Both directions of the connection to another host.</summary>

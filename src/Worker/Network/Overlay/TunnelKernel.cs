@@ -1,71 +1,101 @@
-using System.Collections.Immutable;
 using System.Net;
+using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
 /// <summary>The tunnels' devices, entries, routes and rules. Used only by the thread that is inside the host's network namespace.</summary>
-internal sealed class TunnelKernel(LinkNames names) : IDisposable
+internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, NetlinkSocket netfilter)
 {
-    /// <summary>The priority of the routing rules that send answers back to the host that forwarded the request.</summary>
-    private const uint RulePriority = 4789;
+    /// <summary>A tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
+    internal const BridgePortOptions PortOptions = BridgePortOptions.NeighbourSuppress;
 
     /// <summary>The bytes that VXLAN adds to a packet: the IPv4, UDP and VXLAN headers and the inner Ethernet header.</summary>
     private const int Wrapping = 50;
 
-    private const int Enoent = 2;
-    private const int Esrch = 3;
-    private const int Eexist = 17;
-    private const int Enodev = 19;
-    private static readonly bool HasIpv6 = Directory.Exists("/proc/sys/net/ipv6/conf");
-
-    private readonly NetlinkSocket route = NetlinkSocket.Open(NetlinkFamily.Route);
-    private readonly NetlinkSocket netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
+    private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
     /// <summary>The size of the largest packet that fits into a tunnel from this address; null: no link has the address.</summary>
-    internal int? Mtu(IPAddress local)
+    internal int? Mtu(IPAddress local) => Underlay(local)?.Mtu - Wrapping;
+
+    /// <summary>The link that has the address.</summary>
+    internal LinkInfo? Underlay(IPAddress local)
     {
         var link = route.List(AddressMessages.DumpAddresses, RouteParsers.Address).Find(address => address.Address.Equals(local))?.Link;
-        return Links().Find(candidate => candidate.Index == link)?.Mtu - Wrapping;
+        return link is null ? null : Links().Find(candidate => candidate.Index == link);
     }
 
-    /// <summary>Reads the entries that an earlier daemon left.</summary>
-    internal TunnelEntries Read()
+    internal TunnelDump Dump()
     {
         var links = Links();
-        var tunnels = links.Where(link => names.VxlanOf(link.Name) is not null).ToList();
-        var mesh = tunnels.Find(link => link.Name == names.Tunnel(TunnelEntries.MeshId))?.Index;
-        var neighbours = tunnels.Where(link => link.Index != mesh).SelectMany(link => route
-            .List(batch => batch.DumpForwarding(link.Index), RouteParsers.Forwarding)
-            .Select(entry => new TunnelNeighbour(names.VxlanOf(link.Name)!.Value, LinkNames.AddressOf(entry.Mac), entry.Peer)));
-        return new TunnelEntries(
-            [.. tunnels.Select(
-                link => new Tunnel(names.VxlanOf(link.Name)!.Value, links.Find(master => master.Index == link.Master)?.Name ?? ""))],
-            [.. route.List(AddressMessages.DumpRules, RouteParsers.MarkRule).Where(rule => rule.Priority == RulePriority)
-                .Select(rule => PeerOf(rule.Mark))],
-            [.. neighbours],
+        var devices = links.FindAll(link => names.VxlanOf(link.Name) is not null);
+        var mesh = devices.Find(link => link.Name == Mesh);
+        return new(
+            links,
             [
-                .. route.List(AddressMessages.DumpRoutes, RouteParsers.Route)
-                    .Where(entry => entry.Link == mesh && entry.Gateway is not null)
-                    .Select(entry => new TunnelRoute(entry.Destination.BaseAddress, entry.Gateway!)),
-            ]);
+                .. devices.Count == 0 ? [] : route.List(NeighbourMessages.DumpNeighbours, RouteParsers.Neighbour),
+                .. devices.SelectMany(link => route.List(batch => batch.DumpForwarding(link.Index), RouteParsers.Neighbour)),
+            ],
+            mesh is null ? [] : route.List(batch => batch.DumpRoutes(mesh.Index), RouteParsers.RouteOfAnyTable),
+            route.List(RoutingRuleMessages.Dump, RoutingRuleMessages.Parse));
     }
 
-    /// <summary>Replaces the rules, whether or not they exist; without peers, removes them.</summary>
-    internal void Rule(TunnelTable table, ImmutableHashSet<IPAddress> peers)
+    /// <summary>Replaces the packet rules, whether or not they exist; null removes them.</summary>
+    internal void SetRules(TunnelGuard? guard)
     {
-        if (table.Local is { } local && !peers.IsEmpty)
-            netfilter.Execute(TunnelRules.Rebuild(names, local, [table.Port, table.EncryptedPort], peers));
+        if (guard is not null)
+        {
+            AddBypass(); // first: the packet rules mark requests
+            netfilter.Execute(TunnelRules.Rebuild(names, guard));
+            return;
+        }
+
         // A deletion delays the next change by a kernel grace period.
-        else if (NftDump.Chains(netfilter).Any(chain => chain.Table == TunnelRules.Table(names)))
+        if (NftDump.Chains(netfilter).Any(chain => chain.Table == TunnelRules.Table(names)))
             netfilter.Execute(TunnelRules.Delete(names));
+        var batch = new NetlinkBatch();
+        foreach (var rule in TunnelRouting.Bypass(Mesh))
+            batch.Delete(rule);
+        route.Execute(batch, Errno.ENOENT);
+    }
+
+    /// <summary>Creates those of <see cref="TunnelRouting.Bypass"/> that are missing.</summary>
+    internal void AddBypass()
+    {
+        var batch = new NetlinkBatch();
+        foreach (var rule in TunnelRouting.Bypass(Mesh))
+            batch.Add(rule);
+        route.Execute(batch, Errno.EEXIST);
+    }
+
+    /// <summary>Corrects the settings of the mesh device, if it exists. Returns whether one was wrong.</summary>
+    internal bool EnsureSettings() =>
+        // Allows connections from 127.0.0.1 to a published port whose task is on another host.
+        NetSysctl.Ensure(NetSysctl.OfLink(Mesh, "route_localnet"), "1")
+        // See TunnelRouting.
+        | NetSysctl.Ensure(NetSysctl.OfLink(Mesh, "src_valid_mark"), "1")
+        // Answers probes for the address of another link. The kernel uses the higher of this value and "all".
+        | NetSysctl.Ensure(NetSysctl.OfLink(Mesh, "arp_ignore"), "3");
+
+    /// <summary>Gives each device the largest MTU that the link between the hosts and its bridge allow.</summary>
+    internal void FitMtus(LinkInfo underlay)
+    {
+        var links = Links();
+        var batch = new NetlinkBatch();
+        foreach (var device in links.Where(link => names.VxlanOf(link.Name) is not null))
+        {
+            if (DeviceMtu(underlay, links.Find(link => link.Index == device.Master)) is var mtu && mtu != device.Mtu)
+                batch.SetMtu(device.Name, mtu);
+        }
+
+        route.Execute(batch);
     }
 
     internal void Add(TunnelEntries more, IPAddress local, TunnelTable table)
     {
         foreach (var tunnel in more.Tunnels)
-            Create(tunnel, local, table.Networks.Any(n => n.IsEncrypted && n.Vxlan == tunnel.Vxlan) ? table.EncryptedPort : table.Port);
+            Create(tunnel, local, table.PortOf(tunnel.Vxlan));
         Fill(more, local);
     }
 
@@ -73,7 +103,7 @@ internal sealed class TunnelKernel(LinkNames names) : IDisposable
     {
         var links = Links().ToDictionary(link => link.Name, StringComparer.Ordinal);
         var batch = new NetlinkBatch();
-        var mesh = links.GetValueOrDefault(names.Tunnel(TunnelEntries.MeshId));
+        var mesh = links.GetValueOrDefault(Mesh);
         foreach (var entry in gone.Routes.Where(_ => mesh is not null))
             batch.DeleteRoute(entry.Address, mesh!.Index);
         foreach (var entry in gone.Neighbours)
@@ -82,78 +112,74 @@ internal sealed class TunnelKernel(LinkNames names) : IDisposable
                 continue;
             var mac = LinkNames.Mac(entry.Address);
             batch.DeleteTunnelEntry(tunnel.Index, mac);
+            if (tunnel.Master == 0)
+                continue;
             batch.DeleteBridgeEntry(tunnel.Index, mac);
             batch.DeleteNeighbour(tunnel.Master, entry.Address);
         }
 
         foreach (var peer in gone.Peers)
         {
-            batch.DeleteMarkRule(Mark(peer), Mark(peer), RulePriority);
-            if (mesh is not null)
-            {
-                batch.DeleteTunnelEntry(mesh.Index, LinkNames.Mac(peer));
-                batch.DeleteNeighbour(mesh.Index, peer);
-            }
+            batch.Delete(TunnelRouting.ToPeer(peer));
+            if (mesh is null)
+                continue;
+            batch.DeleteDefaultRoute(TunnelRouting.Mark(peer), mesh.Index);
+            batch.DeleteTunnelEntry(mesh.Index, LinkNames.Mac(peer));
+            batch.DeleteNeighbour(mesh.Index, peer);
         }
 
         foreach (var tunnel in gone.Tunnels)
             batch.DeleteLink(names.Tunnel(tunnel.Vxlan));
         // The kernel has already removed the entries of a bridge or device that is gone.
-        route.Execute(batch, Enoent, Esrch, Enodev);
+        route.Execute(batch, Errno.ENOENT, Errno.ESRCH, Errno.ENODEV);
     }
 
-    public void Dispose()
-    {
-        route.Dispose();
-        netfilter.Dispose();
-    }
+    internal static NetworkException AddressMissing(IPAddress local) => new(
+        $"no link of this host has the tunnel address {local}. The tunnels start when a link gets it; if none will, leave the swarm and "
+        + "join again with --data-path-addr ADDRESS");
+
+    private static int DeviceMtu(LinkInfo underlay, LinkInfo? bridge) => Math.Min(underlay.Mtu - Wrapping, bridge?.Mtu ?? int.MaxValue);
 
     private void Create(Tunnel tunnel, IPAddress local, int port)
     {
-        var mtu = Mtu(local) ?? throw new NetworkException(
-            $"the tunnel address {local} of this node is not an address of this host; leave the swarm and join again with --data-path-addr ADDRESS");
+        var underlay = Underlay(local) ?? throw AddressMissing(local);
         var name = names.Tunnel(tunnel.Vxlan);
         var bridge = tunnel.Bridge.Length == 0 ? null
             : Links().Find(link => link.Name == tunnel.Bridge) ?? throw new NetworkException($"bridge {tunnel.Bridge} no longer exists");
         var batch = new NetlinkBatch();
-        batch.CreateStaticVxlan(
-            new(name, (uint)tunnel.Vxlan, (ushort)port, local, LinkNames.Mac(local), Math.Min(mtu, bridge?.Mtu ?? mtu)));
-        if (HasIpv6)
-            batch.SetNoLinkLocal(name);
+        batch.CreateStaticVxlan(new(name, (uint)tunnel.Vxlan, (ushort)port, local, LinkNames.Mac(local), DeviceMtu(underlay, bridge)));
+        batch.SetNoLinkLocal(name);
         if (bridge is not null)
         {
             batch.SetMaster(name, bridge.Index);
-            batch.SetKnownOnly(name);
+            batch.SetPort(name, PortOptions);
         }
 
         batch.SetUp(name);
-        route.Execute(batch);
-        if (tunnel != TunnelEntries.Mesh)
-            return;
-        // Allows connections from 127.0.0.1 to a published port whose task is on another host.
-        File.WriteAllText($"/proc/sys/net/ipv4/conf/{name}/route_localnet", "1");
-        // Packets of other hosts' clients arrive here, but the route to those clients may be another one or missing. The kernel uses the
-        // higher of this value and "all".
-        var all = File.ReadAllText("/proc/sys/net/ipv4/conf/all/rp_filter").Trim();
-        File.WriteAllText($"/proc/sys/net/ipv4/conf/{name}/rp_filter", all == "0" ? "0" : "2");
+        route.Execute(batch, Errno.EAFNOSUPPORT);
+        if (tunnel == TunnelEntries.Mesh)
+            EnsureSettings();
     }
 
     private void Fill(TunnelEntries more, IPAddress local)
     {
         var links = Links().ToDictionary(link => link.Name, StringComparer.Ordinal);
-        var mesh = links[names.Tunnel(TunnelEntries.MeshId)].Index;
+        LinkInfo Device(int vxlan) => links.GetValueOrDefault(names.Tunnel(vxlan))
+            ?? throw new NetworkException($"tunnel device {names.Tunnel(vxlan)} no longer exists");
+
+        var mesh = Device(TunnelEntries.MeshId).Index;
         var batch = new NetlinkBatch();
         foreach (var peer in more.Peers)
         {
             batch.SetTunnelEntry(mesh, LinkNames.Mac(peer), peer);
             batch.SetNeighbour(mesh, peer, LinkNames.Mac(peer));
-            batch.SetDefaultRoute(Mark(peer), mesh, peer);
-            batch.AddMarkRule(Mark(peer), Mark(peer), RulePriority);
+            batch.SetDefaultRoute(TunnelRouting.Mark(peer), mesh, peer);
+            batch.Add(TunnelRouting.ToPeer(peer));
         }
 
         foreach (var entry in more.Neighbours)
         {
-            var tunnel = links[names.Tunnel(entry.Vxlan)];
+            var tunnel = Device(entry.Vxlan);
             var mac = LinkNames.Mac(entry.Address);
             batch.SetNeighbour(tunnel.Master, entry.Address, mac);
             batch.SetBridgeEntry(tunnel.Index, mac);
@@ -162,15 +188,15 @@ internal sealed class TunnelKernel(LinkNames names) : IDisposable
 
         foreach (var entry in more.Routes)
             batch.SetRoute(entry.Address, mesh, entry.Peer, local);
-        route.Execute(batch, Eexist);
+        try
+        {
+            route.Execute(batch, Errno.EEXIST);
+        }
+        catch (LinuxException) when (Underlay(local) is null)
+        {
+            throw AddressMissing(local); // the kernel refuses a route whose source address the host does not have
+        }
     }
 
     private List<LinkInfo> Links() => route.List(LinkMessages.DumpLinks, RouteParsers.Link);
-
-    /// <summary>
-    /// A host's IPv4 address is also its connection mark and the number of its routing table, as the rules read it from a frame.
-    /// </summary>
-    private static uint Mark(IPAddress peer) => BitConverter.ToUInt32(peer.GetAddressBytes());
-
-    private static IPAddress PeerOf(uint mark) => new(BitConverter.GetBytes(mark));
 }

@@ -56,9 +56,6 @@ internal sealed record TunnelEntries(
 /// <summary>The changes from the existing entries to the wanted ones.</summary>
 internal sealed record TunnelPlan(TunnelEntries Add, TunnelEntries Remove)
 {
-    /// <summary>The set of hosts that may send into the tunnels has changed.</summary>
-    internal bool HasOtherPeers => Add.Peers.Count + Remove.Peers.Count > 0;
-
     internal static TunnelPlan Diff(TunnelEntries have, TunnelEntries want) => new(Add: Without(want, have), Remove: Without(have, want));
 
     private static TunnelEntries Without(TunnelEntries all, TunnelEntries some) => new(

@@ -5,44 +5,31 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Network.Overlay;
 
 /// <summary>
-/// The rules for packets between hosts, in a table beside the instance's own.
+/// The rules for packets between hosts, in a table beside the instance's own. It also holds the <see cref="TunnelGuardRules"/>.
 /// <code>
-/// input       drops tunnel packets that do not come from the cluster's hosts
-/// prerouting  marks a connection with the host that forwarded it. The answers go back to that host, which has rewritten the destination
-/// and has to undo
-///             that. So the container sees the client's own address
-/// postrouting clears the mark, by which the tunnel's own packet would be routed. Rewrites the source to this host where answers could not
-/// come back through
-///             it: for this host itself, its containers, and a client on the backend's host
+/// prerouting  marks a connection with the host that forwarded it. The responses go back to that host, which has rewritten the destination
+///             and has to undo that. So the container sees the client's own address. See <see cref="TunnelRouting"/>
+/// routed      clears the mark of a request once it is routed: other programs' rules give marks their own meanings
+/// unmark      clears the mark of a response, by which the tunnel's own packet would be routed
+/// postrouting rewrites the source to this host where responses could not come back through it: for this host itself, its containers, and
+///             a client on the backend's host
 /// </code>
 /// </summary>
 internal static class TunnelRules
 {
-    private const string Members = "members";
-
-    internal static NetlinkBatch Rebuild(LinkNames names, IPAddress local, ReadOnlySpan<int> ports, IReadOnlyCollection<IPAddress> peers)
+    internal static NetlinkBatch Rebuild(LinkNames names, TunnelGuard guard)
     {
+        var local = guard.Local;
         var mesh = names.Tunnel(TunnelEntries.MeshId);
         var batch = new NftBatch(Table(names));
         batch.AddTable();
         batch.DeleteTable();
         batch.AddTable();
-        batch.AddAddressSet(Members, peers);
-        batch.AddBaseChain("input", "filter", NftHook.Input, -1);
+        TunnelGuardRules.Write(batch, guard);
         batch.AddBaseChain("prerouting", "filter", NftHook.PreRouting, -150);
+        batch.AddBaseChain("routed", "filter", NftHook.Forward, -160);
         batch.AddBaseChain("unmark", "filter", NftHook.PostRouting, 0);
         batch.AddBaseChain("postrouting", "nat", NftHook.PostRouting, 99);
-        foreach (var port in ports)
-        {
-            batch.AddRule("input", rule =>
-            {
-                rule.Protocol(NftExpressions.Udp);
-                rule.DestinationPort(port);
-                rule.SourceNotIn(Members);
-                rule.Verdict(NftVerdict.Drop);
-            });
-        }
-
         batch.AddRule("prerouting", rule =>
         {
             rule.InputName(NftExpressions.Equal, mesh);
@@ -53,6 +40,16 @@ internal static class TunnelRules
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.BridgePrefix);
             rule.MarkByConnection();
+        });
+        batch.AddRule("prerouting", rule =>
+        {
+            rule.InputName(NftExpressions.Equal, mesh);
+            rule.MarkByConnection();
+        });
+        batch.AddRule("routed", rule =>
+        {
+            rule.InputName(NftExpressions.Equal, mesh);
+            rule.ClearMark();
         });
         batch.AddRule("unmark", rule =>
         {
@@ -71,7 +68,7 @@ internal static class TunnelRules
             rule.InputNamePrefix(NftExpressions.Equal, names.BridgePrefix);
             rule.RewriteSourceTo(local);
         });
-        foreach (var peer in peers)
+        foreach (var peer in guard.Peers)
         {
             batch.AddRule("postrouting", rule =>
             {

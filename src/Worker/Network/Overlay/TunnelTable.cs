@@ -18,6 +18,9 @@ public sealed record TunnelTable
     /// <summary>The addresses of the other hosts' ends.</summary>
     public ImmutableArray<IPAddress> Peers { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Those of them whose tunnels this host checks (<see cref="TunnelProbe"/>).</summary>
+    public ImmutableArray<IPAddress> Probed { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>The keys of the other hosts that have encrypted tunnels.</summary>
     public ImmutableArray<TunnelPeerKey> Keys { get; init => field = value.IsDefault ? [] : value; } = [];
 
@@ -26,14 +29,25 @@ public sealed record TunnelTable
     public ImmutableArray<RemoteEndpoint> Endpoints { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The UDP port of encrypted tunnels. The kernel accepts only encrypted packets there.</summary>
-    internal int EncryptedPort => Port + 1;
+    internal int EncryptedPort => EncryptedPortAfter(Port);
 
     internal bool IsEncrypted => Networks.Any(n => n.IsEncrypted);
+
+    internal static int EncryptedPortAfter(int port) => port + 1;
+
+    /// <summary>The UDP port of the tunnel with this ID.</summary>
+    internal int PortOf(int vxlan) => Networks.Any(n => n.IsEncrypted && n.Vxlan == vxlan) ? EncryptedPort : Port;
+
+    /// <summary>The size of the largest packet on the network; null: unknown, or the network does not leave this host.</summary>
+    /// <param name="tunnelMtu">The size of the largest packet that fits into a tunnel without encryption.</param>
+    internal int? MtuOf(string networkId, int? tunnelMtu) => Networks.FirstOrDefault(n => n.NetworkId == networkId) is { } found
+        ? tunnelMtu - (found.IsEncrypted ? TunnelEncryption.Wrapping : 0)
+        : null;
 
     /// <summary>Whether the encrypted connections to other hosts are the same.</summary>
     internal bool HasSameKeys(TunnelTable other) =>
         IsEncrypted == other.IsEncrypted && Port == other.Port && Equals(Local, other.Local)
-            && Keys.AsSpan().SequenceEqual(other.Keys.AsSpan());
+            && Keys.AsSpan().SequenceEqual(other.Keys.AsSpan()) && Peers.AsSpan().SequenceEqual(other.Peers.AsSpan());
 }
 
 /// <summary>A network that can span hosts, and its VXLAN ID, which is the same on all of them.</summary>

@@ -1,7 +1,8 @@
+using System.Collections.Immutable;
 using System.Net;
-
 using Microsoft.Extensions.Logging;
-
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Overlay;
@@ -10,17 +11,35 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// The tunnels to containers on other hosts. They are in the kernel and work while the daemon is down. Only the network thread uses this
 /// object.
 /// </summary>
-/// <param name="keyPath">The file with this host's keys for encrypted tunnels.</param>
-internal sealed class Tunnels(LinkNames names, string keyPath, ILogger log) : IDisposable
+internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryption encryption, NodeConditions conditions, ILogger log)
 {
-    private readonly TunnelKernel kernel = new(names);
-    private readonly TunnelEncryption encryption = new(keyPath, log);
-
     /// <summary>The kernel's entries; null: they must be read.</summary>
     private TunnelEntries? present;
 
+    /// <summary>The peers whose routing rules may exist.</summary>
+    private ImmutableHashSet<IPAddress> formerPeers = [];
+
+    /// <summary>What the packet rules were written from; null: there are none, unless <see cref="areRulesKnown"/> is false.</summary>
+    private TunnelGuard? guard;
+    private bool areRulesKnown;
+    private string? failure;
+
     /// <summary>The other hosts and their containers. <see cref="Follow"/> applies it.</summary>
-    internal TunnelTable Table { get; set; } = TunnelTable.None;
+    internal TunnelTable Table { get; private set; } = TunnelTable.None;
+
+    /// <summary>Whether the kernel's entries do not match the table, or the link between the hosts is not usable.</summary>
+    internal bool IsFailing => failure is not null;
+
+    /// <summary>The size of the largest packet that fits; null while there are no other hosts.</summary>
+    internal int? Mtu => Table.Local is { } local ? kernel.Mtu(local) : null;
+
+    /// <summary>Takes over the table that an earlier daemon has applied.</summary>
+    internal void Adopt(TunnelTable table)
+    {
+        Table = table;
+        formerPeers = [.. table.Peers];
+        encryption.Adopt(table);
+    }
 
     /// <summary>Replaces the table and applies it.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
@@ -40,74 +59,96 @@ internal sealed class Tunnels(LinkNames names, string keyPath, ILogger log) : ID
     /// <summary>Whether the address is on another host.</summary>
     internal bool LeadTo(IPAddress address) => Table.Endpoints.Any(endpoint => endpoint.Address.Equals(address));
 
-    /// <summary>The size of the largest packet that fits; null while there are no other hosts.</summary>
-    internal int? Mtu => Table.Local is { } local ? kernel.Mtu(local) : null;
-
     /// <summary>The size of the largest packet on the network; null: the network does not leave this host.</summary>
-    internal int? MtuOf(string networkId) =>
-        Table.Networks.FirstOrDefault(network => network.NetworkId == networkId) is { } found
-            ? Mtu - (found.IsEncrypted ? TunnelEncryption.Wrapping : 0)
-            : null;
+    internal int? MtuOf(string networkId) => Table.Networks.Any(n => n.NetworkId == networkId) ? Table.MtuOf(networkId, Mtu) : null;
 
-    /// <summary>The key that other hosts need for encrypted tunnels to this one; null: this kernel cannot encrypt.</summary>
-    internal string? PublicKey => encryption.PublicKey;
-
-    /// <summary>Changes the kernel's entries to match the table.</summary>
+    /// <summary>Changes the kernel's entries to match the table. A failure becomes a condition of the node.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
-    internal void Follow(IReadOnlyDictionary<string, string> bridges)
+    internal void Follow(IReadOnlyDictionary<string, string> bridges) => Attempt(() => Apply(bridges));
+
+    /// <summary>The next change writes the packet rules again, because another program has changed them.</summary>
+    internal void InvalidateRules() => areRulesKnown = false;
+
+    /// <summary>Reads the kernel's entries again and corrects them. Returns whether some were wrong.</summary>
+    /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
+    internal bool Reconcile(IReadOnlyDictionary<string, string> bridges)
     {
-        try
+        if (present is { IsEmpty: true } && areRulesKnown && !IsFailing)
+            return false; // a host without peers
+        var isRepaired = false;
+        Attempt(() =>
         {
-            Apply(bridges);
-        }
-        catch (Exception error) when (error is IOException or NetworkException)
+            present = null;
+            encryption.Invalidate();
+            isRepaired = Apply(bridges);
+            if (guard is null)
+                return;
+            kernel.AddBypass();
+            var underlay = kernel.Underlay(guard.Local) ?? throw TunnelKernel.AddressMissing(guard.Local);
+            kernel.FitMtus(underlay);
+            if (!underlay.HasCarrier)
+                throw new NetworkException($"the link {underlay.Name} with the tunnel address {guard.Local} is down");
+        });
+        return isRepaired;
+    }
+
+    /// <summary>Corrects the devices' sysctls. Returns whether one was wrong.</summary>
+    internal bool EnsureSettings() => guard is not null && kernel.EnsureSettings();
+
+    private void Attempt(Action change)
+    {
+        // The first failure makes the second attempt read the entries, which another program may have changed.
+        var error = Try(change) is null ? null : Try(change);
+        if (error is not null && error != failure)
+            log.TunnelsFailed(error);
+        failure = error;
+        conditions.Set(ConditionTypes.TunnelDown, "", error is null ? null : $"the tunnels to other nodes are down: {error}");
+        conditions.Set(ConditionTypes.TunnelDown, "encryption", encryption.Fault(Table));
+
+        static string? Try(Action change)
         {
-            // Another program may have changed the entries. They are read again for a second attempt.
-            log.TunnelsLookedAtAgain(error.Message);
             try
             {
-                Apply(bridges);
+                change();
+                return null;
             }
-            catch (Exception again) when (again is IOException or NetworkException)
+            catch (Exception error) when (error is IOException or NetworkException)
             {
-                log.TunnelsFailed(again.Message);
+                return error.Message;
             }
         }
     }
 
-    /// <summary>Reads the kernel's entries again and corrects them, because another program has removed some.</summary>
-    /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
-    internal void Renew(IReadOnlyDictionary<string, string> bridges)
+    /// <summary>Returns whether it has changed an entry.</summary>
+    private bool Apply(IReadOnlyDictionary<string, string> bridges)
     {
-        present = null;
-        encryption.Doubt();
-        Follow(bridges);
-    }
-
-    public void Dispose()
-    {
-        kernel.Dispose();
-        encryption.Dispose();
-    }
-
-    private void Apply(IReadOnlyDictionary<string, string> bridges)
-    {
-        var looked = present is null;
-        var have = present ?? kernel.Read();
-        present = null;
         var table = encryption.Possible(Table);
+        var (have, damaged) = present is { } known
+            ? (known, TunnelEntries.None)
+            : new TunnelDrift(names, table, kernel.Dump()).Classify(bridges, formerPeers);
+        present = null;
         var want = TunnelEntries.Want(table, bridges, have);
         var plan = TunnelPlan.Diff(have, want);
-        if (looked || plan.HasOtherPeers) // before the devices, so that from the start only the cluster's hosts can send into them
-            kernel.Rule(table, want.Peers);
-        if (table.IsEncrypted) // before the devices, so that no packet leaves as it is
-            encryption.Apply(table);
-        if (!plan.Remove.IsEmpty)
-            kernel.Remove(plan.Remove);
-        if (!plan.Add.IsEmpty && Table.Local is { } local)
+        formerPeers = formerPeers.Union(plan.Add.Peers);
+        // The order matters: only members can send into a device from its start to its end, and no packet leaves it unencrypted.
+        var wanted = TunnelGuard.For(table, bridges.Values.Where(bridge => !LinkNames.IsBridge(bridge)));
+        if (wanted is not null && (!areRulesKnown || !wanted.Equals(guard)))
+            SetRules(wanted);
+        foreach (var gone in ((TunnelEntries[])[damaged, plan.Remove]).Where(entries => !entries.IsEmpty))
+            kernel.Remove(gone);
+        var hasChangedKeys = encryption.Apply(table);
+        if (!plan.Add.IsEmpty && table.Local is { } local)
             kernel.Add(plan.Add, local, table);
-        if (!table.IsEncrypted)
-            encryption.Apply(table);
-        present = want;
+        if (wanted is null && (!areRulesKnown || guard is not null))
+            SetRules(null);
+        (present, formerPeers) = (want, want.Peers);
+        return hasChangedKeys || !damaged.IsEmpty || !plan.Remove.IsEmpty || !plan.Add.IsEmpty;
+    }
+
+    private void SetRules(TunnelGuard? wanted)
+    {
+        areRulesKnown = false;
+        kernel.SetRules(wanted);
+        (guard, areRulesKnown) = (wanted, true);
     }
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
+using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Plan;
@@ -18,9 +20,40 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     internal void Rebuild()
     {
         var want = state.WantedPorts();
+        state.Foreign = kernel.Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links);
         kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, state.RuledNetworks, state.Foreign, want));
         kernel.Answers.Create(PortPlan.Shared(want));
         forwarded = want;
+    }
+
+    /// <summary>The same after another program has changed the table. UDP flows that began without the rules get a backend.</summary>
+    internal void Restore()
+    {
+        Rebuild();
+        kernel.Bridges.ForgetFlows([.. forwarded.Keys.Select(port => new LostBackends(port, []))]);
+    }
+
+    /// <summary>Changes a part of the table. If the kernel refuses because another program has changed it, writes all of it.</summary>
+    internal void Change(NetlinkBatch part)
+    {
+        try
+        {
+            kernel.Bridges.Apply(part);
+        }
+        catch (LinuxException damaged) when (damaged.Errno is Errno.ENOENT or Errno.EEXIST or Errno.EBUSY)
+        {
+            Restore();
+        }
+    }
+
+    /// <summary>Lets the host forward its containers' packets, and no others than before.</summary>
+    internal void EnableForwarding()
+    {
+        var foreign = kernel.Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links);
+        if (foreign == state.Foreign)
+            return;
+        Change(RuleSet.ReplaceForeign(kernel.Names, foreign));
+        state.Foreign = foreign;
     }
 
     /// <summary>Changes the kernel's rules to match the state.</summary>
@@ -30,8 +63,8 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         var plan = PortPlan.Diff(forwarded, want);
         if (plan.IsEmpty)
             return;
-        kernel.Bridges.Apply(RuleSet.Change(kernel.Names, plan, forwarded));
         var gone = plan.Lost(forwarded, want);
+        Change(RuleSet.Change(kernel.Names, plan, forwarded));
         kernel.Answers.Share(PortPlan.Shared(want));
         kernel.Bridges.ForgetFlows(gone);
         forwarded = want;

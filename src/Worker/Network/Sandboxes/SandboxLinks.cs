@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
 
 namespace Orchestrator.Worker.Network.Sandboxes;
@@ -14,6 +15,13 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
 
     /// <summary>All of 169.254.0.0/16 is on every link (RFC 3927).</summary>
     private const int LinkLocalPrefix = 16;
+
+    /// <summary>
+    /// The options of a container's port on the bridge. A container that calls its own published port needs hairpin mode when bridged
+    /// frames pass netfilter.
+    /// </summary>
+    internal static BridgePortOptions PortOptions(HostNetwork network) =>
+        BridgePortOptions.Default | BridgePortOptions.Hairpin | (network.Bridge.Isolated ? BridgePortOptions.Isolated : BridgePortOptions.None);
 
     /// <summary>
     /// Creates the interface inside the container's namespace and connects it to the network's bridge, or moves a plugin's link there.
@@ -61,9 +69,8 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
         var link = kernel.Names.Veth(sandboxId, endpoint.Index);
         try
         {
-            kernel.Bridges.CreateVeth(new(link, network.BridgeIndex, endpoint.InterfaceName, endpoint.Mac, network.Mtu), ns.Handle);
-            if (network.Network.Bridge.Isolated)
-                kernel.Bridges.Isolate(link);
+            kernel.Bridges.CreateVeth(
+                new(link, network.BridgeIndex, endpoint.InterfaceName, endpoint.Mac, network.Mtu), PortOptions(network.Network), ns.Handle);
         }
         catch (LinuxException full) when (full.Errno == Errno.EXFULL)
         {

@@ -61,7 +61,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
             {
                 container.Addresses = problem is null ? change.Want : null;
                 if (problem is not null)
-                    log.AddressesNotChanged(container.Container.Name, problem.Message);
+                    Fail(container, problem);
                 else if (VirtualPlan.Lost(change.Have ?? [], change.Want) is { IsEmpty: false } gone)
                     lost.Add((container, gone));
             }
@@ -108,6 +108,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     private List<(ContainerAddresses Container, Redirection Change)> Outdated()
     {
         ReportLost(); // removed addresses may still have to be dropped
+        state.ContainerFaults = [];
         var outdated = new List<(ContainerAddresses, Redirection)>();
         foreach (var file in state.Sandboxes.Values)
         {
@@ -117,6 +118,14 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
         }
 
         return outdated;
+    }
+
+    /// <summary>Records a failure. The reconciler shows it as a condition, and publishes again.</summary>
+    private void Fail(ContainerAddresses container, LinuxException error)
+    {
+        var name = container.Container.Name;
+        state.ContainerFaults = state.ContainerFaults.Add(
+            ($"container {name}", $"services' addresses in container {name} may lead to removed tasks: {error.Message}"));
     }
 
     private void ReportLost()
@@ -140,7 +149,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
         }
         catch (LinuxException error)
         {
-            log.AddressesNotChanged(container.Container.Name, error.Message);
+            Fail(container, error);
             return null;
         }
     }

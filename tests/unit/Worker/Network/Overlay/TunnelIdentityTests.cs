@@ -53,7 +53,7 @@ public sealed class TunnelIdentityTests : IDisposable
     [Fact]
     public void A_kernel_that_cannot_encrypt_gets_no_encrypted_network()
     {
-        using var encryption = new TunnelEncryption(Path.Combine(folder, "a"), NullLogger.Instance);
+        using var encryption = new TunnelEncryption(Path.Combine(folder, "a"), new(), NullLogger.Instance);
         var table = new TunnelTable
         {
             Local = Here, Port = 4789, Peers = [There], Networks = [new("plain", 4097), new("sealed", 4098) { IsEncrypted = true }],

@@ -62,7 +62,7 @@ public sealed class TunnelPlanTests
         var plan = TunnelPlan.Diff(have, Want(Table with { Endpoints = [new("front", Task, Third)] }, Standing));
         Assert.Equal([new TunnelNeighbour(4097, Task, Second)], plan.Remove.Neighbours);
         Assert.Equal([new TunnelNeighbour(4097, Task, Third)], plan.Add.Neighbours);
-        Assert.False(plan.HasOtherPeers);
+        Assert.Empty(plan.Add.Peers.Concat(plan.Remove.Peers));
         Assert.True(TunnelPlan.Diff(have, have) is { Add.IsEmpty: true, Remove.IsEmpty: true });
     }
 

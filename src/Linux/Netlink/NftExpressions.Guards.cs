@@ -1,0 +1,105 @@
+using System.Net;
+
+namespace Orchestrator.Linux.Netlink;
+
+/// <summary>Expressions that check where a packet comes from and where it goes.</summary>
+public readonly partial struct NftExpressions
+{
+    /// <summary>The source is not in the set of addresses.</summary>
+    public void SourceNotIn(string set)
+    {
+        Payload(NetworkHeader, 12, 4, Register);
+        using (Expression("lookup"))
+        {
+            batch.Attribute(1, set);
+            batch.AttributeBig32(2, Register);
+            batch.AttributeBig32(5, 1);
+        }
+    }
+
+    /// <summary>The destination is in the set of addresses.</summary>
+    public void DestinationAddressIn(string set)
+    {
+        Payload(NetworkHeader, 16, 4, Register);
+        Lookup(set);
+    }
+
+    public void DestinationIsNot(IPAddress address)
+    {
+        Payload(NetworkHeader, 16, 4, Register);
+        Compare(NotEqual, address.GetAddressBytes());
+    }
+
+    /// <summary>The datagram has a VXLAN header with this network identifier (RFC 7348, section 5).</summary>
+    public void VxlanId(int id)
+    {
+        Payload(TransportHeader, 12, 3, Register);
+        Compare(Equal, [(byte)(id >> 16), (byte)(id >> 8), (byte)id]);
+    }
+
+    /// <summary>The packet came in by a bridge.</summary>
+    public void InputIsBridge() => Name(26, Equal, "bridge");
+
+    /// <summary>The route to the source does not use the link by which the packet came: the strict reverse path filter fails.</summary>
+    public void SourceIsSpoofed()
+    {
+        const uint outputLink = 1, bySource = 1, onInputLink = 8;
+        using (Expression("fib"))
+        {
+            batch.AttributeBig32(1, Register);
+            batch.AttributeBig32(2, outputLink);
+            batch.AttributeBig32(3, bySource | onInputLink);
+        }
+
+        Compare(Equal, [0, 0, 0, 0]);
+    }
+
+    /// <summary>
+    /// The packet leaves by the link by which it came. nf_tables cannot compare two registers, so the rule puts the pair (input, input)
+    /// into the set, and looks up the pair (input, output). See <see cref="NftBatch.AddLinkPairMemory"/>.
+    /// </summary>
+    public void OutputIsInput(string set)
+    {
+        const uint input = 4, output = 5;
+        Meta(input, Register);
+        Meta(input, SecondWord);
+        Change(set, SetUpdate);
+        Meta(input, Register);
+        Meta(output, SecondWord);
+        Lookup(set);
+    }
+
+    /// <summary>The packet was not decrypted by IPsec. Needs a kernel with IPsec.</summary>
+    public void ArrivedUnencrypted()
+    {
+        Meta(25, Register);
+        Compare(Equal, [0]);
+    }
+
+    /// <summary>No IPsec policy applies to the packet. Needs a kernel with IPsec.</summary>
+    public void LeavesUnencrypted()
+    {
+        using (Expression("rt"))
+        {
+            batch.AttributeBig32(1, Register);
+            batch.AttributeBig32(2, 4);
+        }
+
+        Compare(Equal, [0]);
+    }
+
+    /// <summary>Continues in the chain, and returns here.</summary>
+    public void Jump(string chain)
+    {
+        using (Expression("immediate"))
+        {
+            batch.AttributeBig32(1, VerdictRegister);
+            using (batch.Open(2, flagged: true))
+            using (batch.Open(2, flagged: true))
+            {
+                batch.AttributeBig32(1, unchecked((uint)(int)NftVerdict.Jump));
+                batch.Attribute(2, chain);
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+using System.Net;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Network.Overlay;
+
+/// <summary>The kernel's objects of which tunnels consist.</summary>
+/// <param name="Routes">Those of the mesh device, in all tables.</param>
+internal sealed record TunnelDump(
+    IReadOnlyList<LinkInfo> Links, IReadOnlyList<NeighbourInfo> Neighbours, IReadOnlyList<RouteInfo> Routes,
+    IReadOnlyList<RoutingRule> Rules);
+
+/// <summary>
+/// The drift of the tunnels' entries. An entry consists of several kernel objects. It is intact if all of them are right, and damaged if
+/// only some exist, one is wrong, or its device is damaged.
+/// </summary>
+internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump dump)
+{
+    private readonly ILookup<(int Link, NeighbourKind Kind), NeighbourInfo> entries =
+        dump.Neighbours.Where(entry => entry.IsStatic || entry.Kind == NeighbourKind.Tunnel).ToLookup(entry => (entry.Link, entry.Kind));
+
+    /// <summary>Divides this instance's entries in the kernel.</summary>
+    /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
+    /// <param name="formerPeers">
+    /// Hosts for which this instance may have made routing rules, besides those of the table. A rule does not name its owner.
+    /// </param>
+    internal (TunnelEntries Intact, TunnelEntries Damaged) Classify(
+        IReadOnlyDictionary<string, string> bridges, IEnumerable<IPAddress> formerPeers)
+    {
+        var devices = dump.Links.Where(link => names.VxlanOf(link.Name) is not null).Select(link =>
+        {
+            var tunnel = new Tunnel(names.VxlanOf(link.Name)!.Value, dump.Links.FirstOrDefault(l => l.Index == link.Master)?.Name ?? "");
+            return (Link: link, Tunnel: tunnel, IsIntact: IsIntact(link, tunnel, bridges));
+        }).ToList();
+        var mesh = devices.Find(device => device.Tunnel.Vxlan == TunnelEntries.MeshId);
+        var tunnels = devices.ToLookup(device => device.IsIntact, device => device.Tunnel);
+        var peers = Peers(mesh.Link, formerPeers).ToLookup(peer => mesh.IsIntact && peer.IsIntact, peer => peer.Address);
+        var neighbours = devices.Where(device => device.Tunnel.Vxlan != TunnelEntries.MeshId)
+            .SelectMany(device => Neighbours(device.Link, device.Tunnel.Vxlan).Select(n => (n.Entry, IsIntact: device.IsIntact && n.IsIntact)))
+            .ToLookup(neighbour => neighbour.IsIntact, neighbour => neighbour.Entry);
+        var routes = dump.Routes.Where(route => route is { Table: RouteInfo.MainTable, Destination.PrefixLength: 32, Gateway: not null })
+            .ToLookup(
+                route => mesh.IsIntact && Equals(route.Source, table.Local),
+                route => new TunnelRoute(route.Destination.BaseAddress, route.Gateway!));
+        return (Select(isIntact: true), Select(isIntact: false));
+
+        TunnelEntries Select(bool isIntact) =>
+            new([.. tunnels[isIntact]], [.. peers[isIntact]], [.. neighbours[isIntact]], [.. routes[isIntact]]);
+    }
+
+    private static bool IsDerived(NeighbourInfo entry) => entry.Mac is { } mac && mac.Equals(LinkNames.Mac(LinkNames.AddressOf(mac)));
+
+    private static bool Resolves(NeighbourInfo arp) => arp.Address is { } address && LinkNames.Mac(address).Equals(arp.Mac);
+
+    private bool IsIntact(LinkInfo link, Tunnel tunnel, IReadOnlyDictionary<string, string> bridges)
+    {
+        var network = table.Networks.FirstOrDefault(candidate => candidate.Vxlan == tunnel.Vxlan);
+        var isConnected = network is null
+            ? tunnel == TunnelEntries.Mesh
+            : bridges.GetValueOrDefault(network.NetworkId) == tunnel.Bridge && link.Port == TunnelKernel.PortOptions;
+        return table.Local is { } local && isConnected && link.IsEnabled && LinkNames.Mac(local).Equals(link.Mac)
+            && link.Vxlan == new VxlanInfo((uint)tunnel.Vxlan, (ushort)table.PortOf(tunnel.Vxlan), local, Learns: false)
+            && entries[(link.Index, NeighbourKind.Tunnel)].All(IsDerived);
+    }
+
+    /// <summary>The hosts to which the device sends the frames for each address.</summary>
+    private ILookup<IPAddress, IPAddress?> Remotes(int? link) => entries[(link ?? 0, NeighbourKind.Tunnel)].Where(IsDerived)
+        .ToLookup(entry => LinkNames.AddressOf(entry.Mac!), entry => entry.IsStatic ? entry.Address : null);
+
+    private HashSet<IPAddress> Resolved(int? link) => [.. entries[(link ?? 0, NeighbourKind.Arp)].Where(Resolves).Select(arp => arp.Address!)];
+
+    private IEnumerable<(IPAddress Address, bool IsIntact)> Peers(LinkInfo? mesh, IEnumerable<IPAddress> formerPeers)
+    {
+        var (remotes, resolved) = (Remotes(mesh?.Index), Resolved(mesh?.Index));
+        var routed = dump.Routes.Where(route => route is { Destination.PrefixLength: 0, Gateway: { } via } && route.Table == TunnelRouting.Mark(via))
+            .Select(route => route.Gateway!).ToHashSet();
+        var rules = dump.Rules.Where(rule => rule.Priority == TunnelRouting.Priority).ToLookup(rule => TunnelRouting.PeerOf(rule.Mark));
+        return remotes.Select(remote => remote.Key).Concat(resolved).Concat(routed)
+            .Concat(table.Peers.Concat(formerPeers).Where(rules.Contains)).Distinct()
+            .Select(peer => (peer, remotes[peer].SequenceEqual([peer]) && resolved.Contains(peer) && routed.Contains(peer)
+                && rules[peer].SequenceEqual([TunnelRouting.ToPeer(peer)])));
+    }
+
+    private IEnumerable<(TunnelNeighbour Entry, bool IsIntact)> Neighbours(LinkInfo device, int vxlan)
+    {
+        var (remotes, resolved) = (Remotes(device.Index), Resolved(device.Master));
+        var bridged = entries[(device.Index, NeighbourKind.Bridge)].Where(IsDerived).Select(entry => LinkNames.AddressOf(entry.Mac!))
+            .ToImmutableHashSet();
+        return from address in remotes.Select(remote => remote.Key).Concat(resolved).Concat(bridged).Distinct()
+               let peer = remotes[address].Count() == 1 ? remotes[address].First() : null
+               select (new TunnelNeighbour(vxlan, address, peer ?? IPAddress.None),
+                   peer is not null && resolved.Contains(address) && bridged.Contains(address));
+    }
+}

@@ -1,0 +1,111 @@
+using System.Net;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Network.Overlay;
+
+/// <summary>
+/// The rules that let only the cluster's hosts send into the tunnels. VXLAN has no authentication, so each host checks both sides: a
+/// container's datagram leaves with its host's address, and the receiver cannot tell it from the host's own.
+/// <code>
+/// input    a datagram to a tunnel port must come from a member, go to this host's tunnel address, and not come from a container that
+///          forges its source. Else "refuse" drops it, if it is for one of this instance's tunnels
+/// forward  drops datagrams to a member's tunnel port, unless this host only routes them for another member
+/// output   drops packets of encrypted networks while another program has removed the IPsec policy
+/// </code>
+/// </summary>
+internal static class TunnelGuardRules
+{
+    private const string Members = "members";
+    private const string Receiving = "receiving";
+    private const string Forwarding = "forwarding";
+    private const string Refuse = "refuse";
+
+    internal static void Write(NftBatch batch, TunnelGuard guard)
+    {
+        var encryptedPort = TunnelTable.EncryptedPortAfter(guard.Port);
+        batch.AddAddressSet(Members, guard.Peers);
+        batch.AddBaseChain("input", "filter", NftHook.Input, -1);
+        batch.AddBaseChain("forward", "filter", NftHook.Forward, -1);
+        batch.AddChain(Refuse);
+        foreach (var id in guard.Ids)
+            AddDrop(batch, Refuse, rule => rule.VxlanId(id));
+        WriteReceiving(batch, guard.Local);
+        WriteForwarding(batch, guard);
+        foreach (var port in (int[])[guard.Port, encryptedPort])
+        {
+            AddJump(batch, "input", Receiving, rule => ToPort(rule, port));
+            AddJump(batch, "forward", Forwarding, rule => ToMember(rule, port));
+        }
+
+        if (!guard.IsEncrypted)
+            return;
+        AddJump(batch, "input", Refuse, rule =>
+        {
+            ToPort(rule, encryptedPort);
+            rule.ArrivedUnencrypted();
+        });
+        batch.AddBaseChain("output", "filter", NftHook.Output, -1);
+        AddDrop(batch, "output", rule =>
+        {
+            ToMember(rule, encryptedPort);
+            rule.LeavesUnencrypted();
+        });
+    }
+
+    private static void WriteReceiving(NftBatch batch, IPAddress local)
+    {
+        batch.AddChain(Receiving);
+        AddJump(batch, Receiving, Refuse, rule => rule.SourceNotIn(Members));
+        AddJump(batch, Receiving, Refuse, rule => rule.DestinationIsNot(local));
+        // Only on bridges: between hosts with several links, a packet may well come by another link than its response takes.
+        AddJump(batch, Receiving, Refuse, rule =>
+        {
+            rule.InputIsBridge();
+            rule.SourceIsSpoofed();
+        });
+    }
+
+    private static void WriteForwarding(NftBatch batch, TunnelGuard guard)
+    {
+        batch.AddChain(Forwarding);
+        AddDrop(batch, Forwarding, rule => rule.SourceNotIn(Members));
+        AddDrop(batch, Forwarding, rule =>
+        {
+            rule.InputNamePrefix(NftExpressions.Equal, LinkNames.Common);
+            rule.SourceIsSpoofed();
+        });
+        foreach (var bridge in guard.NamedBridges)
+        {
+            AddDrop(batch, Forwarding, rule =>
+            {
+                rule.InputName(NftExpressions.Equal, bridge);
+                rule.SourceIsSpoofed();
+            });
+        }
+    }
+
+    private static void ToPort(NftExpressions rule, int port)
+    {
+        rule.Protocol(NftExpressions.Udp);
+        rule.DestinationPort(port);
+    }
+
+    private static void ToMember(NftExpressions rule, int port)
+    {
+        ToPort(rule, port);
+        rule.DestinationAddressIn(Members);
+    }
+
+    private static void AddJump(NftBatch batch, string chain, string target, Action<NftExpressions> match) => batch.AddRule(chain, rule =>
+    {
+        match(rule);
+        rule.Jump(target);
+    });
+
+    private static void AddDrop(NftBatch batch, string chain, Action<NftExpressions> match) => batch.AddRule(chain, rule =>
+    {
+        match(rule);
+        rule.Verdict(NftVerdict.Drop);
+    });
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.Ports;
+
+namespace Orchestrator.Worker.Network.Reconciliation;
+
+/// <summary>
+/// The reconciler of the host's network: it compares the kernel's state with the wanted one and repairs the difference, whoever caused it.
+/// Only the network thread uses this object.
+/// </summary>
+internal sealed class HostReconciler(HostState state, HostKernel kernel, PortForwarding ports, NodeConditions conditions, ILogger log)
+{
+    private readonly LinkReconciler links = new(state, kernel);
+
+    /// <summary>The generation of all packet rules on the host when they were last checked.</summary>
+    private uint generation;
+    private bool areRulesDamaged;
+    private bool isFailing;
+
+    /// <summary>The number of objects that have been repaired.</summary>
+    internal long Repairs { get; private set; }
+
+    /// <summary>
+    /// Reconciles what may have changed. Without a notification or an earlier failure, that is only what the kernel does not report: some
+    /// sysctls.
+    /// </summary>
+    /// <param name="suspected">What to compare in any case.</param>
+    internal void Reconcile(HostChanges suspected)
+    {
+        var changes = suspected | kernel.Monitor.Drain(kernel.Tunnels.Table);
+        if (changes.HasFlag(HostChanges.OwnRules))
+        {
+            areRulesDamaged = true;
+            kernel.Tunnels.InvalidateRules();
+        }
+
+        var report = Pass(isFull: changes != HostChanges.None || isFailing || kernel.Tunnels.IsFailing);
+        if (report.Failures.Count > 0)
+            report = Pass(isFull: true); // the other program may have been in the middle of its change
+        isFailing = report.Failures.Count > 0;
+        conditions.SetAll(ConditionTypes.NetworkBroken, [.. report.Failures, .. state.ContainerFaults]);
+    }
+
+    private RepairReport Pass(bool isFull)
+    {
+        var report = new RepairReport();
+        if (state.Bridged.Any())
+        {
+            // The rules first: they separate the networks.
+            report.Run("the set of packet rules", ReconcileRules);
+            if (isFull)
+            {
+                report.Run("forwarding", ports.EnableForwarding);
+                report.Run("the host's links", () => links.Reconcile(report));
+            }
+
+            foreach (var network in state.Bridged)
+                report.Run($"a sysctl of bridge {network.Bridge}", () => BridgeKernel.EnsureSettings(network.Bridge));
+            report.Run("the size of the neighbour table", NeighbourTable.Raise);
+        }
+
+        if (isFull)
+        {
+            report.Run("the tunnels to other nodes", () => kernel.Tunnels.Reconcile(state.Bridges));
+            kernel.Monitor.MeshIndex = kernel.Bridges.FindLink(kernel.Names.Tunnel(TunnelEntries.MeshId))?.Index ?? 0;
+        }
+
+        report.Run("a sysctl of the tunnels", kernel.Tunnels.EnsureSettings);
+        Repairs += report.Repaired.Count;
+        if (report.Repaired.Count > 0)
+            log.NetworkRepaired(string.Join(", ", report.Repaired.Take(10)), report.Repaired.Count);
+        return report;
+    }
+
+    /// <summary>A firewall that is loaded again removes what was added to it, and often all other rules too.</summary>
+    private bool ReconcileRules()
+    {
+        var now = kernel.Bridges.RulesGeneration();
+        if (now == generation && !areRulesDamaged)
+            return false;
+        var isDamaged = areRulesDamaged || !kernel.Bridges.HasRules();
+        if (isDamaged)
+            ports.Restore();
+        areRulesDamaged = false;
+        kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
+        generation = now; // as it was before the check, so that a change during the check is not missed
+        return isDamaged;
+    }
+}

@@ -1,0 +1,47 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Network.Bridge;
+
+namespace Orchestrator.Worker.Network.Reconciliation;
+
+/// <summary>The loop that runs the <see cref="HostReconciler"/> after the kernel's notifications, and at intervals.</summary>
+/// <param name="retry">Tries again what has failed outside the network thread.</param>
+internal sealed class ReconcileLoop(
+    HostKernel kernel, HostReconciler reconciler, Func<CancellationToken, Task> retry, TimeProvider time, ILogger log)
+{
+    /// <summary>The longest time between two passes. It bounds the repair of what the kernel does not report, and the retry of a failure.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
+
+    /// <summary>The longest time between two comparisons of everything, whose cost grows with the containers and the remote tasks.</summary>
+    private static readonly TimeSpan ResyncInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>Collects the notifications of one change, such as the reload of a firewall.</summary>
+    private static readonly TimeSpan Debounce = TimeSpan.FromMilliseconds(200);
+
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>A pause after each pass limits passes to this share of the network thread's time, while notifications keep coming.</summary>
+    private const int PauseFactor = 20;
+
+    internal async Task RunAsync(CancellationToken stop)
+    {
+        long? resynced = null;
+        await new LoopWork("network", time, log).ForeverAsync("reconciling the host's links and rules", async () =>
+        {
+            var isResync = resynced is not { } last || time.GetElapsedTime(last) >= ResyncInterval;
+            var (took, notifications) = await kernel.Thread.RunAsync(() =>
+            {
+                var began = time.GetTimestamp();
+                reconciler.Reconcile(isResync ? HostChanges.Links : HostChanges.None);
+                return (time.GetElapsedTime(began), kernel.Monitor.Wait());
+            });
+            resynced = isResync ? time.GetTimestamp() : resynced;
+            await retry(stop);
+            var due = Task.Delay(Interval, time, stop);
+            if (await Task.WhenAny([due, .. notifications]) == due)
+                await due;
+            else
+                await Task.Delay(TimeSpan.FromTicks(Math.Clamp(took.Ticks * PauseFactor, Debounce.Ticks, MaxPause.Ticks)), time, stop);
+        }, stop);
+    }
+}
