@@ -16,6 +16,7 @@ return args switch
     ["services", .. var rest] => await ServiceStart.RunAsync(rest),
     ["updates", .. var rest] => await ServiceUpdateRun.RunAsync(rest),
     ["traffic", .. var rest] => await UpdateTraffic.RunAsync(rest),
+    ["repair", .. var rest] => await RepairBench.RunAsync(rest),
     ["load", var url] => await RequestLoad.RunAsync(url),
     ["memory", .. var rest] => await IdleMemory.RunAsync(rest),
     ["writes", .. var rest] => await WriteBench.RunAsync(rest),
@@ -45,6 +46,7 @@ static int Usage()
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
+          repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
           writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
