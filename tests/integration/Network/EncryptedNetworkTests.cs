@@ -19,8 +19,7 @@ public sealed partial class EncryptedNetworkTests
     {
         await using var here = await NetworkWorld.CreateAsync();
         var key = await here.Networks.TunnelKeyAsync();
-        Assert.SkipWhen(
-            key is null, "needs a kernel with IPsec (ESP): scripts/prove-cgroup-v2 v1 '*EncryptedNetworkTests' runs this with Debian's");
+        Assert.SkipWhen(key is null, "needs a kernel with IPsec (ESP): scripts/prove-hosts runs this with Debian's");
         await using var there = await here.OppositeAsync();
         var (client, server) = (await JoinAsync(here, Asking), await JoinAsync(there, Serving));
         await using var web = await Server.StartAsync(server.NetnsPath, 80, "web");

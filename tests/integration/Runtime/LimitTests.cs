@@ -5,6 +5,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 
+/// <summary>Limits hold a container's processes. scripts/prove-hosts runs these tests on cgroup v2.</summary>
 public sealed class LimitTests
 {
     public LimitTests() => RuntimeHost.NeedRoot();
