@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Orchestrator.Tests.Integration.Network;
 
-/// <summary>Two hosts at the ends of a wire, and an encrypted network with a container on each.</summary>
+/// <summary>Two hosts at the ends of a wire, and an encrypted network with a container on each. scripts/prove-hosts runs them.</summary>
 public sealed partial class EncryptedNetworkTests
 {
     [Fact]
