@@ -207,6 +207,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Node = node,
                 Description = await DescribeAsync(),
                 UsedRanges = UsedRangesAsync,
+                TunnelKey = networks.TunnelKey,
                 Labels = () => settings.LabelValues,
                 VolumeDrivers = VolumeDriversAsync,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
