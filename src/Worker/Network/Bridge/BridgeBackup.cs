@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Plan;
@@ -10,9 +11,8 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// A backup of the settings that this instance changes on bridges of others, so that it can put them back. The folder is in the exec root,
 /// because a reboot resets them too. Only the thread inside the host's network namespace uses this object.
 /// </summary>
-internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames names)
+internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames names, NetlinkSocket route)
 {
-    private const string Sysctls = "/proc/sys/net/ipv4/conf";
     private const string Address = "address";
     private static readonly string[] BridgeSysctls = ["route_localnet", "rp_filter"];
 
@@ -24,7 +24,7 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
         var present = kernel.Addresses().Where(address => address.Link == link.Index).Select(address => address.Address).ToHashSet();
         Save(FileOf(link),
         [
-            .. BridgeSysctls.Select(sysctl => $"{sysctl} {Read(name, sysctl)}"),
+            .. BridgeSysctls.Select(sysctl => $"{sysctl} {NetSysctl.Read(NetSysctl.OfLink(name, sysctl))}"),
             .. network.Subnets.Where(subnet => !present.Contains(subnet.Gateway)).Select(subnet => $"{Address} {subnet.Gateway}"),
         ]);
     }
@@ -51,7 +51,7 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
             if (words is [Address, var gateway])
                 DeleteAddress(link, IPAddress.Parse(gateway));
             else if (words is [var sysctl, var value])
-                File.WriteAllText($"{Sysctls}/{link.Name}/{sysctl}", value);
+                NetSysctl.Ensure(NetSysctl.OfLink(link.Name, sysctl), value);
         }
 
         File.Delete(FileOf(link));
@@ -61,7 +61,6 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
     {
         if (kernel.Addresses().FirstOrDefault(address => address.Link == link.Index && address.Address.Equals(gateway)) is not { } added)
             return;
-        using var route = NetlinkSocket.Open(NetlinkFamily.Route);
         var batch = new NetlinkBatch();
         batch.DeleteAddress(added);
         route.Execute(batch);
@@ -78,6 +77,4 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
         Directory.CreateDirectory(folder);
         WholeFile.ReplaceUnsynced(file, System.Text.Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
     }
-
-    private static string Read(string link, string sysctl) => File.ReadAllText($"{Sysctls}/{link}/{sysctl}").Trim();
 }

@@ -23,6 +23,7 @@ internal sealed class HostKernel : IAsyncDisposable
         Names = new LinkNames(options.InstanceId);
         NetnsFolder = FolderIn(options);
         Bridges = new BridgeKernel(Names, route, netfilter);
+        Backup = new BridgeBackup(Path.Combine(options.ExecRoot, "bridges"), Bridges, Names, route);
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
         Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
         Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
@@ -44,6 +45,8 @@ internal sealed class HostKernel : IAsyncDisposable
     internal TunnelPublicKey TunnelKey { get; } = new();
 
     internal TunnelProbe Probe { get; }
+
+    internal BridgeBackup Backup { get; }
 
     internal HostForwarding Forwarding { get; }
 
