@@ -81,6 +81,27 @@ public sealed partial class Cgroup
     public SafeFileHandle? OpenUnified() =>
         plan.UnifiedDirectory is { } unified ? KernelFile.Open(unified, KernelFile.PathOnly | KernelFile.Directory) : null;
 
+    /// <summary>
+    /// Clones a further process into the v2 group. A group that passes controllers down takes no process (cgroup-v2.rst), and systemd or
+    /// Docker in a container divide their group so. The process then starts in the group of the container's first process, as in runc.
+    /// </summary>
+    /// <param name="clone">Clones into the group with this descriptor; null: the host has no v2 hierarchy.</param>
+    public T CloneInto<T>(int firstPid, Func<int?, T> clone)
+    {
+        try
+        {
+            using var unified = OpenUnified();
+            return clone((int?)unified?.DangerousGetHandle());
+        }
+        catch (LinuxException divided) when (divided.Errno is Errno.EBUSY or Errno.EOPNOTSUPP)
+        {
+            if (plan.SubgroupOf(KernelFile.ReadOrNull($"/proc/{firstPid}/cgroup") ?? "") is not { } directory)
+                throw;
+            using var subgroup = KernelFile.Open(directory, KernelFile.PathOnly | KernelFile.Directory);
+            return clone((int)subgroup.DangerousGetHandle());
+        }
+    }
+
     /// <summary>How many processes of the group the kernel has killed because memory ran out.</summary>
     public long OomKills()
     {

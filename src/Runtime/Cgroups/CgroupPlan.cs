@@ -74,6 +74,15 @@ public sealed record CgroupPlan
         };
     }
 
+    /// <summary>The directory of a process's v2 group; null unless that is below the container's, where its limits hold.</summary>
+    /// <param name="groups">The text of <c>/proc/PID/cgroup</c>, whose paths begin at the root of the reader's cgroup namespace.</param>
+    public string? SubgroupOf(string groups) =>
+        UnifiedDirectory is not null
+            && groups.Split('\n').FirstOrDefault(line => line.StartsWith("0::", StringComparison.Ordinal)) is { } own
+            && own.IndexOf(Path + "/", StringComparison.Ordinal) is >= 0 and var at
+            ? UnifiedDirectory + own[(at + Path.Length)..]
+            : null;
+
     /// <summary>The writes that change the limits of an existing group. Limits that are absent are not touched.</summary>
     public static ImmutableArray<CgroupWrite> Change(
         CgroupLayout layout, string path, OciResources resources, ImmutableArray<string>.Builder warnings) =>

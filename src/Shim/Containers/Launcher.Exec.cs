@@ -24,9 +24,8 @@ internal sealed partial class Launcher
             files.Borrow(EnterPlan.Container, container.PidFd);
             stdio = ExecStdio.Make(launch, container, files, nothing);
             var steps = EnterPlan.For(new(container.Id, groups.Select(g => g.Name), container.Traits), launch, host, warnings);
-            using var unified = container.Cgroup.OpenUnified();
             using var program = new LaunchProgram(steps, files.Numbers);
-            var process = program.Run(0, unified is null ? null : (int)unified.DangerousGetHandle(), container.PidFd);
+            var process = container.Cgroup.CloneInto(container.Pid, group => program.Run(0, group, container.PidFd));
             return (process, stdio, warnings);
         }
         catch (Exception error)

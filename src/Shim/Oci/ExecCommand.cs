@@ -142,9 +142,8 @@ internal sealed class ExecCommand(RuntimeCall call, string root, RuntimeReport r
                 foreach (var (name, number) in new[] { (FifoNames.Stdin, 0), (FifoNames.Stdout, 1), (FifoNames.Stderr, 2) })
                     files.Borrow(name, OwnStdio.Give(number, user));
             }
-            using var unified = cgroup.OpenUnified();
             using var program = new LaunchProgram([.. steps], files.Numbers);
-            var launched = program.Run(0, unified is null ? null : (int)unified.DangerousGetHandle(), first);
+            var launched = cgroup.CloneInto(container.Pid, group => program.Run(0, group, first));
             foreach (var warning in warnings)
                 report.Warning(warning);
             return (launched, terminal);

@@ -140,6 +140,24 @@ public sealed class CgroupTests
     }
 
     [Fact]
+    public async Task An_exec_starts_beside_the_first_process_when_the_container_has_divided_its_group()
+    {
+        await using var host = new RuntimeHost();
+        var controller = Layout.UnifiedControllers.Contains("memory") ? "memory" : "hugetlb";
+        Assert.SkipUnless(Layout.UnifiedControllers.Contains(controller), "needs cgroup v2 with the controller memory or hugetlb");
+        var limit = new OciResources { HugepageLimits = controller == "hugetlb" ? [new() { PageSize = "2MB", Limit = 4 << 20 }] : [] };
+        var started = await host.StartAsync(Limited(host, "divided", limit));
+        var group = $"{Layout.Unified}/{host.Instance}/divided";
+        KernelFile.MakeDirectory($"{group}/init.scope");
+        KernelFile.Write($"{group}/init.scope/cgroup.procs", $"{started.Pid}");
+        KernelFile.Write($"{group}/cgroup.subtree_control", $"+{controller}");
+
+        Assert.Equal(
+            (0, "0::/init.scope\n", ""),
+            await host.Runtime.RunExecAsync("divided", ExecHost.ExecShell("busybox grep ^0:: /proc/self/cgroup")));
+    }
+
+    [Fact]
     public async Task Packets_are_marked_where_v1_marks_them()
     {
         await using var host = new RuntimeHost();

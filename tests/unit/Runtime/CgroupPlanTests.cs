@@ -24,6 +24,14 @@ public sealed class CgroupPlanTests
         Pids = new OciPids { Limit = 10 },
     };
 
+    [Theory]
+    [InlineData("0::/orch/c1/init.scope\n", "/sys/fs/cgroup/orch/c1/init.scope")]
+    [InlineData("1:name=systemd:/orch/c1/other\n0::/../orch/c1/a/b\n", "/sys/fs/cgroup/orch/c1/a/b")]
+    [InlineData("0::/orch/c1\n", null)]
+    [InlineData("0::/orch/c10/init.scope\n", null)]
+    public void An_exec_may_follow_the_first_process_only_below_the_containers_group(string groups, string? directory) =>
+        Assert.Equal(directory, CgroupPlan.For(CgroupLayout.Parse(Pure), "/orch/c1", new()).SubgroupOf(groups));
+
     [Fact]
     public void A_hybrid_host_is_recognised()
     {
