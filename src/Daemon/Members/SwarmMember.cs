@@ -87,6 +87,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         var services = new MemberServices(parts, Manager, Managers, Registry);
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseMembers(Managers.ToMember);
+        parts.Worker.UseClusterPort(own.Address, listen.Port);
         loops.Start("agent", token => parts.Worker.RunAgentAsync(Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, token),
             WhenLoopFails.Restart);
         loops.Start("certificate", renewal.RunAsync, WhenLoopFails.Restart);

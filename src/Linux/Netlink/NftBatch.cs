@@ -35,6 +35,9 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     private readonly NetlinkBatch batch = Start();
     private uint maps;
 
+    /// <summary>The protocol of the batch's rules, without which the kernel refuses iptables' matches of ports.</summary>
+    public byte? IptablesProtocol { get; init; }
+
     /// <summary>Ends the transaction and returns its requests.</summary>
     public NetlinkBatch Finish()
     {
@@ -246,6 +249,15 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         batch.Attribute(2, chain);
         using (batch.Open(4, flagged: true))
             expressions(new NftExpressions(batch));
+        if (IptablesProtocol is { } protocol)
+        {
+            using (batch.Open(5, flagged: true))
+            {
+                batch.AttributeBig32(1, protocol);
+                batch.AttributeBig32(2, 0);
+            }
+        }
+
         if (before is { } next)
             batch.AttributeBig64(6, next);
         if (comment is not null)

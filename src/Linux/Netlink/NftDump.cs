@@ -7,20 +7,36 @@ namespace Orchestrator.Linux.Netlink;
 /// <summary>A chain of any table that sees IPv4 packets. Hook and policy are null for a chain that is not attached to a hook.</summary>
 public sealed record NftChainInfo(NftFamily Family, string Table, string Name, NftHook? Hook, NftVerdict? Policy);
 
+/// <summary>A table of any program.</summary>
+/// <param name="IsDormant">Its chains see no packets.</param>
+/// <param name="HasOwner">The kernel lets only the process that created it change it.</param>
+public sealed record NftTableInfo(NftFamily Family, string Name, bool IsDormant, bool HasOwner);
+
 /// <summary>Reads chains and rules in nf_tables, also those of other programs, <c>linux/netfilter/nf_tables.h</c>.</summary>
 public static class NftDump
 {
-    private const ushort Subsystem = 10 << 8;
+    internal const ushort Subsystem = 10 << 8;
+    internal const ushort NewElements = Subsystem | 12;
+    internal const ushort GetElements = Subsystem | 13;
+    internal const int GenericHeader = 4;
+    private const ushort NewTable = Subsystem;
+    private const ushort GetTable = Subsystem | 1;
     private const ushort NewChain = Subsystem | 3;
     private const ushort GetChain = Subsystem | 4;
     private const ushort NewRule = Subsystem | 6;
     private const ushort GetRule = Subsystem | 7;
-    private const ushort NewElements = Subsystem | 12;
-    private const ushort GetElements = Subsystem | 13;
     private const ushort NewGeneration = Subsystem | 15;
     private const ushort GetGeneration = Subsystem | 16;
     private const uint AnyFamily = 0;
-    private const int GenericHeader = 4;
+
+    public static IReadOnlyList<NftTableInfo> Tables(NetlinkSocket socket) => socket.List(
+        batch =>
+        {
+            batch.Begin("list nft tables", GetTable, NetlinkFlags.Request | NetlinkFlags.Dump);
+            batch.UInt32(AnyFamily);
+            batch.End();
+        },
+        message => message.Type == NewTable && message.Body.Length >= GenericHeader ? Table(message.Body) : null);
 
     public static IReadOnlyList<NftChainInfo> Chains(NetlinkSocket socket)
     {
@@ -123,6 +139,12 @@ public static class NftDump
         }
     }
 
+    private static NftTableInfo Table(ReadOnlySpan<byte> body)
+    {
+        var flags = NftAttributes.Number(body[GenericHeader..], 2) ?? 0;
+        return new((NftFamily)body[0], NftAttributes.Text(body[GenericHeader..], 1), (flags & 1) != 0, (flags & 2) != 0);
+    }
+
     private static NftChainInfo Chain(NftFamily family, ReadOnlySpan<byte> body)
     {
         var (table, name) = ("", "");
@@ -172,7 +194,6 @@ public static class NftDump
                 comment = Encoding.UTF8.GetString(value.Slice(2, Math.Min(value[1], value.Length - 2))).TrimEnd('\0');
         }
 
-        var (conditions, verdict, target) = NftRuleReader.Read(expressions);
-        return new NftRuleInfo(handle, comment, conditions, verdict, target);
+        return NftRuleReader.Read(expressions) with { Handle = handle, Comment = comment };
     }
 }

@@ -1,166 +1,147 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
+using static Orchestrator.Linux.Netlink.NftAttributes;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>What a condition of a rule looks at. <see cref="Other"/>: something that this program does not read.</summary>
-public enum NftField
-{
-    Other,
-    InputName,
-    OutputName,
-    Family,
-    Protocol,
-    DestinationPort,
-    ConnectionState,
-    ConnectionStatus,
-}
-
-/// <param name="Value">As in the kernel's register. The name of an interface without a zero at its end is a beginning. For the state and
-/// status of a connection these are bits, of which one must be set.</param>
-public sealed record NftCondition(NftField Field, bool Negated, ImmutableArray<byte> Value);
-
-/// <summary>A rule. Its conditions must all hold.</summary>
-/// <param name="Comment">The text by which its owner recognises it.</param>
-/// <param name="Verdict">Null: the packet goes on to the next rule.</param>
-/// <param name="Target">The chain of a jump or goto.</param>
-public sealed record NftRuleInfo(ulong Handle, string Comment, ImmutableArray<NftCondition> Conditions, NftVerdict? Verdict, string Target);
-
-/// <summary>
-/// Reads the expressions of a rule, <c>linux/netfilter/nf_tables.h</c>, and those that iptables-nft leaves to its own extensions,
-/// <c>linux/netfilter/x_tables.h</c>.
-/// </summary>
+/// <summary>Reads the expressions of a rule, <c>linux/netfilter/nf_tables.h</c>.</summary>
 internal sealed class NftRuleReader
 {
     private const uint VerdictRegister = 0;
-    private const uint NotEqual = 1;
+    private const uint Inverted = 1;
 
     private readonly ImmutableArray<NftCondition>.Builder conditions = ImmutableArray.CreateBuilder<NftCondition>();
-    private NftField loaded;
-    private ImmutableArray<byte> mask = [];
-    private NftVerdict? verdict;
-    private string target = "";
+    private NftRuleInfo rule = new(0, "", [], null, "");
 
-    internal static (ImmutableArray<NftCondition> Conditions, NftVerdict? Verdict, string Target) Read(ReadOnlySpan<byte> expressions)
+    /// <summary>The last field that was loaded, and its register. A key of several fields begins in an earlier register.</summary>
+    private (NftField Field, uint? Register, ImmutableArray<byte> Mask) loaded = (NftField.Other, null, []);
+
+    /// <summary>Returns the rule without its handle and comment.</summary>
+    internal static NftRuleInfo Read(ReadOnlySpan<byte> expressions)
     {
         var reader = new NftRuleReader();
         var list = new NetlinkReader(expressions);
         while (list.NextAttribute(out _, out var expression))
-        {
-            var name = "";
-            var data = default(ReadOnlySpan<byte>);
-            var parts = new NetlinkReader(expression);
-            while (parts.NextAttribute(out var type, out var value))
-            {
-                if (type == 1)
-                    name = NetlinkReader.Text(value);
-                else if (type == 2)
-                    data = value;
-            }
-
-            reader.Take(name, data);
-        }
-
-        return (reader.conditions.ToImmutable(), reader.verdict, reader.target);
+            reader.Take(Text(expression, 1), Find(expression, 2));
+        return reader.rule with { Conditions = reader.conditions.ToImmutable() };
     }
 
     private void Take(string name, ReadOnlySpan<byte> data)
     {
         switch (name)
         {
-            case "counter" or "log" or "notrack" or "last":
+            case "counter" or "notrack" or "last":
                 break;
-            case "meta" or "ct" when Has(data, 1):
-                loaded = (name, Number(data, 2)) switch
-                {
-                    ("meta", 6) => NftField.InputName,
-                    ("meta", 7) => NftField.OutputName,
-                    ("meta", 15) => NftField.Family,
-                    ("meta", 16) => NftField.Protocol,
-                    ("ct", 0) => NftField.ConnectionState,
-                    ("ct", 2) => NftField.ConnectionStatus,
-                    _ => NftField.Other,
-                };
-                mask = [];
-                break;
-            case "meta" or "ct":
-                break; // changes a mark
-            case "payload":
-                loaded = (Number(data, 2), Number(data, 3), Number(data, 4)) switch
-                {
-                    (1, 9, 1) => NftField.Protocol,
-                    (2, 2, 2) => NftField.DestinationPort,
-                    _ => NftField.Other,
-                };
-                mask = [];
+            case "meta" or "ct" or "payload" or "fib":
+                // Without a destination register the expression changes the packet, for example its mark.
+                if (Number(data, 1) is { } register)
+                    loaded = (FieldOf(name, data), register, []);
                 break;
             case "bitwise":
-                mask = [.. Find(Find(data, 4), 1)];
+                var isMask = Number(data, 6) is null or 0 && !Value(data, 5).ContainsAnyExcept((byte)0) && loaded.Mask.IsEmpty;
+                loaded = (isMask ? FieldIn(Number(data, 1)) : NftField.Other, Number(data, 2), [.. Value(data, 4)]);
                 break;
             case "cmp":
-                Compare(Number(data, 2) == NotEqual, Find(Find(data, 3), 1));
+                Compare(Number(data, 1), Number(data, 2), [.. Value(data, 3)]);
+                break;
+            case "range":
+                conditions.Add(
+                    Condition(Number(data, 1), Number(data, 2) == Inverted, new NftRange([.. Value(data, 3)], [.. Value(data, 4)])));
+                break;
+            case "lookup":
+                Lookup(data);
                 break;
             case "immediate" when Number(data, 1) == VerdictRegister:
-                var given = Find(Find(data, 2), 2);
-                (verdict, target) = ((NftVerdict)unchecked((int)Number(given, 1)), NetlinkReader.Text(Find(given, 2)));
+                var (verdict, target) = Verdict(data, 2);
+                rule = rule with { Verdict = verdict, Target = target };
                 break;
             case "immediate":
-                loaded = NftField.Other;
-                break;
-            case "reject":
-                verdict = NftVerdict.Drop;
+                loaded = (NftField.Other, null, []);
                 break;
             case "match":
-                Match(NetlinkReader.Text(Find(data, 1)), Find(data, 3));
+                conditions.AddRange(XtMatchReader.Read(Text(data, 1), Number(data, 2) ?? 0, Find(data, 3)));
+                break;
+            case "log" or "reject" or "queue":
+                Act(name);
                 break;
             case "target":
-                if (NetlinkReader.Text(Find(data, 1)) == "REJECT")
-                    verdict = NftVerdict.Drop;
+                Act(Text(data, 1));
                 break;
             default:
-                conditions.Add(new(NftField.Other, false, []));
+                loaded = (NftField.Other, null, []);
+                conditions.Add(NftCondition.Unknown);
                 break;
         }
     }
 
-    private void Compare(bool negated, ReadOnlySpan<byte> value)
+    private static NftField FieldOf(string name, ReadOnlySpan<byte> data) =>
+        (name, Number(data, 2), Number(data, 3), Number(data, 4)) switch
     {
-        if (mask.IsEmpty)
-            conditions.Add(new(loaded, negated, [.. value]));
-        else if (loaded is NftField.ConnectionState or NftField.ConnectionStatus && negated && value.IndexOfAnyExcept((byte)0) < 0)
-            conditions.Add(new(loaded, false, mask));
-        else
-            conditions.Add(new(NftField.Other, false, []));
-    }
+        ("meta", 4, _, _) => NftField.InputIndex,
+        ("meta", 6, _, _) => NftField.InputName,
+        ("meta", 7, _, _) => NftField.OutputName,
+        ("meta", 15, _, _) => NftField.Family,
+        ("meta", 16, _, _) => NftField.Protocol,
+        ("meta", 25, _, _) => NftField.IpsecPath,
+        ("ct", 0, _, _) => NftField.ConnectionState,
+        ("ct", 2, _, _) => NftField.ConnectionStatus,
+        ("fib", 3, 2, _) => NftField.DestinationType,
 
-    private void Match(string name, ReadOnlySpan<byte> info)
+        // Header, offset and length.
+        ("payload", 1, 9, 1) => NftField.Protocol,
+        ("payload", 1, 12, <= 4) => NftField.SourceAddress,
+        ("payload", 1, 16, <= 4) => NftField.DestinationAddress,
+        ("payload", 2, 2, 2) => NftField.DestinationPort,
+        _ => NftField.Other,
+    };
+
+    /// <summary>Takes a statement of nf_tables, or a target of iptables.</summary>
+    private void Act(string action)
     {
-        if (name == "comment")
-            return;
-        // struct xt_tcp and xt_udp begin with the ranges of source and destination ports.
-        var isPort = name is "tcp" or "udp" && info.Length >= 8;
-        var (first, last) = isPort
-            ? (BinaryPrimitives.ReadUInt16LittleEndian(info[4..]), BinaryPrimitives.ReadUInt16LittleEndian(info[6..]))
-            : default;
-        conditions.Add(isPort && first == last
-            ? new(NftField.DestinationPort, false, [(byte)(first >> 8), (byte)first])
-            : new(NftField.Other, false, []));
-    }
-
-    private static bool Has(ReadOnlySpan<byte> nest, ushort wanted) => !Find(nest, wanted).IsEmpty;
-
-    private static uint Number(ReadOnlySpan<byte> nest, ushort wanted) =>
-        Find(nest, wanted) is { Length: 4 } value ? BinaryPrimitives.ReadUInt32BigEndian(value) : uint.MaxValue;
-
-    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> nest, ushort wanted)
-    {
-        var attributes = new NetlinkReader(nest);
-        while (attributes.NextAttribute(out var type, out var value))
+        if (action is "log" or "LOG" or "NFLOG")
         {
-            if (type == wanted)
-                return value;
+            rule = rule with { Logs = true };
+        }
+        else if (action is "reject" or "REJECT")
+        {
+            rule = rule with { Verdict = NftVerdict.Drop };
+        }
+        else if (action is "queue" or "NFQUEUE")
+        {
+            // A program decides, and it may accept.
+            conditions.Add(NftCondition.Unknown);
+            rule = rule with { Verdict = NftVerdict.Accept };
+        }
+    }
+
+    /// <param name="operation">enum nft_cmp_ops: ==, !=, &lt;, &lt;=, &gt;, &gt;=.</param>
+    private void Compare(uint? register, uint? operation, ImmutableArray<byte> value)
+    {
+        NftRange range = operation switch
+        {
+            2 or 5 => new(value, [.. value.Select(_ => byte.MaxValue)]),
+            3 or 4 => new([.. value.Select(_ => byte.MinValue)], value),
+            _ => new(value),
+        };
+        conditions.Add(Condition(register, negated: operation is 1 or 2 or 4, range));
+    }
+
+    private void Lookup(ReadOnlySpan<byte> data)
+    {
+        var lookup = Condition(Number(data, 2), Number(data, 5) == Inverted) with { Set = Text(data, 1) };
+        var destination = Number(data, 3);
+        if (destination == VerdictRegister)
+        {
+            rule = rule with { VerdictMap = lookup };
+            return;
         }
 
-        return default;
+        conditions.Add(lookup);
+        if (destination is not null)
+            loaded = (NftField.Other, null, []);
     }
+
+    private NftCondition Condition(uint? register, bool negated, params ImmutableArray<NftRange> ranges) =>
+        new(FieldIn(register), negated, ranges) { Mask = loaded.Mask };
+
+    private NftField FieldIn(uint? register) => register == loaded.Register ? loaded.Field : NftField.Other;
 }

@@ -5,6 +5,7 @@ using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
+using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
@@ -80,7 +81,10 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         connections = new RunningConnections(kernel.Thread, changes, wayOut, plugged);
         setup = new SandboxSetup(kernel.Thread, sandboxes, ports, dns, plugged) { Publish = PublishAgainAsync };
         warm = new WarmNamespaces(options.WarmSandboxes, options.MakeOwned, time, log);
+        Firewall = new FirewallMonitor(kernel, options, time, log);
     }
+
+    internal FirewallMonitor Firewall { get; }
 
     /// <summary>Opens the host's networks. <see cref="RecoverAsync"/> then takes over what an earlier daemon left.</summary>
     internal static async Task<HostNetworks> OpenAsync(
@@ -121,6 +125,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public async Task<Sandbox> AttachAsync(SandboxRequest request, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
+        await Firewall.WaitForRepairAsync(stop);
         using var ns = await warm.TakeAsync(request.OwnerPath);
         return await setup.AttachAsync(request, ns, stop);
     }
@@ -146,6 +151,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() =>
     {
         store.SaveTunnels(table);
+        Firewall.Follow(table);
         kernel.Tunnels.Use(table, state.Bridges);
     });
 
@@ -261,6 +267,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         foreach (var left in holds.Left)
             work.Failed(
                 $"network {left.Network}: its plugin {left.Driver ?? left.AddressDriver} is not available, and may keep what it has made");
+        await Firewall.WithdrawAsync(work, stop);
         await kernel.Thread.RunAsync(() => Remove(work));
         await cleanUp.AwaitLinksGoneAsync(work, stop);
         return work.Report;

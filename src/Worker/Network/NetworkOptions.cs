@@ -27,6 +27,9 @@ internal sealed record NetworkOptions
     /// <summary>The network namespace to use as the host's; null: the process's own.</summary>
     public string? HostNetnsPath { get; init; }
 
+    /// <summary>The address of the D-Bus on which firewalld answers; null: the system's.</summary>
+    public string? SystemBus { get; init; }
+
     /// <summary>Creates a network namespace that belongs to the user namespace at the path.</summary>
     public Func<string, SafeFileHandle> MakeOwned { get; init; } = path =>
         throw new NetworkException($"this host cannot create a network for the user namespace {path}");

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
@@ -50,6 +51,11 @@ internal sealed class NetworkWorld : IAsyncDisposable
     internal string Root { get; }
 
     internal HostNetworks Networks { get; private set; } = null!;
+
+    internal NodeConditions Conditions { get; } = new(TimeProvider.System);
+
+    /// <summary>The address at which a test may start a D-Bus for this host.</summary>
+    internal string SystemBus => $"unix:path={Root}/bus";
 
     internal InProcessShim Shim { get; } = new();
 
@@ -201,7 +207,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         var options = new NetworkOptions
         {
             InstanceId = Id, ExecRoot = Path.Combine(Root, "run"), DataRoot = Path.Combine(Root, "data"), HostNetnsPath = HostNs,
-            Plugins = plugins,
+            Plugins = plugins, Conditions = Conditions, SystemBus = SystemBus,
         };
         Networks = await HostNetworks.OpenAsync(options, Shim, Time, NullLogger<HostNetworks>.Instance);
     }

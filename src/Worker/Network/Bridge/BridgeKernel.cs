@@ -6,6 +6,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Bridge;
@@ -31,6 +32,8 @@ internal sealed class BridgeKernel : IDisposable
         netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
         foreign = new ForeignForwarding(netfilter, names);
     }
+
+    internal ForeignForwarding Foreign => foreign;
 
     internal IReadOnlyList<LinkInfo> Links() => route.List(LinkMessages.DumpLinks, RouteParsers.Link);
 

@@ -1,0 +1,129 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
+
+namespace Orchestrator.Worker.Network.Firewalls;
+
+/// <summary>A rule that accepts this instance's packets in another program's table.</summary>
+/// <param name="Field">The name of the input or output interface, or the port of decrypted datagrams.</param>
+/// <param name="Value">The port, a name, or a beginning of names and a plus sign.</param>
+/// <param name="Packet">A packet that the rule has to let pass.</param>
+internal sealed record Exemption(NftField Field, string Value, FirstPacket Packet);
+
+/// <summary>
+/// Reconciles this instance's rules in other programs' tables. Each rule stands just before the place where the firewall drops its packets,
+/// so the firewall's own rules about certain packets come first. It also stands before the rules that log that drop.
+/// </summary>
+/// <param name="comment">Marks the rules of this instance.</param>
+internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, string comment)
+{
+    /// <summary>Docker keeps the rules in this chain when it writes its others again.</summary>
+    private const string DockerChain = "DOCKER-USER";
+
+    private const string UfwLogChains = "ufw-after-logging-";
+
+    /// <summary>Adds and moves the wanted rules of the hook, and deletes others. Returns the chains that got a rule.</summary>
+    /// <param name="refused">Receives a table that could not be changed, and the error. The other tables are still changed.</param>
+    internal IReadOnlyList<NftChainInfo> Reconcile(NftHook hook, IReadOnlyList<Exemption> wanted, Action<string, LinuxException> refused)
+    {
+        var places = wanted.SelectMany(exemption => firewall.Drops(hook, exemption.Packet, without: comment)
+            .Where(drop => !firewall.HasOwner(drop.Chain)).Select(drop => PlaceOf(exemption, drop))).Distinct().ToList();
+        var present = firewall.BaseChains(hook).Union(firewall.ReadChains).ToList().SelectMany(PresentIn)
+            .Where(rule => (rule.Key.Field == NftField.DestinationPort) == (hook == NftHook.Input)).ToList();
+        var missing = places.Where(place => !present.Exists(rule => IsAt(rule, place))).ToList();
+
+        // A rule stays while its table drops nothing, because ufw accepts everything for a moment when it reloads.
+        var obsolete = present.Where(rule => !wanted.Any(exemption => (exemption.Field, exemption.Value) == rule.Key)
+            || (missing.Exists(place => place.Key == rule.Key && TableOf(place.Chain) == TableOf(rule.Chain))
+                && !places.Exists(place => IsAt(rule, place)))).ToList();
+        var changed = new List<NftChainInfo>();
+        foreach (var table in missing.Select(place => place.Chain).Concat(obsolete.Select(rule => rule.Chain)).DistinctBy(TableOf))
+        {
+            var added = missing.FindAll(place => TableOf(place.Chain) == TableOf(table));
+            var deleted = obsolete.Where(rule => TableOf(rule.Chain) == TableOf(table));
+            if (netfilter.TryExecute(Changes(table, hook, added, deleted)) is { } error)
+                refused(table.Table, error);
+            else
+                changed.AddRange(added.Select(place => place.Chain).Distinct());
+        }
+
+        return changed;
+    }
+
+    private static (NftFamily Family, string Table) TableOf(NftChainInfo chain) => (chain.Family, chain.Table);
+
+    private static bool IsAt(Present rule, Place place) =>
+        rule.Key == place.Key && rule.Chain == place.Chain && (rule.Before == place.Before || place.Chain.Name == DockerChain);
+
+    private NetlinkBatch Changes(NftChainInfo table, NftHook hook, List<Place> added, IEnumerable<Present> deleted)
+    {
+        var forIptables = hook == NftHook.Input && firewall.IsOfIptables(table);
+        var batch = new NftBatch(table.Table, table.Family) { IptablesProtocol = forIptables ? NftExpressions.Udp : null };
+        foreach (var (chain, before, key) in added)
+        {
+            if (before is not null || chain.Name == DockerChain)
+                batch.InsertRule(chain.Name, comment, rule => Write(rule, key, forIptables), before);
+            else
+                batch.AppendRule(chain.Name, comment, rule => Write(rule, key, forIptables));
+        }
+
+        foreach (var rule in deleted)
+            batch.DeleteRule(rule.Chain.Name, rule.Handle);
+        return batch.Finish();
+    }
+
+    private static void Write(NftExpressions rule, (NftField Field, string Value) key, bool forIptables)
+    {
+        switch (key.Field, key.Value)
+        {
+            case (NftField.InputName, [.. var prefix, '+']): rule.InputNamePrefix(NftExpressions.Equal, prefix); break;
+            case (NftField.InputName, var name): rule.InputName(NftExpressions.Equal, name); break;
+            case (NftField.OutputName, [.. var prefix, '+']): rule.OutputNamePrefix(NftExpressions.Equal, prefix); break;
+            case (NftField.OutputName, var name): rule.OutputName(NftExpressions.Equal, name); break;
+            case (_, var port) when forIptables: rule.DecryptedToPortForIptables(int.Parse(port, CultureInfo.InvariantCulture)); break;
+            default: rule.DecryptedToPort(int.Parse(key.Value, CultureInfo.InvariantCulture)); break;
+        }
+
+        rule.Verdict(NftVerdict.Accept);
+    }
+
+    private Place PlaceOf(Exemption exemption, FirewallDrop drop)
+    {
+        var key = (exemption.Field, exemption.Value);
+        if (drop.Path.FirstOrDefault(chain => chain.Name == DockerChain) is { } docker)
+            return new(docker, Before: null, key);
+        if (drop.Path.FirstOrDefault(chain => chain.Name.StartsWith(UfwLogChains, StringComparison.Ordinal)) is { } log
+            && firewall.Rules(drop.Path[0]).FirstOrDefault(rule => rule.Target == log.Name) is { } jump)
+            return new(drop.Path[0], jump.Handle, key);
+        var earlier = firewall.Rules(drop.Chain).Where(rule => !Firewall.IsOwn(rule.Comment)).TakeWhile(rule => rule.Handle != drop.Rule);
+        var firstLog = earlier.Reverse().TakeWhile(rule => rule is { Logs: true, Verdict: null, VerdictMap: null }).LastOrDefault();
+        return new(drop.Chain, firstLog?.Handle ?? drop.Rule, key);
+    }
+
+    private IEnumerable<Present> PresentIn(NftChainInfo chain)
+    {
+        ulong? before = null;
+        foreach (var rule in firewall.Rules(chain).Reverse())
+        {
+            if (rule.Comment == comment)
+                yield return new(chain, before, KeyOf(rule), rule.Handle);
+            else if (!Firewall.IsOwn(rule.Comment))
+                before = rule.Handle;
+        }
+    }
+
+    private static (NftField Field, string Value) KeyOf(NftRuleInfo rule) =>
+        rule.Conditions.FirstOrDefault(c => c.Field is NftField.InputName or NftField.OutputName or NftField.DestinationPort) switch
+        {
+            { Field: NftField.DestinationPort, Ranges: [{ First: [_, _] port }] } =>
+                (NftField.DestinationPort, BinaryPrimitives.ReadUInt16BigEndian(port.AsSpan()).ToString(CultureInfo.InvariantCulture)),
+            { Ranges: [{ First: var name }] } link => (link.Field, NetlinkReader.Text(name.AsSpan()) + (name.Contains(0) ? "" : "+")),
+            _ => (NftField.Other, ""),
+        };
+
+    /// <param name="Before">The handle of the firewall's next rule; null: the end of the chain.</param>
+    private sealed record Place(NftChainInfo Chain, ulong? Before, (NftField Field, string Value) Key);
+
+    private sealed record Present(NftChainInfo Chain, ulong? Before, (NftField Field, string Value) Key, ulong Handle);
+}

@@ -1,0 +1,65 @@
+using Orchestrator.Linux.Netlink;
+
+namespace Orchestrator.Worker.Network.Firewalls;
+
+/// <summary>The commands that let dropped traffic pass, in the words of the program that manages the rules.</summary>
+internal static class FirewallAdvice
+{
+    private enum Tool
+    {
+        Nft,
+        Iptables,
+        Ufw,
+        Firewalld,
+    }
+
+    /// <param name="links">A bridge's name, or a beginning of names and a plus sign.</param>
+    internal static string Forwarding(Firewall firewall, FirewallDrop drop, string links) => ToolOf(firewall, drop) switch
+    {
+        Tool.Firewalld => $"firewall-cmd --permanent --zone={Firewalld.LinkZone} --change-interface={links} && firewall-cmd --reload",
+        Tool.Ufw => $"ufw route prepend allow in on {links} && ufw route prepend allow out on {links}",
+        Tool.Iptables => $"{Iptables(drop)} -i {links} -j ACCEPT && {Iptables(drop)} -o {links} -j ACCEPT",
+        _ => $"{Nft(drop)} iifname '{links.Replace('+', '*')}' accept && {Nft(drop)} oifname '{links.Replace('+', '*')}' accept",
+    };
+
+    /// <param name="protocol"><c>tcp</c>, <c>udp</c> or <c>esp</c>.</param>
+    /// <param name="port">Null for a protocol without ports.</param>
+    internal static string Input(Firewall firewall, FirewallDrop drop, string protocol, int? port) => (ToolOf(firewall, drop), port) switch
+    {
+        (Tool.Firewalld, null) => $"firewall-cmd --permanent{ZoneFlag(drop)} --add-protocol={protocol} && firewall-cmd --reload",
+        (Tool.Firewalld, _) => $"firewall-cmd --permanent{ZoneFlag(drop)} --add-port={port}/{protocol} && firewall-cmd --reload",
+        (Tool.Ufw, null) => $"{Ufw(drop)} proto {protocol} from any to any",
+        (Tool.Ufw, _) => $"{Ufw(drop)} {port}/{protocol}",
+        (Tool.Iptables, null) => $"{Iptables(drop)} -p {protocol} -j ACCEPT",
+        (Tool.Iptables, _) => $"{Iptables(drop)} -p {protocol} --dport {port} -j ACCEPT",
+        (_, null) => $"{Nft(drop)} meta l4proto {protocol} accept",
+        _ => $"{Nft(drop)} {protocol} dport {port} accept",
+    };
+
+    /// <summary>The firewalld zone that an incoming packet has entered first; null if its chains do not show one.</summary>
+    internal static string? ZoneOf(FirewallDrop drop)
+    {
+        const string zones = "filter_IN_";
+        return drop.Path.Select(chain => chain.Name).FirstOrDefault(
+            name => name.StartsWith(zones, StringComparison.Ordinal)
+                && !name.StartsWith(zones + "policy_", StringComparison.Ordinal))?[zones.Length..];
+    }
+
+    private static Tool ToolOf(Firewall firewall, FirewallDrop drop) =>
+        drop.Chain.Table == Firewall.FirewalldTable ? Tool.Firewalld
+        : drop.Path.Any(chain => chain.Name.StartsWith("ufw-", StringComparison.Ordinal)) ? Tool.Ufw
+        : firewall.IsOfIptables(drop.Chain) ? Tool.Iptables
+        : Tool.Nft;
+
+    private static string ZoneFlag(FirewallDrop drop) => ZoneOf(drop) is { } zone ? $" --zone={zone}" : "";
+
+    /// <summary>ufw appends a rule, which would come after the operator's rule that denies.</summary>
+    private static string Ufw(FirewallDrop drop) =>
+        drop.Chain.Name.StartsWith("ufw-user-", StringComparison.Ordinal) ? "ufw prepend allow" : "ufw allow";
+
+    private static string Iptables(FirewallDrop drop) =>
+        $"iptables{(drop.Chain.Table == "filter" ? "" : $" -t {drop.Chain.Table}")} -I {drop.Path[0].Name}";
+
+    private static string Nft(FirewallDrop drop) =>
+        $"nft insert rule {(drop.Chain.Family == NftFamily.Inet ? "inet" : "ip")} {drop.Chain.Table} {drop.Path[0].Name}";
+}

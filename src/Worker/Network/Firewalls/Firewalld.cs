@@ -1,0 +1,103 @@
+using Tmds.DBus.Protocol;
+
+namespace Orchestrator.Worker.Network.Firewalls;
+
+/// <summary>
+/// A connection to firewalld, firewalld.dbus(5). It changes only the runtime configuration: the operator's files stay as they are, and no
+/// reload discards the operator's own runtime changes.
+/// </summary>
+internal sealed class Firewalld : IDisposable
+{
+    /// <summary>The zone for containers' links. Every firewalld has it, and it accepts all packets, as Docker's zone does.</summary>
+    internal const string LinkZone = "trusted";
+
+    private const string Service = "org.fedoraproject.FirewallD1";
+
+    /// <summary>The beginning of the rule for decrypted datagrams. Its priority puts it after the operator's rules, and marks it.</summary>
+    private const string DecryptedRule = "rule priority=\"32047\" family=\"ipv4\" port ";
+
+    /// <summary>firewalld does not answer while it reloads.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly DBusConnection bus;
+
+    private Firewalld(DBusConnection bus) => this.bus = bus;
+
+    /// <summary>Connects, does the work and disconnects. Returns the reason if firewalld refuses or does not answer.</summary>
+    /// <param name="address">The bus; null: the system's.</param>
+    internal static async Task<string?> UseAsync(string? address, Func<Firewalld, Task> work, TimeProvider time, CancellationToken stop)
+    {
+        using var firewalld = new Firewalld(new DBusConnection(address ?? DBusAddress.System ?? "unix:path=/run/dbus/system_bus_socket"));
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        await using var abort = ends.Token.Register(firewalld.Dispose); // calls take no token, and fail when their connection closes
+        try
+        {
+            await firewalld.bus.ConnectAsync();
+            await work(firewalld);
+            return null;
+        }
+        catch (Exception error) when (error is DBusExceptionBase or ObjectDisposedException)
+        {
+            stop.ThrowIfCancellationRequested();
+            return timeout.IsCancellationRequested ? $"no answer within {Timeout.TotalSeconds:0} s" : error.Message;
+        }
+    }
+
+    /// <summary>Puts the links into the zone for containers, unless the operator has chosen a zone for them.</summary>
+    /// <param name="links">A name, or a beginning of names and a plus sign.</param>
+    internal async Task BindAsync(string links)
+    {
+        if ((await ZoneOfAsync(links)).Length == 0)
+            await bus.CallMethodAsync(Call("addInterface", [LinkZone, links]));
+    }
+
+    internal async Task UnbindAsync(string links)
+    {
+        if (await ZoneOfAsync(links) == LinkZone)
+            await bus.CallMethodAsync(Call("removeInterface", [LinkZone, links]));
+    }
+
+    /// <summary>Opens the port of encrypted tunnels. firewalld cannot match IPsec, but the kernel drops other packets there.</summary>
+    /// <param name="zone">Empty: the default zone.</param>
+    internal async Task OpenDecryptedAsync(string zone, int port)
+    {
+        var rule = $"{DecryptedRule}port=\"{port}\" protocol=\"udp\" accept";
+        if (!(await ListAsync("getRichRules", zone)).Contains(rule, StringComparer.Ordinal))
+            await bus.CallMethodAsync(Call("addRichRule", [zone, rule], seconds: 0));
+    }
+
+    /// <summary>Removes the rules of <see cref="OpenDecryptedAsync"/> from all zones.</summary>
+    internal async Task CloseDecryptedAsync()
+    {
+        foreach (var zone in await ListAsync("getZones"))
+        {
+            foreach (var rule in (await ListAsync("getRichRules", zone)).Where(r => r.StartsWith(DecryptedRule, StringComparison.Ordinal)))
+                await bus.CallMethodAsync(Call("removeRichRule", [zone, rule]));
+        }
+    }
+
+    public void Dispose() => bus.Dispose();
+
+    private Task<string> ZoneOfAsync(string links) =>
+        bus.CallMethodAsync(Call("getZoneOfInterface", [links]), static (reply, _) => reply.GetBodyReader().ReadString());
+
+    private Task<string[]> ListAsync(string method, params string[] arguments) =>
+        bus.CallMethodAsync(Call(method, arguments), static (reply, _) => reply.GetBodyReader().ReadArrayOfString());
+
+    /// <summary>The flag keeps the bus from starting a firewalld that the operator has stopped.</summary>
+    /// <param name="seconds">A last argument of some methods: how long the change lasts; 0: until the next reload.</param>
+    private MessageBuffer Call(string method, string[] texts, int? seconds = null)
+    {
+        var signature = new string('s', texts.Length) + (seconds is null ? "" : "i");
+        using var writer = bus.GetMessageWriter();
+        writer.WriteMethodCallHeader(
+            Service, "/org/fedoraproject/FirewallD1", Service + ".zone", method, signature.Length > 0 ? signature : null,
+            MessageFlags.NoAutoStart);
+        foreach (var text in texts)
+            writer.WriteString(text);
+        if (seconds is { } duration)
+            writer.WriteInt32(duration);
+        return writer.CreateMessage();
+    }
+}

@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Network.Firewalls;
+
+/// <summary>
+/// Reconciles firewalld's zones with this instance's links and encrypted tunnels. It calls firewalld only when the rules in the kernel show
+/// that a change is needed. So a host without firewalld never opens the bus, and a daemon in another network namespace leaves it alone.
+/// </summary>
+/// <param name="bus">The address of the bus; null: the system's.</param>
+internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider time)
+{
+    private ImmutableHashSet<string> bridges = [];
+    private bool wasEncrypted;
+
+    /// <summary>Returns the reason if firewalld was needed and has failed.</summary>
+    /// <param name="decrypted">Datagrams of encrypted tunnels that have to pass.</param>
+    internal async Task<string?> ReconcileAsync(
+        Firewall firewall, HostLinks host, IReadOnlyList<FirstPacket> decrypted, CancellationToken stop)
+    {
+        IEnumerable<FirewallDrop> Drops(NftHook hook, FirstPacket packet) =>
+            firewall.Drops(hook, packet, without: names.Table).Where(drop => drop.Chain.Table == Firewall.FirewalldTable);
+
+        var own = NamedBridges(host);
+        var bind = own.Select(name => (Links: name, Bridge: name)).Append((Links: names.Prefix + "+", Bridge: names.Bridge("")))
+            .Where(link => Drops(NftHook.Forward, FirstPacket.Outbound(link.Bridge, host.Uplink)).Any())
+            .Select(link => link.Links).ToList();
+        var open = decrypted.SelectMany(packet => Drops(NftHook.Input, packet).Where(drop => firewall.HasOwner(drop.Chain))
+            .Select(drop => (Zone: FirewallAdvice.ZoneOf(drop) ?? "", Port: packet.Port!.Value))).Distinct().ToList();
+        var (unbind, close) = (bridges.Except(own), wasEncrypted && decrypted.Count == 0);
+        var failure = !IsPresent(firewall) || (bind.Count + open.Count + unbind.Count == 0 && !close) ? null : await Firewalld.UseAsync(
+            bus,
+            async firewalld =>
+            {
+                foreach (var links in bind)
+                    await firewalld.BindAsync(links);
+                foreach (var (zone, port) in open)
+                    await firewalld.OpenDecryptedAsync(zone, port);
+                foreach (var bridge in unbind)
+                    await firewalld.UnbindAsync(bridge);
+                if (close)
+                    await firewalld.CloseDecryptedAsync();
+            },
+            time, stop);
+        (bridges, wasEncrypted) = failure is null ? (own, decrypted.Count > 0) : (bridges.Union(own), wasEncrypted || decrypted.Count > 0);
+        return failure;
+    }
+
+    /// <summary>Undoes all changes, also those of earlier daemons. Returns the reason if that fails.</summary>
+    internal async Task<string?> WithdrawAsync(Firewall firewall, HostLinks host, CancellationToken stop) =>
+        !IsPresent(firewall) ? null : await Firewalld.UseAsync(
+            bus,
+            async firewalld =>
+            {
+                foreach (var links in NamedBridges(host).Add(names.Prefix + "+"))
+                    await firewalld.UnbindAsync(links);
+                await firewalld.CloseDecryptedAsync();
+            },
+            time, stop);
+
+    private static bool IsPresent(Firewall firewall) =>
+        firewall.BaseChains(NftHook.Forward).Any(chain => chain.Table == Firewall.FirewalldTable);
+
+    /// <summary>Leaves out the host's own bridges that networks use: other machines may be on them, which the zone would trust.</summary>
+    private ImmutableHashSet<string> NamedBridges(HostLinks host) =>
+    [
+        .. host.Links.Where(link => names.IsOwn(link.Name, link.Alias) && !link.Name.StartsWith(names.Prefix, StringComparison.Ordinal))
+            .Select(link => link.Name),
+    ];
+}

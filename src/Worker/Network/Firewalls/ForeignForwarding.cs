@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Network.Firewalls;
+
+/// <summary>
+/// Lets the packets of bridges and tunnels pass other programs' firewalls. Every base chain has to accept a packet, so a firewall that
+/// drops what it has no rule for also drops what this instance's table accepts. That table still decides what may pass. Only the network
+/// thread uses this object; <see cref="FirewallMonitor"/> does the work that waits for other programs.
+/// </summary>
+internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names)
+{
+    private const string LegacyTables = "/proc/thread-self/net/ip_tables_names";
+
+    private readonly HashSet<string> logged = new(StringComparer.Ordinal);
+    private bool hadFirewall;
+
+    /// <summary>Set when other programs' rules, or the bridges that have to pass them, may have changed.</summary>
+    internal FirewallSignal Changed { get; } = new();
+
+    /// <summary>Bridges whose names the user has chosen.</summary>
+    internal ImmutableArray<string> Named { get; private set; } = [];
+
+    /// <param name="uplink">The interface that leads out of the host.</param>
+    /// <param name="named">Bridges whose names the user has chosen.</param>
+    internal void Admit(string uplink, ImmutableArray<string> named, ILogger log)
+    {
+        Named = named;
+        List<Exemption> wanted = [.. named.Select(name => (Links: name, Bridge: name))
+            .Prepend((Links: names.Prefix + "+", Bridge: names.Bridge("")))
+            .SelectMany(link => new Exemption[]
+            {
+                new(NftField.InputName, link.Links, FirstPacket.Outbound(link.Bridge, uplink)),
+                new(NftField.OutputName, link.Links, FirstPacket.Published(link.Bridge, uplink)),
+            })];
+        var firewall = Firewall.Read(netfilter);
+        if (!firewall.IsEmpty && Reconcile(firewall, wanted, log) is not null)
+        {
+            // The firewall may have changed its rules since they were read.
+            firewall = Firewall.Read(netfilter);
+            if (Reconcile(firewall, wanted, log) is var (table, error))
+                LogOnce(log, table, $"a rule for containers could not be added: {error.Message}");
+        }
+
+        if (hadFirewall || !firewall.IsEmpty)
+        {
+            Changed.Set(blocksContainers: wanted.Exists(exemption => firewall.Drops(NftHook.Forward, exemption.Packet)
+                .Any(drop => drop.Chain.Table == Firewall.FirewalldTable && firewall.HasOwner(drop.Chain))));
+        }
+
+        hadFirewall = !firewall.IsEmpty;
+        if (File.Exists(LegacyTables) && File.ReadLines(LegacyTables).Contains("filter", StringComparer.Ordinal))
+            LogOnce(log, "iptables-legacy filter FORWARD",
+                $"not checked; if it drops packets, run: iptables-legacy -I FORWARD -i {names.Prefix}+ -j ACCEPT (and -o)");
+    }
+
+    /// <summary>Deletes all rules of this instance from other programs' tables.</summary>
+    internal void Withdraw()
+    {
+        foreach (var chain in NftDump.Chains(netfilter).Where(chain => !Firewall.IsOwn(chain.Table)))
+        {
+            var ours = NftDump.Rules(netfilter, chain).Where(rule => rule.Comment == names.Table).ToList();
+            if (ours.Count == 0)
+                continue;
+            var batch = new NftBatch(chain.Table, chain.Family);
+            ours.ForEach(rule => batch.DeleteRule(chain.Name, rule.Handle));
+            netfilter.Execute(batch.Finish());
+        }
+    }
+
+    /// <summary>Returns the last failure, if there was one.</summary>
+    private (string Table, LinuxException Error)? Reconcile(Firewall firewall, List<Exemption> wanted, ILogger log)
+    {
+        (string, LinuxException)? failure = null;
+        foreach (var chain in new Exemptions(netfilter, firewall, names.Table)
+            .Reconcile(NftHook.Forward, wanted, (table, error) => failure = (table, error)))
+            log.ForeignForwardPolicy($"{chain.Table} {chain.Name}", $"added a rule that accepts packets of {names.Prefix}*");
+        return failure;
+    }
+
+    private void LogOnce(ILogger log, string place, string advice)
+    {
+        if (logged.Add(place))
+            log.ForeignForwardPolicy(place, advice);
+    }
+}
