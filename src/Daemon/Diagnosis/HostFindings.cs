@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Globalization;
 
 namespace Orchestrator.Daemon.Diagnosis;
@@ -18,49 +19,6 @@ public enum FindingLevel
 /// <param name="Advice">What the operator can do; null when nothing is needed.</param>
 public sealed record Finding(FindingLevel Level, string Subject, string Text, string? Advice = null);
 
-/// <summary>Something that another program's firewall drops.</summary>
-/// <param name="What">For example <c>connections to port 2377/tcp</c>.</param>
-/// <param name="Command">The command that lets it pass.</param>
-public sealed record BlockedTraffic(string What, string Command);
-
-/// <summary>What a host offers, read from the kernel or found out by trying.</summary>
-public sealed record HostProbe
-{
-    public required bool Root { get; init; }
-    public required Version Kernel { get; init; }
-
-    /// <summary>The kinds of namespaces that the kernel has: <c>pid</c>, <c>net</c>, …</summary>
-    public required ImmutableHashSet<string> Namespaces { get; init; }
-
-    public required ImmutableHashSet<string> FileSystems { get; init; }
-
-    /// <summary>Controllers of cgroup v1 and v2 together.</summary>
-    public required ImmutableHashSet<string> Controllers { get; init; }
-
-    /// <summary><c>1</c>, <c>2</c> or <c>hybrid</c>.</summary>
-    public required string CgroupVersion { get; init; }
-
-    public required bool SwapAccounting { get; init; }
-
-    /// <summary>The kernel's seccomp actions; empty: it has no system call filters.</summary>
-    public required ImmutableHashSet<string> SeccompActions { get; init; }
-
-    /// <summary>A bit for each permitted capability, numbered as in capabilities(7).</summary>
-    public required ulong Capabilities { get; init; }
-
-    /// <summary>
-    /// For each kind of link, and nftables: the error of creating one in a separate network namespace; empty when it worked.
-    /// </summary>
-    public required ImmutableSortedDictionary<string, string> Network { get; init; }
-
-    public required ImmutableArray<BlockedTraffic> Blocked { get; init; }
-
-    public required long FreeBytes { get; init; }
-    public required string DataRoot { get; init; }
-    public required long UserNamespaces { get; init; }
-    public required long InotifyInstances { get; init; }
-}
-
 /// <summary>What a host can and cannot do for containers, and what to do about it. Pure.</summary>
 public static class HostFindings
 {
@@ -68,98 +26,105 @@ public static class HostFindings
     private const int NetAdmin = 12;
     private const int SysResource = 24;
     private const long LittleSpace = 1L << 30;
-    private static readonly Version Oldest = new(5, 15);
-    private static readonly Version Comfortable = new(6, 5);
 
-    public static ImmutableArray<Finding> Of(HostProbe host)
+    /// <summary>The kernel of RHEL 9 and its rebuilds.</summary>
+    public static Version OldestKernel { get; } = new(5, 14);
+
+    public static ImmutableArray<Finding> Of(HostProbe host) =>
+    [
+        Privilege(host),
+        host.Kernel < OldestKernel
+            ? new(FindingLevel.Missing, "kernel", $"{host.Kernel} is older than {OldestKernel}", $"use a kernel of {OldestKernel} or newer")
+            : new(FindingLevel.Good, "kernel", $"{host.Kernel}"),
+        .. host.Trials.Where(trial => trial.Key != Trial.Cgroups).Select(trial => Result(host, trial.Key, trial.Value)),
+        .. Cgroups(host),
+        .. Others(host),
+    ];
+
+    /// <summary>Whether a process with these capabilities can run a daemon, and so the trials.</summary>
+    internal static bool IsPrivileged(bool root, ulong capabilities) => root && Has(capabilities, SysAdmin) && Has(capabilities, NetAdmin);
+
+    private static bool Has(ulong capabilities, int capability) => (capabilities >> capability & 1) == 1;
+
+    private static Finding Privilege(HostProbe host) =>
+        !IsPrivileged(host.Root, host.Capabilities)
+            ? new(FindingLevel.Missing, "privilege", host.Root ? "root without CAP_SYS_ADMIN or CAP_NET_ADMIN" : "not root",
+                "run the daemon as root with all capabilities, and this check too: without them it tries nothing")
+        : !Has(host.Capabilities, SysResource)
+            ? new(FindingLevel.Limited, "privilege", "root without CAP_SYS_RESOURCE",
+                "ulimits above the daemon's own and negative OOM scores are lowered to what is allowed")
+        : new(FindingLevel.Good, "privilege", "root with the capabilities that are needed");
+
+    private static Finding Result(HostProbe host, Trial trial, string? error)
     {
-        var found = ImmutableArray.CreateBuilder<Finding>();
-        void Good(string subject, string text) => found.Add(new(FindingLevel.Good, subject, text));
-        void Limited(string subject, string text, string advice) => found.Add(new(FindingLevel.Limited, subject, text, advice));
-        void Missing(string subject, string text, string advice) => found.Add(new(FindingLevel.Missing, subject, text, advice));
-        bool Can(int capability) => (host.Capabilities >> capability & 1) == 1;
-
-        if (!host.Root || !Can(SysAdmin) || !Can(NetAdmin))
-            Missing("privilege", host.Root ? "root without CAP_SYS_ADMIN or CAP_NET_ADMIN" : "not root",
-                "run the daemon as root with all capabilities");
-        else if (!Can(SysResource))
-            Limited("privilege", "root without CAP_SYS_RESOURCE",
-                "ulimits above the daemon's own and negative OOM scores are lowered to what is allowed");
-        else
-            Good("privilege", "root with the capabilities that are needed");
-
-        if (host.Kernel < Oldest)
-            Missing("kernel", $"{host.Kernel} is older than {Oldest}", $"use a kernel of {Oldest} or newer");
-        else if (host.Kernel < Comfortable)
-            Limited("kernel", $"{host.Kernel}", $"images with very many layers need {Comfortable} or newer");
-        else
-            Good("kernel", $"{host.Kernel}");
-
-        var namespaces = new[] { "cgroup", "ipc", "mnt", "net", "pid", "uts" }.Except(host.Namespaces).ToList();
-        if (namespaces.Count > 0)
-            Missing("namespaces", $"the kernel has no {string.Join(", ", namespaces)} namespaces",
-                "use a kernel with CONFIG_NAMESPACES and its parts");
-        else
-            Good("namespaces", "cgroup ipc mnt net pid uts");
-        if (!host.Namespaces.Contains("user") || host.UserNamespaces == 0)
-            Limited("user namespaces", "not available", "--userns-remap will not work; see sysctl user.max_user_namespaces");
-        else
-            Good("user namespaces", string.Create(CultureInfo.InvariantCulture, $"up to {host.UserNamespaces}"));
-
-        if (!host.FileSystems.Contains("overlay"))
-            Missing("overlayfs", "the kernel does not support it", "modprobe overlay");
-        else
-            Good("overlayfs", "available");
-
-        Cgroups(host, Good, Limited, Missing);
-
-        if (host.SeccompActions.IsEmpty)
-            Missing("seccomp", "the kernel has no system call filters", "use a kernel with CONFIG_SECCOMP_FILTER");
-        else
-            Good("seccomp", string.Join(' ', host.SeccompActions.Order(StringComparer.Ordinal)));
-
-        foreach (var (kind, problem) in host.Network)
+        const FindingLevel missing = FindingLevel.Missing, limited = FindingLevel.Limited;
+        var (subject, works, level, advice) = trial switch
         {
-            if (problem.Length == 0)
-                Good(kind, "works");
-            else if (kind == "vxlan")
-                Limited(kind, problem, "overlay networks between hosts need it: modprobe vxlan");
-            else
-                Missing(kind, problem, $"modprobe {(kind == "nftables" ? "nf_tables nft_chain_nat" : kind)}");
-        }
-
-        foreach (var blocked in host.Blocked)
-            Limited("firewall", $"another program's firewall drops {blocked.What}", blocked.Command);
-
-        if (host.FreeBytes < LittleSpace)
-            Limited("disk", string.Create(CultureInfo.InvariantCulture, $"{host.FreeBytes >> 20} MiB free below {host.DataRoot}"),
-                "orch system prune, or give --data-root a larger file system");
-        else
-            Good("disk", string.Create(CultureInfo.InvariantCulture, $"{host.FreeBytes >> 30} GiB free below {host.DataRoot}"));
-        if (host.InotifyInstances < 128)
-            Limited("inotify", string.Create(CultureInfo.InvariantCulture, $"{host.InotifyInstances} instances per user"),
-                "sysctl fs.inotify.max_user_instances=512");
-        return found.ToImmutable();
+            Trial.Namespaces => ("namespaces", "cgroup ipc mnt net pid uts", missing,
+                "use a kernel with CONFIG_NAMESPACES and its parts, and see the sysctls user.max_*_namespaces"),
+            Trial.UserNamespaces => ("user namespaces", "work", limited,
+                "--userns-remap will not work; see sysctl user.max_user_namespaces"),
+            Trial.SystemCalls => ("system calls", "pidfd, close_range, openat2 and the mount API work", missing,
+                "use a newer kernel, or run the daemon without a filter of system calls"),
+            Trial.Overlay => ("overlayfs", $"works below {host.DataRoot}", missing,
+                "put the data root on ext4, XFS, Btrfs or ZFS 2.2, not on NFS or another overlay; the kernel needs the module overlay"),
+            Trial.Seccomp => ("seccomp", "the default profile loads", missing, "use a kernel with CONFIG_SECCOMP_FILTER"),
+            Trial.AppArmor => ("AppArmor", "containers run under the profile orch-default", limited,
+                "containers run unconfined, and the host's profiles attach to their programs by path"),
+            Trial.Bridge => ("bridge", "works", missing, "modprobe bridge"),
+            Trial.Veth => ("veth", "works", missing, "modprobe veth"),
+            Trial.Vxlan => ("vxlan", "works", limited, "overlay networks between hosts need it: modprobe vxlan"),
+            Trial.Nftables => ("nftables", "works", missing,
+                "modprobe -a nf_tables nft_chain_nat nft_nat nft_masq nft_ct nft_fib_ipv4 nft_numgen nft_reject_ipv4"),
+            Trial.BridgeRules => ("bridge rules", "work", limited,
+                "containers keep connecting to tasks that do not answer: use a kernel with CONFIG_NF_TABLES_BRIDGE"),
+            Trial.Ipsec => ("IPsec", "works", limited, "encrypted networks need it: modprobe -a xfrm_user esp4 gcm seqiv"),
+            _ => throw new UnreachableException(),
+        };
+        return error is null ? new(FindingLevel.Good, subject, works) : new(level, subject, error, advice);
     }
 
-    private static void Cgroups(
-        HostProbe host, Action<string, string> good, Action<string, string, string> limited, Action<string, string, string> missing)
+    private static IEnumerable<Finding> Cgroups(HostProbe host)
     {
         const string subject = "cgroups";
         var needed = new[] { "cpu", "memory", "pids" }.Except(host.Controllers).ToList();
-        var wanted = new[] { "cpuset", "io", "blkio", "hugetlb" }.Except(host.Controllers)
-            .Where(c => c != (host.CgroupVersion == "2" ? "blkio" : "io")).ToList();
+        var wanted = new[] { "cpuset", host.CgroupVersion == "2" ? "io" : "blkio", "hugetlb" }.Except(host.Controllers).ToList();
         if (host.Controllers.IsEmpty)
-            missing(subject, "no controller is mounted", "mount cgroup v2 at /sys/fs/cgroup: mount -t cgroup2 none /sys/fs/cgroup");
+            yield return new(FindingLevel.Missing, subject, "no controller is mounted",
+                "mount cgroup v2 at /sys/fs/cgroup: mount -t cgroup2 none /sys/fs/cgroup");
+        else if (host.Trials.GetValueOrDefault(Trial.Cgroups) is { } error)
+            yield return new(FindingLevel.Missing, subject, error, "mount /sys/fs/cgroup writable; cgroup v2 also needs CONFIG_CGROUP_BPF");
         else if (needed.Count > 0)
-            limited(subject, $"version {host.CgroupVersion} without {string.Join(", ", needed)}",
+            yield return new(FindingLevel.Limited, subject, $"version {host.CgroupVersion} without {string.Join(", ", needed)}",
                 "such limits are left out with a warning; boot without cgroup_disable, or delegate the controllers to this cgroup");
         else if (wanted.Count > 0)
-            limited(subject, $"version {host.CgroupVersion} without {string.Join(", ", wanted)}",
+            yield return new(FindingLevel.Limited, subject, $"version {host.CgroupVersion} without {string.Join(", ", wanted)}",
                 "such limits are left out with a warning");
         else
-            good(subject, $"version {host.CgroupVersion}: {string.Join(' ', host.Controllers.Order(StringComparer.Ordinal))}");
+            yield return new(FindingLevel.Good, subject,
+                $"version {host.CgroupVersion}: {string.Join(' ', host.Controllers.Order(StringComparer.Ordinal))}");
         if (!host.SwapAccounting)
-            limited("swap limit", "swap is not counted", "boot with swapaccount=1 to make --memory-swap work");
+            yield return new(FindingLevel.Limited, "swap limit", "swap is not counted",
+                "boot with swapaccount=1 to make --memory-swap work");
+    }
+
+    private static IEnumerable<Finding> Others(HostProbe host)
+    {
+        if (host.Selinux is { } mode)
+            yield return new(FindingLevel.Limited, "SELinux",
+                $"{mode}, but orch does not label containers: they run in the daemon's domain",
+                "SELinux does not separate containers from the host or from each other; :z and :Z relabel nothing, and label= is refused");
+        foreach (var blocked in host.Blocked)
+            yield return new(FindingLevel.Limited, "firewall", $"another program's firewall drops {blocked.What}", blocked.Command);
+        yield return host.FreeBytes < LittleSpace
+            ? new(FindingLevel.Limited, "disk",
+                string.Create(CultureInfo.InvariantCulture, $"{host.FreeBytes >> 20} MiB free below {host.DataRoot}"),
+                "orch system prune, or give --data-root a larger file system")
+            : new(FindingLevel.Good, "disk",
+                string.Create(CultureInfo.InvariantCulture, $"{host.FreeBytes >> 30} GiB free below {host.DataRoot}"));
+        if (host.InotifyInstances < 128)
+            yield return new(FindingLevel.Limited, "inotify",
+                string.Create(CultureInfo.InvariantCulture, $"{host.InotifyInstances} instances per user"),
+                "sysctl fs.inotify.max_user_instances=512");
     }
 }

@@ -1,86 +1,79 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Net.NetworkInformation;
+using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Runtime.Launch;
+using Orchestrator.Worker.Containers.AppArmor;
+using Orchestrator.Worker.Network.Firewalls;
 
 namespace Orchestrator.Daemon.Diagnosis;
 
-/// <summary>Reads what a host offers. What cannot be read is tried in a separate network namespace.</summary>
+/// <summary>
+/// Finds out what a host offers by trying it. The kernel's lists would mislead: they lack every module that is loaded at its first use.
+/// </summary>
 public static class HostProber
 {
-    private const string NoRoot = "only root can check this";
-
     public static async Task<HostProbe> ReadAsync(string dataRoot)
     {
         var layout = CgroupLayout.Discover();
         var legacy = layout.Legacy.SelectMany(h => h.Controllers).ToList();
-        var root = Environment.IsPrivilegedProcess;
+        var (root, capabilities) = (Environment.IsPrivilegedProcess, Self.PermittedCapabilities());
+        var trials = HostFindings.IsPrivileged(root, capabilities)
+            ? await RunTrialsAsync(dataRoot, layout)
+            : ImmutableSortedDictionary<Trial, string?>.Empty;
         return new HostProbe
         {
             Root = root,
             Kernel = Environment.OSVersion.Version,
-            Namespaces = [.. Directory.EnumerateFileSystemEntries("/proc/self/ns").Select(f => Path.GetFileName(f)!)],
-            FileSystems = [.. File.ReadLines("/proc/filesystems").Select(l => l.Split('\t')[^1])],
+            Trials = trials,
             Controllers = [.. legacy, .. layout.UnifiedControllers],
             CgroupVersion = legacy.Count == 0 ? "2" : layout.Unified is null ? "1" : "hybrid",
             SwapAccounting = layout.SwapAccounting || layout.UnifiedControllers.Contains("memory"),
-            SeccompActions = File.Exists("/proc/sys/kernel/seccomp/actions_avail")
-                ? [.. (await File.ReadAllTextAsync("/proc/sys/kernel/seccomp/actions_avail"))
-                    .Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)]
-                : [],
-            Capabilities = Self.PermittedCapabilities(),
-            Network = await TryNetworkAsync(root),
-            Blocked = root ? FirewallCheck.Read() : [],
+            Capabilities = capabilities,
+            Selinux = SecurityModules.SelinuxMode(),
+            Blocked = trials.TryGetValue(Trial.Nftables, out var error) && error is null ? CheckFirewall() : [],
             FreeBytes = new DriveInfo(Existing(dataRoot)).AvailableFreeSpace,
             DataRoot = dataRoot,
-            UserNamespaces = Number("/proc/sys/user/max_user_namespaces"),
             InotifyInstances = Number("/proc/sys/fs/inotify/max_user_instances"),
         };
     }
 
-    private static async Task<ImmutableSortedDictionary<string, string>> TryNetworkAsync(bool root)
+    private static async Task<ImmutableSortedDictionary<Trial, string?>> RunTrialsAsync(string dataRoot, CgroupLayout layout)
     {
-        if (!root)
-            return new[] { "bridge", "nftables", "veth", "vxlan" }.ToImmutableSortedDictionary(k => k, _ => NoRoot, StringComparer.Ordinal);
+        var name = "orch-check-" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var errors = ImmutableSortedDictionary.CreateBuilder<Trial, string?>();
+        errors[Trial.Namespaces] = Try(ProcessTrials.CreateNamespaces);
+        errors[Trial.UserNamespaces] = Try(ProcessTrials.CreateUserNamespace);
+        errors[Trial.SystemCalls] = Try(ProcessTrials.MakeSystemCalls);
+        errors[Trial.Seccomp] = Try(ProcessTrials.LoadFilter);
+        errors[Trial.Cgroups] = Try(() => ProcessTrials.JoinCgroup(layout, name));
+        errors[Trial.Overlay] = Try(() => OverlayTrial.Run(Existing(dataRoot), isDataRoot: Directory.Exists(dataRoot), name));
+        if (SecurityModules.IsAppArmorEnabled())
+            errors[Trial.AppArmor] = await AppArmorParser.TryAsync(name);
         using var thread = new NamespaceThread("host check");
-        return await thread.RunAsync(() =>
-        {
-            using var ns = Namespaces.UnshareNetwork();
-            using var route = NetlinkSocket.Open(NetlinkFamily.Route);
-            var mac = new PhysicalAddress([2, 0, 0, 0, 0, 1]);
-            var tried = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-            tried["bridge"] = Try(() => Execute(route, b => b.CreateBridge("check0", mac, 1500)));
-            tried["veth"] = Try(() => Execute(route, b => b.CreateVeth(new("check1", Bridge: 0, "check2", mac, 1500), ns)));
-            tried["vxlan"] = Try(() => Execute(route, b => b.CreateVxlan("check3", vni: 4096, port: 4789)));
-            tried["nftables"] = Try(() =>
-            {
-                using var netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
-                var batch = new NftBatch("check");
-                batch.AddTable();
-                batch.AddBaseChain("nat", "nat", NftHook.PreRouting, -100);
-                netfilter.Execute(batch.Finish());
-            });
-            return tried.ToImmutable();
-        });
+        foreach (var (trial, run) in NetworkTrials.All)
+            errors[trial] = await thread.RunAsync(() => Try(() => NetworkTrials.InNewNamespace(run)));
+        return errors.ToImmutable();
     }
 
-    private static void Execute(NetlinkSocket socket, Action<NetlinkBatch> write)
+    private static ImmutableArray<BlockedTraffic> CheckFirewall()
     {
-        var batch = new NetlinkBatch();
-        write(batch);
-        socket.Execute(batch);
+        using var route = NetlinkSocket.Open(NetlinkFamily.Route);
+        using var netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
+        return new FirewallCheck(Firewall.Read(netfilter), HostLinks.Read(route)).ForAnyCluster();
     }
 
-    private static string Try(Action attempt)
+    private static string? Try(Action trial)
     {
         try
         {
-            attempt();
-            return "";
+            trial();
+            return null;
         }
-        catch (LinuxException refused)
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or RuntimeException or LaunchFailedException)
         {
             return refused.Message;
         }

@@ -8,66 +8,56 @@ public sealed class HostFindingsTests
     private static readonly HostProbe Good = new()
     {
         Root = true,
-        Kernel = new Version(6, 12),
-        Namespaces = ["cgroup", "ipc", "mnt", "net", "pid", "user", "uts"],
-        FileSystems = ["overlay", "tmpfs"],
+        Kernel = new Version(5, 14, 0, 427),
+        Trials = Enum.GetValues<Trial>().ToImmutableSortedDictionary(trial => trial, _ => (string?)null),
         Controllers = ["cpu", "memory", "pids", "cpuset", "io", "hugetlb"],
         CgroupVersion = "2",
         SwapAccounting = true,
-        SeccompActions = ["kill", "allow"],
         Capabilities = ulong.MaxValue,
-        Network = new Dictionary<string, string>
-        {
-            ["bridge"] = "", ["nftables"] = "", ["veth"] = "", ["vxlan"] = "",
-        }.ToImmutableSortedDictionary(
-            StringComparer.Ordinal),
         Blocked = [],
         FreeBytes = 1L << 40,
         DataRoot = "/var/lib/orch",
-        UserNamespaces = 1000,
         InotifyInstances = 1024,
     };
 
     [Fact]
-    public void A_host_with_everything_is_good() =>
+    public void A_host_with_the_kernel_of_RHEL_9_on_which_every_trial_works_is_good() =>
         Assert.All(HostFindings.Of(Good), f => Assert.Equal((FindingLevel.Good, null), (f.Level, f.Advice)));
 
     [Fact]
-    public void What_stops_containers_is_missing_and_says_what_to_do()
+    public void A_failed_trial_is_missing_if_it_stops_containers_and_shows_its_error_and_advice()
     {
-        var findings = HostFindings.Of(Good with
-        {
-            Root = false,
-            Kernel = new Version(4, 19),
-            Namespaces = ["mnt", "net"],
-            FileSystems = ["ext4"],
-            Controllers = [],
-            SeccompActions = [],
-            Network = Good.Network.SetItem("nftables", "no such file or directory"),
-        }).Where(f => f.Level == FindingLevel.Missing).ToList();
-        Assert.Equal(["cgroups", "kernel", "namespaces", "nftables", "overlayfs", "privilege", "seccomp"],
-            findings.Select(f => f.Subject).Order(StringComparer.Ordinal));
-        Assert.All(findings, f => Assert.NotNull(f.Advice));
+        var failed = HostFindings.Of(Good with { Trials = Good.Trials.ToImmutableSortedDictionary(t => t.Key, _ => (string?)"refused") })
+            .Where(f => f.Level != FindingLevel.Good).ToList();
+        Assert.Equal(["bridge", "cgroups", "namespaces", "nftables", "overlayfs", "seccomp", "system calls", "veth"],
+            Subjects(failed, FindingLevel.Missing));
+        Assert.Equal(["AppArmor", "IPsec", "bridge rules", "user namespaces", "vxlan"], Subjects(failed, FindingLevel.Limited));
+        Assert.All(failed, f => Assert.Equal(("refused", true), (f.Text, f.Advice is not null)));
     }
 
     [Fact]
-    public void What_limits_them_is_no_failure()
+    public void An_old_kernel_no_cgroups_and_no_privilege_are_missing() => Assert.Equal(
+        ["cgroups", "kernel", "privilege"],
+        Subjects(HostFindings.Of(Good with { Root = false, Kernel = new Version(5, 13), Controllers = [] }), FindingLevel.Missing));
+
+    [Fact]
+    public void What_limits_containers_is_no_failure()
     {
         var findings = HostFindings.Of(Good with
         {
             Capabilities = ulong.MaxValue & ~(1UL << 24),
-            Kernel = new Version(6, 1),
-            Namespaces = Good.Namespaces.Remove("user"),
             Controllers = ["cpu", "memory", "pids"],
             SwapAccounting = false,
-            Network = Good.Network.SetItem("vxlan", "operation not supported"),
-            Blocked = [new("connections to port 2377/tcp", "ufw allow 2377/tcp")],
+            Selinux = "enforcing",
+            Blocked = [new("2377/tcp", "connections to port 2377/tcp", "ufw allow 2377/tcp")],
             FreeBytes = 1 << 20,
             InotifyInstances = 8,
         });
-        Assert.DoesNotContain(findings, f => f.Level == FindingLevel.Missing);
+        Assert.Empty(Subjects(findings, FindingLevel.Missing));
         Assert.Equal(
-            ["cgroups", "disk", "firewall", "inotify", "kernel", "privilege", "swap limit", "user namespaces", "vxlan"],
-            findings.Where(f => f.Level == FindingLevel.Limited).Select(f => f.Subject).Order(StringComparer.Ordinal));
+            ["SELinux", "cgroups", "disk", "firewall", "inotify", "privilege", "swap limit"], Subjects(findings, FindingLevel.Limited));
     }
+
+    private static IEnumerable<string> Subjects(IEnumerable<Finding> findings, FindingLevel level) =>
+        findings.Where(f => f.Level == level).Select(f => f.Subject).Order(StringComparer.Ordinal);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Daemon.Diagnosis;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
@@ -11,7 +12,6 @@ internal sealed record HostProgram(string Path, string Digest, string Machine);
 internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
 {
     private const long LeastSpace = 1L << 30;
-    private static readonly Version OldestKernel = new(5, 15);
 
     internal static HostPlan Of(HostFacts host, HostProgram program)
     {
@@ -21,8 +21,8 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
                 "this user is not root, and sudo wants a password: log in as root, or allow this user sudo without a password (NOPASSWD)");
         if (host.Machine != program.Machine)
             problems.Add($"its processor is {host.Machine}, but this orch is for {program.Machine}");
-        if (KernelOf(host.Kernel) < OldestKernel)
-            problems.Add($"its kernel {host.Kernel} is older than {OldestKernel}");
+        if (KernelOf(host.Kernel) < HostFindings.OldestKernel)
+            problems.Add($"its kernel {host.Kernel} is older than {HostFindings.OldestKernel}");
         if (!host.Systemd)
             problems.Add("systemd does not run it: install and start orch there yourself, then use 'orch swarm join'");
         if (host.FreeBytes < LeastSpace)

@@ -18,7 +18,7 @@ public sealed class HostPlanTests
     [InlineData("digest=other\nactive=yes\npackage=yes", false)]
     public void Orch_is_installed_again_unless_the_same_program_runs_or_a_package_has_it(string found, bool installs) =>
         Assert.Equal((0, installs),
-            Decide($"root=sudo\nkernel=6.1.0\nmachine=x86_64\nsystemd=yes\nfree=9000000\nversion=orch version 0.5.0\n{found}\n"));
+            Decide($"root=sudo\nkernel=5.14.0-4.el9\nmachine=x86_64\nsystemd=yes\nfree=9000000\nversion=orch version 0.5.0\n{found}\n"));
 
     [Fact]
     public void All_problems_are_named_at_once()
@@ -26,7 +26,7 @@ public sealed class HostPlanTests
         var facts = HostFacts.Parse(
             "Welcome!\r\nroot=no\nkernel=5.10.0-8-arm64\nmachine=aarch64\nfree=512000\nbusy=2377/tcp\nbusy=4789/udp\n");
         var problems = string.Join('\n', HostPlan.Of(facts, Ours).Problems);
-        foreach (var named in (string[])["not root", "aarch64", "5.10.0-8-arm64 is older than 5.15", "systemd", "500 MiB", "2377/tcp",
+        foreach (var named in (string[])["not root", "aarch64", "5.10.0-8-arm64 is older than 5.14", "systemd", "500 MiB", "2377/tcp",
             "4789/udp"])
             Assert.Contains(named, problems, StringComparison.Ordinal);
     }
