@@ -280,6 +280,7 @@ public sealed class DaemonHost
             Settings = () => worker.Settings,
             LogDriver = options.LogDriver,
             Remapped = options.UsernsRemap is not null,
+            AppArmor = worker.AppArmor,
             Time = time,
             Logs = logs,
         });

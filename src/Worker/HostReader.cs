@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Worker.Containers.Plan;
 
@@ -24,6 +25,7 @@ internal static class HostReader
             Limits = LimitFacts.Of(layout, MemoryNodes()),
             CgroupParent = cgroupRoot,
             Kernel = Environment.OSVersion.Version,
+            AppArmor = SecurityModules.IsAppArmorEnabled(),
         };
     }
 

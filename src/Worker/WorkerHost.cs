@@ -9,6 +9,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
@@ -61,8 +62,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
             OnEvent = e => events.Publish("volume", e.Action, e.Name, e.Attributes), Plugins = plugins,
         });
         attached = new AttachedContainers(() => Containers!.Snapshots(), options.Time, logs.CreateLogger<AttachedContainers>());
+        AppArmor = AppArmorHost.Open(conditions);
         var services = options.Wrap(new ContainerServices
         {
+            AppArmor = AppArmor,
             Volumes = Volumes,
             Runtime = runtime,
             Networks = networks,
@@ -102,6 +105,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public InstalledPlugins Plugins { get; }
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
+    public AppArmorHost AppArmor { get; }
 
     /// <summary>The faults of this host that its operator has to see.</summary>
     public NodeConditions Conditions { get; }
@@ -175,6 +179,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The names of the plugins that are drivers of networks and answer now.</summary>
     public async Task<IReadOnlyList<string>> NetworkPluginsAsync(CancellationToken stop) =>
         [.. (await plugins.ListAsync(Network.Drivers.NetworkDriver.Kind, stop)).Select(plugin => plugin.Name)];
+
+    /// <summary>Sets the address and port at which other nodes connect to this one, which the host's firewall has to let pass.</summary>
+    public void UseClusterPort(string address, int port) => networks.Firewall.UseClusterPort(address, port);
 
     /// <summary>Puts new settings into effect. Transfers that have begun go on with the former ones.</summary>
     public void Use(EngineSettings next)
@@ -317,6 +324,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         loops.Start("container exits", WatchAsync, WhenLoopFails.Restart);
         loops.Start("managed plugins", Plugins.WatchAsync, WhenLoopFails.Restart);
         loops.Start("host network", networks.WatchAsync, WhenLoopFails.Restart);
+        loops.Start("host firewall", networks.Firewall.RunAsync, WhenLoopFails.Restart);
         loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, WhenLoopFails.Restart);
         loops.Start("build cache", TrimBuildCacheAsync, WhenLoopFails.Restart);
         loops.Start("idle memory", token => IdleMemory.RunAsync(IdleMemory.DaemonBurst, options.Time, token), WhenLoopFails.Restart);

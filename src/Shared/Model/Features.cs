@@ -29,6 +29,7 @@ public static class Features
     private static readonly Version Fifth = new(0, 5, 0);
     private static readonly Version Eighth = new(0, 8, 0);
     private static readonly Version Ninth = new(0, 9, 0);
+    private static readonly Version Eleventh = new(0, 11, 0);
 
     /// <summary>A node that does not know it would publish the port on all of its addresses.</summary>
     public static Feature PortsOnOneAddress { get; } = new(
@@ -53,6 +54,8 @@ public static class Features
             spec => spec.TaskTemplate.Placement?.Constraints
                 .Any(c => PlacementConstraint.Parse(c, out _)?.Key == NodeAttributes.Address) == true),
         new("a volume of a plugin", Fifth, spec => VolumeDrivers.PluginsOf(spec.TaskTemplate).Any()),
+        new("an AppArmor profile", Eleventh,
+            spec => AppArmorModes.ProfileOf(spec.TaskTemplate.ContainerSpec?.Privileges) is not (null or AppArmorModes.Unconfined)),
         OfContainers("a privileged service", own => own.Privileged),
         OfContainers("a service with devices of its host", own => own.Devices.Count + own.DeviceCgroupRules.Count > 0),
         OfContainers(

@@ -34,6 +34,9 @@ public static class ConditionTypes
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 
+    /// <summary>The host has AppArmor, but the default profile cannot be loaded, so containers run unconfined.</summary>
+    public const string AppArmorFailed = "AppArmorFailed";
+
     /// <summary>The host's firewall drops traffic of the cluster or of containers.</summary>
     public const string FirewallBlocks = "FirewallBlocks";
 }

@@ -90,7 +90,10 @@ public sealed record SeLinuxContext
 
 public sealed record AppArmorOptions
 {
-    /// <summary><c>default</c> or <c>disabled</c>.</summary>
+    /// <summary>
+    /// <c>default</c>, <c>disabled</c>, or <c>localhost/NAME</c> for a profile that the hosts have loaded, which is not in the Engine API.
+    /// The name is part of the mode, because stock clients would drop a member of its own when they send a spec back.
+    /// </summary>
     public string? Mode { get; init; }
 }
 

@@ -7,12 +7,10 @@ namespace Orchestrator.Shim.Oci;
 /// <summary>AppArmor, which a kernel can have and not use.</summary>
 internal static class AppArmor
 {
-    private const string Switch = "/sys/module/apparmor/parameters/enabled";
-
     /// <exception cref="RuntimeException">The process names a profile, and this kernel does not use AppArmor.</exception>
     internal static void Demand(OciProcess process)
     {
-        if (!string.IsNullOrEmpty(process.ApparmorProfile) && KernelFile.ReadOrNull(Switch)?.StartsWith('Y') != true)
+        if (!string.IsNullOrEmpty(process.ApparmorProfile) && !SecurityModules.IsAppArmorEnabled())
             throw new RuntimeException($"process.apparmorProfile is {process.ApparmorProfile}, but AppArmor is not enabled on this host");
     }
 }

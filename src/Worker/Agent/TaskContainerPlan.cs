@@ -163,6 +163,8 @@ internal static class TaskContainerPlan
     {
         if (privileges?.NoNewPrivileges == true)
             yield return "no-new-privileges";
+        if (AppArmorModes.ProfileOf(privileges) is { } profile)
+            yield return "apparmor=" + profile;
         if (privileges?.Seccomp?.Mode is { Length: > 0 } mode and not "default")
             yield return mode == "unconfined"
                 ? "seccomp=unconfined"

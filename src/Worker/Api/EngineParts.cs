@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;
@@ -50,6 +51,8 @@ public sealed record EngineParts
 
     /// <summary>Whether containers have their own range of user ids (<c>--userns-remap</c>).</summary>
     public bool Remapped { get; init; }
+
+    public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
     public ILoggerFactory Logs { get; init; } = NullLoggerFactory.Instance;

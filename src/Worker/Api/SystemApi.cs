@@ -124,10 +124,16 @@ internal sealed class SystemApi(EngineParts parts)
                 ["orch"] = new() { Path = Environment.ProcessPath ?? "orch" },
             },
             Swarm = swarm,
-            SecurityOptions = parts.Remapped ? ["name=seccomp,profile=builtin", "name=userns"] : ["name=seccomp,profile=builtin"],
+            SecurityOptions =
+            [
+                .. parts.AppArmor.Confines ? ["name=apparmor"] : Array.Empty<string>(),
+                "name=seccomp,profile=builtin",
+                .. parts.Remapped ? ["name=userns"] : Array.Empty<string>(),
+            ],
             Warnings =
             [
                 .. limits.Warnings(),
+                .. parts.AppArmor.Problem is { } problem ? [$"WARNING: {problem}"] : Array.Empty<string>(),
                 .. facts.Ipv4Forwarding ? Array.Empty<string>() : ["WARNING: IPv4 forwarding is disabled"],
                 .. parts.Warnings(),
             ],

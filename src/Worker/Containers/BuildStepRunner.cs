@@ -97,6 +97,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
             {
                 NetnsPath = sandbox?.NetnsPath, User = user.Ids, Home = user.Home, FilesDirectory = directory,
                 Devices = HostDevices.Of(host), Lent = [.. step.Mounts.Select(Mount)],
+                AppArmorProfile = await services.AppArmor.PrepareAsync(host),
             },
             services.Facts);
         return new LaunchRequest
@@ -122,7 +123,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         var access = mount.ReadOnly ? "ro" : "rw";
         ImmutableArray<string> size = mount.Size > 0 ? [$"size={mount.Size}"] : [];
         return mount.HostPath is { } path
-            ? new() { Destination = mount.Target, Source = path, Type = "bind", Options = ["rbind", "rprivate", access] }
+            ? BindMounts.Create(path, mount.Target, mount.ReadOnly)
             : new() { Destination = mount.Target, Source = "tmpfs", Type = "tmpfs", Options = ["nosuid", "nodev", access, .. size] };
     }
 

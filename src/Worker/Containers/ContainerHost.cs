@@ -298,7 +298,7 @@ public sealed class ContainerHost : IAsyncDisposable
     internal ContainerInspect Inspect(string reference)
     {
         var life = index.Find(reference);
-        var inspect = ContainerViews.Inspect(life.Snapshot, new ContainerDirectory(services.Root, life.Id));
+        var inspect = ContainerViews.Inspect(life.Snapshot, new ContainerDirectory(services.Root, life.Id), services.AppArmor);
         return inspect with
         {
             Mounts = [.. inspect.Mounts.Select(Placed)],

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
@@ -33,6 +34,8 @@ public sealed record ContainerServices
 
     /// <summary>Receives records that cannot be read.</summary>
     public required SetAside Unreadable { get; init; }
+
+    public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 
     public ContainerMetrics Metrics { get; init; } = new(TimeProvider.System);
 

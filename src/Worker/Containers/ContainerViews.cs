@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Containers.Plan;
 
@@ -35,7 +36,7 @@ internal static class ContainerViews
     private static IReadOnlyList<MountPoint> Mounts(StoredContainer container) =>
         [.. VolumePlan.Points(container).Where(m => m.Type != "tmpfs" || !container.HostConfig.Tmpfs.ContainsKey(m.Destination))];
 
-    internal static ContainerInspect Inspect(ContainerSnapshot snapshot, ContainerDirectory directory)
+    internal static ContainerInspect Inspect(ContainerSnapshot snapshot, ContainerDirectory directory, AppArmorHost appArmor)
     {
         var (container, state) = (snapshot.Container, snapshot.State);
         var arguments = Arguments(container.Config);
@@ -69,6 +70,7 @@ internal static class ContainerViews
             LogPath = LogPlan.ShownPath(directory, container),
             Name = "/" + container.Name,
             RestartCount = state.RestartCount,
+            AppArmorProfile = appArmor.Describe(container.HostConfig, state.Pid),
             HostConfig = container.HostConfig with
             {
                 ShmSize = SpecDefaults.ShmBytes(container.HostConfig.ShmSize),

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Containers;
@@ -57,13 +58,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                     }
                 }
 
-                (mount.Type == "volume" ? volumes : lent).Add(new OciMount
-                {
-                    Destination = mount.Destination,
-                    Source = source,
-                    Type = "bind",
-                    Options = ["rbind", mount.Propagation.Length > 0 ? mount.Propagation : "rprivate", mount.ReadOnly ? "ro" : "rw"],
-                });
+                (mount.Type == "volume" ? volumes : lent).Add(BindMounts.Create(mount, source));
             }
 
             return new MountedVolumes(volumes.ToImmutable(), lent.ToImmutable(), pins);

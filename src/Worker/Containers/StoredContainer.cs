@@ -81,6 +81,9 @@ public sealed record StoredMount
     public string Propagation { get => field ?? ""; init; } = "";
     public bool ReadOnly { get; init; }
 
+    /// <summary>The options of the other container's bind, which say how the mounts below its source are shown.</summary>
+    public BindOptions? Bind { get; init; }
+
     /// <summary>The image's content is not copied into the volume.</summary>
     public bool NoCopy { get; init; }
 

@@ -67,7 +67,7 @@ internal static class PluginSpecPlan
         Destination = mount.Destination,
         Source = mount.Source,
         Type = mount.Type.Length > 0 ? mount.Type : "bind",
-        Options = [.. mount.Options],
+        Options = mount.Options.Contains("rbind") && mount.Options.Contains("ro") ? [.. mount.Options, "rro"] : [.. mount.Options],
     };
 
     private static OciMount Bind(string source, string target, string propagation = "rprivate") =>

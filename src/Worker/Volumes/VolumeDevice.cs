@@ -14,7 +14,15 @@ internal static class VolumeDevice
     {
         if (device.ServerName is { } server && !AddressText.TryRead(server, out _))
             device = device.WithServer(Resolve(server));
-        Mounts.Mount(device.Source, data, device.Type, device.Flags, device.Data);
+        if (device.BindAttributes == 0)
+        {
+            Mounts.Mount(device.Source, data, device.Type, device.Flags, device.Data);
+            return;
+        }
+
+        using var tree = MountTree.Copy(device.Source, device.IsRecursive);
+        MountTree.SetAttributes(tree, device.BindAttributes, 0, recursive: true, device.Source);
+        MountTree.Attach(tree, data);
     }
 
     /// <summary>Unmounts everything at and below the path.</summary>

@@ -39,6 +39,10 @@ internal static class MountFlag
                 case "bind-propagation":
                     bind = bind with { Propagation = value };
                     break;
+                case "bind-recursive":
+                    bind = BindRecursion.Apply(bind, value)
+                        ?? throw Bad($"bind-recursive is '{value}': use enabled, disabled, writable or readonly");
+                    break;
                 case "volume-nocopy" when value is null or "true" or "1" or "false" or "0":
                     volume = volume with { NoCopy = value is null or "true" or "1" };
                     break;

@@ -41,7 +41,7 @@ internal sealed class ServiceFlags(string add)
     private readonly Option<string?> logDriver = Flags.Text("--log-driver", "Logging driver for service");
     private readonly Option<string?> userns = Flags.Text("--userns", "User namespace of the containers (default, host, remap)");
     private readonly Option<string[]> securityOpt = Flags.List(
-        "--security-opt", "Security options (no-new-privileges, seccomp=default|unconfined|FILE)", "list");
+        "--security-opt", "Security options (no-new-privileges, seccomp=default|unconfined|FILE, apparmor=unconfined|PROFILE)", "list");
     private readonly Option<string?> oomScore = Flags.Text("--oom-score-adj", "Tune the host's OOM preferences (-1000 to 1000)", "int");
     private readonly Option<string[]> logOpt = Flags.List("--log-opt", "Logging driver options", "list");
     private readonly Option<string[]> publish = Flags.List(

@@ -148,7 +148,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             return YamlMap.Text($"{source}:{mount.Target}{(mount.ReadOnly ? ":ro" : "")}");
         return new YamlMap().Add("type", mount.Type).Add("source", source).Add("target", mount.Target).Add("read_only", mount.ReadOnly)
             .Add("consistency", mount.Consistency)
-            .Add("bind", new YamlMap().Add("propagation", bind?.Propagation).Add("create_host_path", bind?.CreateMountpoint == true))
+            .Add("bind", new YamlMap().Add("propagation", bind?.Propagation).Add("create_host_path", bind?.CreateMountpoint == true)
+                .Add("recursive", BindRecursion.WordOf(bind)))
             .Add("volume", new YamlMap().Add("nocopy", volume?.NoCopy == true).Add("subpath", volume?.Subpath))
             .Add("tmpfs",
                 new YamlMap().Add("size", memory?.SizeBytes ?? 0).Add("mode", memory is { Mode: > 0 } ? Octal(memory.Mode) : null)).Node;
@@ -198,8 +199,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             yield return "no-new-privileges:true";
         if (container.Privileges?.Seccomp?.Mode == "unconfined")
             yield return "seccomp:unconfined";
-        if (container.Privileges?.AppArmor?.Mode == "disabled")
-            yield return "apparmor:unconfined";
+        if (AppArmorModes.ProfileOf(container.Privileges) is { } profile)
+            yield return "apparmor:" + profile;
     }
 
     /// <summary>From <c>IP NAME…</c> to <c>NAME=IP</c>.</summary>

@@ -24,15 +24,15 @@ internal static class SecurityOptions
             ("seccomp", { Length: > 0 }) => read(value) is { } profile
                 ? old with { Seccomp = new SeccompOptions { Mode = "custom", Profile = Encoding.UTF8.GetBytes(profile) } }
                 : Parsed<Privileges>.Not($"there is no seccomp profile {value}"),
-            ("apparmor", "unconfined") => old with { AppArmor = new AppArmorOptions { Mode = "disabled" } },
-            ("apparmor", _) => Parsed<Privileges>.Not(
-                $"AppArmor profile '{value}' cannot be applied: orch does not support AppArmor; write 'apparmor:unconfined'"),
+            ("apparmor", _) => AppArmorModes.CheckName(value) is { } problem
+                ? Parsed<Privileges>.Not(problem)
+                : old with { AppArmor = AppArmorModes.Create(value) },
             ("label", "disable") => old with { SeLinuxContext = new SeLinuxContext { Disable = true } },
             ("label", _) => Parsed<Privileges>.Not(
                 $"SELinux label '{value}' cannot be applied: orch does not support SELinux labels; write 'label:disable'"),
             ("systempaths" or "writable-cgroups", _) => Parsed<Privileges>.Not(
                 $"'{option}' does not work in a service: its containers always hide the kernel's files in /proc and /sys"),
-            _ => Parsed<Privileges>.Not($"'{option}' is unknown: use one of no-new-privileges, seccomp:default, seccomp:unconfined, seccomp:FILE, apparmor:unconfined, label:disable"),
+            _ => Parsed<Privileges>.Not($"'{option}' is unknown: use one of no-new-privileges, seccomp:default, seccomp:unconfined, seccomp:FILE, apparmor:unconfined, apparmor:PROFILE, label:disable"),
         };
     }
 }

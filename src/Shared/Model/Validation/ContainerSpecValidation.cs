@@ -110,6 +110,8 @@ internal static class ContainerSpecValidation
                 found.When(
                     mount.Source is not { Length: > 0 } source
                         || source[0] != '/', where, $"bind source '{mount.Source}' must be an absolute path");
+                if (BindRecursion.Conflict(mount) is { } conflict)
+                    found.Add(where, conflict);
                 break;
             case "tmpfs":
                 found.When(!string.IsNullOrEmpty(mount.Source), where, $"the tmpfs mount at '{mount.Target}' must not have a source");

@@ -16,8 +16,11 @@ internal static class PrivilegesValidation
                 && new[] { context.User, context.Role, context.Type, context.Level }.Any(l => !string.IsNullOrEmpty(l)),
             where + ".SELinuxContext", "SELinux labels are not supported");
         found.When(
-            privileges.AppArmor is { Mode: not (null or "" or "default" or "disabled") }, where + ".AppArmor",
-            $"AppArmor mode '{privileges.AppArmor?.Mode}' is unknown: use default or disabled");
+            privileges.AppArmor is { Mode: not (null or "" or "default") } && AppArmorModes.ProfileOf(privileges) is null,
+            where + ".AppArmor",
+            $"AppArmor mode '{privileges.AppArmor?.Mode}' is unknown: use default, disabled or localhost/PROFILE");
+        if (AppArmorModes.ProfileOf(privileges) is { } name && AppArmorModes.CheckName(name) is { } problem)
+            found.Add(where + ".AppArmor", problem);
         found.When(
             privileges.UserNamespace is not (null or "" or "default" or "host" or "remap"), where + ".UserNamespace",
             $"user namespace '{privileges.UserNamespace}' is unknown: use default, host or remap");

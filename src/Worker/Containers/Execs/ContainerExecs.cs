@@ -156,12 +156,16 @@ internal sealed class ContainerExecs : IAsyncDisposable
 
     private async Task<ExecLaunch> LaunchAsync(Exec exec, IReadOnlyList<int> size, bool detached, CancellationToken stop)
     {
-        var (request, container) = (exec.Request, index.Find(exec.ContainerId).Snapshot.Container);
+        var snapshot = index.Find(exec.ContainerId).Snapshot;
+        var (request, container) = (exec.Request, snapshot.Container);
         var directory = new ContainerDirectory(services.Root, container.Id);
         var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
         var asked = string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User;
         var user = ContainerUser.Find([directory.Upper, .. layers.LowerDirs], asked, container.HostConfig.GroupAdd);
-        var process = SpecPlan.Process(container.Config, container.HostConfig, user.Ids, services.Facts);
+        var process = SpecPlan.Process(container.Config, container.HostConfig, user.Ids, services.Facts) with
+        {
+            ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),
+        };
         var hostname = SpecPlan.Hostname(container.Id, container.Config, container.HostConfig, services.Facts);
         var config = container.Config with
         {

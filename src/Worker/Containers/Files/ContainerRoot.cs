@@ -55,7 +55,7 @@ internal static class ContainerRoot
             throw new IOException($"cannot mount {mount.Destination}: {mount.Source} does not exist");
         using var tree = MountTree.Copy(mount.Source!, recursive: mount.Options.Contains("rbind"));
         if (mount.Options.Contains("ro"))
-            MountTree.SetAttributes(tree, MountTree.AttrReadOnly, 0, recursive: false, mount.Destination);
+            MountTree.SetAttributes(tree, MountTree.AttrReadOnly, 0, recursive: mount.Options.Contains("rro"), mount.Destination);
         using var place = Place(paths, mount.Destination, source.Kind == FileKind.Directory);
         MountTree.Attach(tree, FileOps.PathOf(place));
     }

@@ -84,13 +84,7 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
     /// <param name="find">Returns the directory of a mounted volume, or of its subfolder.</param>
     private ImmutableArray<OciMount> Binds(StoredContainer container, Func<StoredMount, string> find)
     {
-        var own = container.Volumes.Select(v => new OciMount
-        {
-            Destination = v.Destination,
-            Source = v.Type == "volume" ? find(v) : v.Source,
-            Type = "bind",
-            Options = ["rbind", v.ReadOnly ? "ro" : "rw"],
-        }).ToList();
+        var own = container.Volumes.Select(v => BindMounts.Create(v, v.Type == "volume" ? find(v) : v.Source)).ToList();
         var generated = SpecPlan.GeneratedFiles.Where(f => File.Exists(recorded.Directory.File(f.Name))).Select(f => new OciMount
         {
             Destination = f.Target, Source = recorded.Directory.File(f.Name), Type = "bind", Options = ["bind", "rw"],

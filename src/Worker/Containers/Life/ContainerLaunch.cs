@@ -22,7 +22,7 @@ internal sealed class ContainerLaunch(
     /// <exception cref="RuntimeException">The program could not be started.</exception>
     internal async Task<StartedContainer> StartAsync(LayerStack layers, Sandbox? sandbox, MountedVolumes mounted)
     {
-        var request = Request(layers, sandbox, mounted);
+        var request = Request(layers, sandbox, mounted, await services.AppArmor.PrepareAsync(recorded.Container.HostConfig));
         var files = given.Make(recorded.Container);
         try
         {
@@ -53,13 +53,14 @@ internal sealed class ContainerLaunch(
         var facts = new StartFacts
         {
             NetnsPath = null, User = user.Ids, Home = user.Home, FilesDirectory = recorded.Directory.Root,
+            AppArmorProfile = services.AppArmor.ForExec(container.HostConfig, recorded.State.Pid),
             LinkVariables = LinkPlan.Variables(
                 container, find),
         };
         return SpecPlan.Of(container.Id, container.Config, container.HostConfig, facts, services.Facts).Process;
     }
 
-    private LaunchRequest Request(LayerStack layers, Sandbox? sandbox, MountedVolumes mounted)
+    private LaunchRequest Request(LayerStack layers, Sandbox? sandbox, MountedVolumes mounted, string? appArmorProfile)
     {
         var (container, directory) = (recorded.Container, recorded.Directory);
         var (host, modes) = (container.HostConfig, NamespaceModes.Of(container.HostConfig));
@@ -87,6 +88,7 @@ internal sealed class ContainerLaunch(
                 Blocks = BlockDevices.Find(host),
                 Volumes = mounted.Volumes,
                 Lent = mounted.Lent,
+                AppArmorProfile = appArmorProfile,
                 LinkVariables = LinkPlan.Variables(container, find),
             },
             services.Facts);

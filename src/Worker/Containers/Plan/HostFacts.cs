@@ -20,6 +20,9 @@ public sealed record HostFacts
     /// <summary>The kernel's version, on which rules of a seccomp profile can depend.</summary>
     public Version Kernel { get; init; } = new(0, 0);
 
+    /// <summary>Whether the kernel uses AppArmor.</summary>
+    public bool AppArmor { get; init; }
+
     /// <summary>The id ranges of containers; null: they use the host's ids.</summary>
     public UserRemap? Remap { get; init; }
 

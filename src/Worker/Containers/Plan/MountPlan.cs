@@ -190,7 +190,7 @@ internal sealed record MountPlan
                     {
                         ReadOnly = mount.ReadOnly,
                         Propagation = propagation,
-                        Recursive = !(mount.BindOptions?.NonRecursive ?? false),
+                        Submounts = BindMounts.SubmountsOf(mount.BindOptions),
                         Creates = mount.BindOptions?.CreateMountpoint ?? false,
                     }, found);
                 }
@@ -229,7 +229,7 @@ internal sealed record MountPlan
 
         internal bool ReadOnly { get; init; }
         internal string Propagation { get; init; } = "rprivate";
-        internal bool Recursive { get; init; } = true;
+        internal Submounts Submounts { get; init; }
 
         /// <summary>Makes the source if it does not exist.</summary>
         internal bool Creates { get; init; } = true;
@@ -239,13 +239,7 @@ internal sealed record MountPlan
     {
         var (source, clean, readOnly) = (wish.Source, Clean(wish.Target), wish.ReadOnly);
         found.Add((
-            new OciMount
-            {
-                Destination = clean,
-                Source = source,
-                Type = "bind",
-                Options = [wish.Recursive ? "rbind" : "bind", wish.Propagation, readOnly ? "ro" : "rw"],
-            },
+            BindMounts.Create(source, clean, readOnly, wish.Propagation, wish.Submounts),
             new BindSource(source, wish.Creates, wish.Where),
             new MountPoint
             {

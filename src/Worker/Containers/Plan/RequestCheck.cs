@@ -34,6 +34,9 @@ internal static partial class RequestCheck
         HostsFile.Check(host.ExtraHosts, problems);
         LogPlan.Check(host.LogConfig, problems);
         SecurityPlan.Of(host, problems);
+        AppArmorPlan.Check(host, facts, problems);
+        foreach (var conflict in host.Mounts.Select(BindRecursion.Conflict).OfType<string>())
+            Refuse("HostConfig.Mounts", conflict);
         NamespaceModes.Check(config, host, facts, problems);
         DeviceRequest.Check(host, problems);
         foreach (var server in host.Dns.Where(d => !AddressText.TryRead(d, out _)))

@@ -51,12 +51,10 @@ internal sealed record SecurityPlan(
                 case ("systempaths", Unconfined):
                     plan = plan with { MaskedPaths = [], ReadonlyPaths = [] };
                     break;
-                case ("apparmor", Unconfined) or ("label", "disable"):
-                    break; // always the case
                 case ("apparmor", _):
-                    problems.Add(
-                        new Problem(Where, $"AppArmor profile '{value}' cannot be applied, because orch does not support AppArmor: use apparmor=unconfined"));
-                    break;
+                    break; // read by AppArmorPlan
+                case ("label", "disable"):
+                    break; // always the case
                 case ("label", _):
                     problems.Add(
                         new Problem(

@@ -46,6 +46,9 @@ internal sealed record StartFacts
 
     public ImmutableArray<GrantedDevice> Devices { get; init; } = [];
 
+    /// <summary>A profile that the kernel has loaded; null: the program runs unconfined.</summary>
+    public string? AppArmorProfile { get; init; }
+
     /// <summary>Variables from linked containers. The container's own variables replace them.</summary>
     public ImmutableArray<string> LinkVariables { get; init; } = [];
 }
@@ -77,6 +80,7 @@ internal static class SpecPlan
                 Args = [.. config.Entrypoint ?? [], .. config.Cmd ?? []],
                 Env = EnvironmentPlan.Of(hostname, start.Home, config.Tty, [.. start.LinkVariables, .. config.Env]),
                 Terminal = config.Tty,
+                ApparmorProfile = start.AppArmorProfile,
             },
             Root = new OciRoot { Readonly = host.ReadonlyRootfs },
             Hostname = modes.Uts == NamespaceModes.Host ? null : hostname,

@@ -40,7 +40,14 @@ internal static class VolumePlan
         foreach (var lender in lent)
         {
             foreach (var mount in lender.Mounts.Where(m => !taken.Contains(m.Destination)))
-                all[mount.Destination] = mount with { ReadOnly = mount.ReadOnly || lender.ReadOnly, NoCopy = true };
+            {
+                all[mount.Destination] = mount with
+                {
+                    ReadOnly = mount.ReadOnly || lender.ReadOnly,
+                    Bind = lender.ReadOnly && mount.Bind is { } bind ? bind with { ReadOnlyNonRecursive = false } : mount.Bind,
+                    NoCopy = true,
+                };
+            }
         }
 
         foreach (var want in own.Volumes)
@@ -57,6 +64,7 @@ internal static class VolumePlan
         .. MountPlan.Of(container.HostConfig, []).Points.Where(p => p.Type == "bind").Select(p => new StoredMount
         {
             Type = "bind", Source = p.Source, Destination = p.Destination, Mode = p.Mode, ReadOnly = !p.Rw, Propagation = p.Propagation,
+            Bind = container.HostConfig.Mounts.FirstOrDefault(m => MountPlan.Clean(m.Target) == p.Destination)?.BindOptions,
         }),
         .. container.Volumes,
     ];

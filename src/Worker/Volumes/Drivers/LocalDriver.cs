@@ -30,7 +30,7 @@ internal sealed class LocalDriver : IVolumeDriver
         {
             if (!Mounts.IsMounted(entry.Folder.Data))
                 VolumeException.Guard($"mount volume {name}", () => VolumeDevice.Mount(device, entry.Folder.Data));
-            if (fill is not null && entry.Mounted.Count == 0 && entry.Folder.IsEmpty)
+            if (fill is not null && !device.IsReadOnly && entry.Mounted.Count == 0 && entry.Folder.IsEmpty)
                 VolumeException.Guard($"fill volume {name}", () => VolumeDevice.Fill(entry.Folder.Data, fill));
         }
 

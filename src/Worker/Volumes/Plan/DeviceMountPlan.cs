@@ -20,6 +20,13 @@ internal sealed record DeviceMountPlan(string Source, string? Type, ulong Flags,
     /// <summary>Options that only repeat a default or clear a flag.</summary>
     private static readonly string[] Plain = ["rw", "suid", "dev", "exec", "async", "atime", "diratime", "defaults"];
 
+    /// <summary>For a bind: ro, nosuid, nodev and noexec as MOUNT_ATTR_* flags. mount(2) ignores them when it creates a bind.</summary>
+    internal ulong BindAttributes => (Flags & Bind) == 0 ? 0 : Flags & 0xf;
+
+    internal bool IsRecursive => (Flags & Recursive) != 0;
+
+    internal bool IsReadOnly => (Flags & 1) != 0;
+
     /// <summary>Null when the volume has no device and consists of its directory only.</summary>
     internal static DeviceMountPlan? Of(IReadOnlyDictionary<string, string> options)
     {

@@ -126,8 +126,8 @@ internal sealed class MountReading(ReadingContext context, HashSet<string> decla
         {
             Propagation = map.OneOf("propagation", "private", "rprivate", "shared", "rshared", "slave", "rslave"),
             CreateMountpoint = map.Flag("create_host_path") ?? false,
-            NonRecursive = map.OneOf("recursive", "enabled", "disabled", "writable", "readonly") == "disabled",
         };
+        options = BindRecursion.Apply(options, map.OneOf("recursive", "enabled", "disabled", "writable", "readonly")) ?? options;
         map.Take("selinux");
         map.Close();
         return options == new BindOptions() ? null : options;

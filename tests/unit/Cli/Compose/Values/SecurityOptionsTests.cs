@@ -22,7 +22,7 @@ public sealed class SecurityOptionsTests
 
     [Theory]
     [InlineData("seccomp:missing.json", "there is no seccomp profile missing.json")]
-    [InlineData("apparmor:mine", "cannot be applied")]
+    [InlineData("apparmor:", "needs 1 to 255 printable characters")]
     [InlineData("label:level:s0", "cannot be applied")]
     [InlineData("systempaths=unconfined", "does not work in a service")]
     [InlineData("colour", "is unknown")]

@@ -12,7 +12,6 @@ public sealed class SecurityPlanTests
     private static readonly UserRemap Remap = new() { Uids = [Range(100000)], Gids = [Range(200000)] };
 
     [Theory]
-    [InlineData("apparmor=mine", "AppArmor profile 'mine' cannot be applied")]
     [InlineData("label=level:s0", "SELinux label 'level:s0' cannot be applied")]
     [InlineData("writable-cgroups=true", "writable-cgroups is not supported")]
     [InlineData("seccomp={", "decoding seccomp profile failed")]

@@ -3,7 +3,7 @@ services:
     image: x
     runtime: runsc
     volumes_from: [b]
-    security_opt: ["apparmor:mine"]
+    security_opt: ["label:type:mine_t"]
     healthcheck: {test: [SHELL, "true"], disable: true}
     secrets: [undeclared]
     depends_on:
