@@ -14,6 +14,9 @@ internal static class XtMatchReader
     /// <summary>XT_POLICY_MATCH_IN.</summary>
     internal const byte PolicyInbound = 1;
 
+    /// <summary>The flag of a conntrack match that was written as <c>-m state</c>.</summary>
+    private const int StateAlias = 1 << 13;
+
     private const int PolicyNone = 4;
     private const int StateNew = 8;
     private const int StateRewritten = 1 << 7;
@@ -26,7 +29,8 @@ internal static class XtMatchReader
         ("udp", 0) when info.Length >= 9 => Ports(info, inverted: info[8], hasOptions: false),
         ("multiport", 1) when info.Length >= 48 && info[0] == 1 => [DestinationPorts(info)],
         ("state", 0) when info.Length >= 4 => [State(Word(info, 0), negated: false)],
-        ("conntrack", 2 or 3) when info.Length >= 152 && Word(info, 146) == 1 => [State(Word(info, 150), negated: Word(info, 148) == 1)],
+        ("conntrack", 2 or 3) when info.Length >= 152 && (Word(info, 146) & ~StateAlias) == 1 =>
+            [State(Word(info, 150), negated: Word(info, 148) == 1)],
         ("addrtype", 1) when info.Length >= 8 && Word(info, 0) == 0 && Word(info, 4) is 0 or 2 =>
             [DestinationTypes(Word(info, 2), negated: Word(info, 4) == 2)],
         ("policy", 0) when info.Length >= PolicyFlags + 4 && (info[PolicyFlags] & PolicyInbound) != 0 => Policy(info),
