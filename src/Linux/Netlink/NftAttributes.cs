@@ -5,31 +5,19 @@ namespace Orchestrator.Linux.Netlink;
 /// <summary>Finds attributes in the replies of nf_tables, whose numbers are in network order.</summary>
 internal static class NftAttributes
 {
-    /// <summary>The first attribute of the type; empty if there is none.</summary>
-    internal static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> nest, ushort wanted)
-    {
-        var attributes = new NetlinkReader(nest);
-        while (attributes.NextAttribute(out var type, out var value))
-        {
-            if (type == wanted)
-                return value;
-        }
-
-        return default;
-    }
-
     internal static uint? Number(ReadOnlySpan<byte> nest, ushort wanted) =>
-        Find(nest, wanted) is { Length: 4 } value ? BinaryPrimitives.ReadUInt32BigEndian(value) : null;
+        NetlinkReader.Find(nest, wanted) is { Length: 4 } value ? BinaryPrimitives.ReadUInt32BigEndian(value) : null;
 
-    internal static string Text(ReadOnlySpan<byte> nest, ushort wanted) => NetlinkReader.Text(Find(nest, wanted));
+    internal static string Text(ReadOnlySpan<byte> nest, ushort wanted) => NetlinkReader.Text(NetlinkReader.Find(nest, wanted));
 
     /// <summary>The bytes of a data attribute (NFTA_DATA_VALUE).</summary>
-    internal static ReadOnlySpan<byte> Value(ReadOnlySpan<byte> nest, ushort wanted) => Find(Find(nest, wanted), 1);
+    internal static ReadOnlySpan<byte> Value(ReadOnlySpan<byte> nest, ushort wanted) =>
+        NetlinkReader.Find(NetlinkReader.Find(nest, wanted), 1);
 
     /// <summary>The verdict of a data attribute (NFTA_DATA_VERDICT), and the chain of a jump or goto.</summary>
     internal static (NftVerdict? Verdict, string Target) Verdict(ReadOnlySpan<byte> nest, ushort wanted)
     {
-        var verdict = Find(Find(nest, wanted), 2);
+        var verdict = NetlinkReader.Find(NetlinkReader.Find(nest, wanted), 2);
         return (Number(verdict, 1) is { } code ? (NftVerdict)unchecked((int)code) : null, Text(verdict, 2));
     }
 }

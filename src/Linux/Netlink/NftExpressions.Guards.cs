@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Net;
 
 namespace Orchestrator.Linux.Netlink;
@@ -76,6 +77,33 @@ public readonly partial struct NftExpressions
         Compare(Equal, [0]);
     }
 
+    /// <summary>The packet is a decrypted UDP datagram to the port.</summary>
+    public void DecryptedToPort(int port)
+    {
+        Protocol(Udp);
+        DestinationPort(port);
+        Meta(25, Register);
+        Compare(Equal, [1]);
+    }
+
+    /// <summary>
+    /// The same with iptables' own matches, because iptables refuses a table with an expression that it does not know. The batch needs
+    /// <see cref="NftBatch.IptablesProtocol"/>.
+    /// </summary>
+    public void DecryptedToPortForIptables(int port)
+    {
+        Protocol(Udp);
+        var udp = new byte[16]; // struct xt_udp: the ranges of source and destination ports
+        BinaryPrimitives.WriteUInt16LittleEndian(udp.AsSpan(2), ushort.MaxValue);
+        BinaryPrimitives.WriteUInt16LittleEndian(udp.AsSpan(4), (ushort)port);
+        BinaryPrimitives.WriteUInt16LittleEndian(udp.AsSpan(6), (ushort)port);
+        IptablesMatch("udp", udp);
+        var policy = new byte[XtMatchReader.PolicyFlags + 8]; // struct xt_policy_info with one element that matches every association
+        policy[XtMatchReader.PolicyFlags] = XtMatchReader.PolicyInbound;
+        policy[XtMatchReader.PolicyFlags + 2] = 1;
+        IptablesMatch("policy", policy);
+    }
+
     /// <summary>No IPsec policy applies to the packet. Needs a kernel with IPsec.</summary>
     public void LeavesUnencrypted()
     {
@@ -100,6 +128,16 @@ public readonly partial struct NftExpressions
                 batch.AttributeBig32(1, unchecked((uint)(int)NftVerdict.Jump));
                 batch.Attribute(2, chain);
             }
+        }
+    }
+
+    private void IptablesMatch(string name, ReadOnlySpan<byte> info)
+    {
+        using (Expression("match"))
+        {
+            batch.Attribute(1, name);
+            batch.AttributeBig32(2, 0);
+            batch.Attribute(3, info);
         }
     }
 }

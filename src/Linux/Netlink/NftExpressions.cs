@@ -23,6 +23,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     public const byte Icmp = 1;
     public const byte Tcp = 6;
     public const byte Udp = 17;
+    public const byte Esp = 50;
 
     public void InputName(uint op, string name) => Name(6, op, name);
 

@@ -21,7 +21,7 @@ internal sealed class NftRuleReader
         var reader = new NftRuleReader();
         var list = new NetlinkReader(expressions);
         while (list.NextAttribute(out _, out var expression))
-            reader.Take(Text(expression, 1), Find(expression, 2));
+            reader.Take(Text(expression, 1), NetlinkReader.Find(expression, 2));
         return reader.rule with { Conditions = reader.conditions.ToImmutable() };
     }
 
@@ -58,7 +58,7 @@ internal sealed class NftRuleReader
                 loaded = (NftField.Other, null, []);
                 break;
             case "match":
-                conditions.AddRange(XtMatchReader.Read(Text(data, 1), Number(data, 2) ?? 0, Find(data, 3)));
+                conditions.AddRange(XtMatchReader.Read(Text(data, 1), Number(data, 2) ?? 0, NetlinkReader.Find(data, 3)));
                 break;
             case "log" or "reject" or "queue":
                 Act(name);

@@ -65,7 +65,7 @@ public sealed record NftSet(bool HasIntervals, ImmutableArray<NftElement> Elemen
         {
             if (message.Type != NftDump.NewElements || message.Body.Length < NftDump.GenericHeader)
                 return;
-            var elements = new NetlinkReader(Find(message.Body[NftDump.GenericHeader..], 3));
+            var elements = new NetlinkReader(NetlinkReader.Find(message.Body[NftDump.GenericHeader..], 3));
             while (elements.NextAttribute(out _, out var element))
             {
                 var (verdict, target) = Verdict(element, 2);

@@ -90,9 +90,16 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     /// <summary>Undoes the changes in firewalld. The bridges must still exist.</summary>
     internal async Task WithdrawAsync(CleanUpWork work, CancellationToken stop)
     {
-        using var host = await kernel.Thread.RunAsync(Open);
-        if (await zones.WithdrawAsync(Firewall.Read(host.Netfilter), HostLinks.Read(host.Route), stop) is { } failure)
-            work.Failed($"firewalld keeps the links in zone {Firewalld.LinkZone} until its next reload: {failure}");
+        try
+        {
+            using var host = await kernel.Thread.RunAsync(Open);
+            if (await zones.WithdrawAsync(Firewall.Read(host.Netfilter), HostLinks.Read(host.Route), stop) is { } failure)
+                work.Failed($"firewalld keeps the links in zone {Firewalld.LinkZone} until its next reload: {failure}");
+        }
+        catch (IOException error)
+        {
+            work.Failed($"the host's firewall: {error.Message}");
+        }
     }
 
     /// <summary>Returns the reason if a part of the repair has failed.</summary>
