@@ -54,6 +54,9 @@ internal sealed class NetworkWorld : IAsyncDisposable
 
     internal NodeConditions Conditions { get; } = new(TimeProvider.System);
 
+    /// <summary>The address at which a test may start a D-Bus for this host.</summary>
+    internal string SystemBus => $"unix:path={Root}/bus";
+
     internal InProcessShim Shim { get; } = new();
 
     internal string ResolvConf => Path.Combine(Root, "resolv.conf");
@@ -204,7 +207,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         var options = new NetworkOptions
         {
             InstanceId = Id, ExecRoot = Path.Combine(Root, "run"), DataRoot = Path.Combine(Root, "data"), HostNetnsPath = HostNs,
-            Plugins = plugins, Conditions = Conditions,
+            Plugins = plugins, Conditions = Conditions, SystemBus = SystemBus,
         };
         Networks = await HostNetworks.OpenAsync(options, Shim, Time, NullLogger<HostNetworks>.Instance);
     }

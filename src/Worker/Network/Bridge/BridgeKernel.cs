@@ -6,6 +6,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Bridge;
@@ -16,6 +17,8 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     private const int DefaultMtu = 1500;
 
     private readonly ForeignForwarding foreign = new(netfilter, names);
+
+    internal ForeignForwarding Foreign => foreign;
 
     internal IReadOnlyList<LinkInfo> Links() => route.List(LinkMessages.DumpLinks, RouteParsers.Link);
 
