@@ -61,7 +61,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Root = Path.Combine(options.DataRoot, "volumes"), Time = options.Time, Log = logs.CreateLogger<VolumeStore>(),
             OnEvent = e => events.Publish("volume", e.Action, e.Name, e.Attributes), Plugins = plugins,
         });
-        attached = new AttachedContainers(() => Containers!.Snapshots(), options.Time, logs.CreateLogger<AttachedContainers>());
+        attached = new AttachedContainers(() => Containers!.Snapshots(), options.Time, logs.CreateLogger<AttachedContainers>())
+        {
+            Conditions = conditions,
+        };
         AppArmor = AppArmorHost.Open(conditions);
         var services = options.Wrap(new ContainerServices
         {
@@ -82,6 +85,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             MemoryRoot = Path.Combine(options.ExecRoot, "files"),
             DockerSocket = new(options.ApiSockets is [var first, ..] ? first : null),
             Unreadable = Unreadable,
+            Conditions = conditions,
             Metrics = new(options.Time),
             Time = options.Time,
             Log = logs.CreateLogger<ContainerHost>(),
@@ -219,6 +223,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 VolumeDrivers = VolumeDriversAsync,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
+                Conditions = Conditions,
                 Jitter = Jitter,
             },
             attached, new(options.Time, log));

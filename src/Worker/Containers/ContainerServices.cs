@@ -40,6 +40,9 @@ public sealed record ContainerServices
 
     public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 
+    /// <summary>Receives faults that no container's state shows.</summary>
+    public NodeConditions Conditions { get; init; } = new(TimeProvider.System);
+
     public ContainerMetrics Metrics { get; init; } = new(TimeProvider.System);
 
     public required TimeProvider Time { get; init; }

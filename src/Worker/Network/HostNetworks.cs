@@ -68,7 +68,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         dns = new DnsShimClient(shim);
         lost = new LostConnections(kernel.Thread, ForgetUnanswered, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ForgetSoon);
-        ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log);
+        ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
         reconciler = new HostReconciler(state, kernel, forwarding, options.Conditions, log);
         cleanUp = new HostCleanUp(state, kernel, time);
@@ -195,6 +195,12 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// </summary>
     internal Task WatchAsync(CancellationToken stop) => Task.WhenAll(
         new ReconcileLoop(kernel, reconciler, RetryContainersAsync, time, log).RunAsync(stop),
+        new LoopWork("network", time, log).ForeverAsync("opening ports that others held", async () =>
+        {
+            await Task.Delay(BetweenLooks, time, stop);
+            if (await kernel.Thread.RunAsync(ports.Conflicts.TableToRetry) is { } table)
+                await publishing.PublishAsync(table, stop);
+        }, stop),
         new LoopWork("network", time, log).ForeverAsync("keeping plugins informed", async () =>
         {
             await Task.Delay(BetweenLooks, time, stop);
