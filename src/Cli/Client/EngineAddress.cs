@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Cli.Client;
@@ -55,7 +56,7 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
             return Socket(DefaultPath, chosenBy, flags);
         var files = System.IO.Path.Combine(store.TlsFolder(choice.Name), ContextStore.Endpoint);
         if (context.SkipsVerify)
-            throw new EngineUnreachableException($"{chosenBy} skips the check of the daemon's certificate, which is refused: another host could pose as the daemon and read every secret. Give it the daemon's CA: orch context update {choice.Name} --docker host={context.Host},ca=FILE,cert=FILE,key=FILE");
+            throw new EngineUnreachableException($"{chosenBy} skips the check of the daemon's certificate, which is refused: another host could pose as the daemon and read every secret. Give it the daemon's CA: orch context update {ShellQuoting.Quote(choice.Name)} --docker host={ShellQuoting.Quote(context.Host)},ca=FILE,cert=FILE,key=FILE");
         return Parse(context.Host, chosenBy, flags with
         {
             Authority = flags.Authority ?? Own("ca.pem"),

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
 using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Lab;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -86,8 +87,11 @@ internal static class CommandLine
     private const int BrokenPipe = 32;
 
     internal static string Message(EngineException e) => e.Problems.Count == 0
-        ? $"Error response from daemon: {e.Message}"
-        : string.Join('\n', e.Problems.Select(p => p.ToString()));
+        ? DaemonError(e)
+        : string.Join('\n', e.Problems.Select(p => ControlCharacters.Escape(p.ToString())));
+
+    /// <summary>Docker's form of an error. Further lines are indented: they may be users' text, and must not pass for output.</summary>
+    internal static string DaemonError(EngineException e) => $"Error response from daemon: {e.Message.ReplaceLineEndings("\n  ")}";
 
     private static async Task<int> FailAsync(Shell shell, string message, int code)
     {

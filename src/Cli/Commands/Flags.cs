@@ -120,7 +120,7 @@ internal static class Flags
             catch (Client.EngineException e)
             {
                 await call.Shell.Out.FlushAsync();
-                await call.Shell.Error.WriteLineAsync($"Error response from daemon: {e.Message}");
+                await call.Shell.Error.WriteLineAsync(CommandLine.DaemonError(e));
                 failed = true;
             }
         }
@@ -137,7 +137,7 @@ internal static class Flags
             }
             catch (Client.EngineException e) when (force && e.Status == 404)
             {
-                await call.Shell.Error.WriteLineAsync($"Error response from daemon: {e.Message}");
+                await call.Shell.Error.WriteLineAsync(CommandLine.DaemonError(e));
             }
         });
 }

@@ -44,8 +44,8 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     /// <summary>Prints rows.</summary>
     /// <param name="format">See <see cref="FormatOf"/>.</param>
-    internal Task WriteAsync<T>(Listing<T> listing, IReadOnlyList<T> rows, string? format) =>
-        shell.Out.WriteAsync(listing.Render(rows, format));
+    internal Task WriteAsync<T>(Listing<T> listing, IEnumerable<T> rows, string? format) =>
+        shell.Out.Raw.WriteAsync(listing.Render(rows, format, shell.IsTerminal));
 
     internal bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
 

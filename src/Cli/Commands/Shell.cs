@@ -1,13 +1,15 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Output;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands;
 
 /// <summary>The surroundings of one run of the command line: streams, environment, folder and clock. Tests supply their own.</summary>
 internal sealed class Shell
 {
-    internal required TextWriter Out { get; init; }
-    internal required TextWriter Error { get; init; }
+    internal required TerminalWriter Out { get; init; }
+    internal required TerminalWriter Error { get; init; }
 
     /// <summary>Opened only when it is used, because opening the console's input takes time.</summary>
     internal required Func<Stream> OpenInput { get; init; }
@@ -35,6 +37,9 @@ internal sealed class Shell
 
     internal string Home => Environment.GetValueOrDefault("HOME") ?? "/";
 
+    /// <summary>The escaping of the values that a template prints. Null outside of a terminal: a script needs them as they are.</summary>
+    internal Func<string, string>? TemplateEscape => IsTerminal ? ControlCharacters.EscapeKeepingLines : null;
+
     internal EngineClient Connect(EngineFlags flags)
     {
         var address = EngineAddress.Find(flags, Environment);
@@ -48,8 +53,8 @@ internal sealed class Shell
 
     internal static Shell OfProcess() => new()
     {
-        Out = new StreamWriter(new StandardStream(1), new System.Text.UTF8Encoding(false), 4096) { AutoFlush = false },
-        Error = new StreamWriter(new StandardStream(2), new System.Text.UTF8Encoding(false), 1024) { AutoFlush = true },
+        Out = new(new StreamWriter(new StandardStream(1), new System.Text.UTF8Encoding(false), 4096) { AutoFlush = false }),
+        Error = new(new StreamWriter(new StandardStream(2), new System.Text.UTF8Encoding(false), 1024) { AutoFlush = true }),
         OpenInput = () => new StandardStream(0),
         RawOut = new StandardStream(1),
         RawError = new StandardStream(2),

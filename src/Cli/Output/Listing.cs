@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Cli.Output.Templates;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Output;
 
@@ -24,9 +25,10 @@ internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyLis
 
     /// <summary>
     /// Renders the rows in the format of the flag <c>--format</c>. Null, an empty format and <c>table</c> give the default table.
+    /// The fields are escaped in tables and on a terminal. A script that gives a template gets them as they are.
     /// </summary>
     /// <exception cref="TemplateException">The template is not valid or names a field that the rows do not have.</exception>
-    internal string Render(IEnumerable<T> rows, string? format)
+    internal string Render(IEnumerable<T> rows, string? format, bool isTerminal = false)
     {
         if (format is null or "" or "table")
             return TextTable.Render([Header(), .. rows.Select(r => (IReadOnlyList<string>)[.. Shown.Select(f => Cell(f, r))])]);
@@ -35,19 +37,23 @@ internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyLis
         var asTable = format.StartsWith("table ", StringComparison.Ordinal);
         var template = Template.Parse((asTable ? format[6..] : format)
             .Replace("\\t", "\t", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal));
-        if (!asTable)
-            return string.Concat(rows.Select(r => template.Render(Json(c => c.Text(r))) + "\n"));
-        var lines = rows.Select(r => template.Render(Json(c => (c.InTable ?? c.Text)(r)))).Prepend(template.Render(Json(c => c.Header)));
-        return TextTable.Render([.. lines.Select(l => (IReadOnlyList<string>)l.Split('\t'))]);
+        if (asTable)
+        {
+            var lines = rows.Select(r => template.Render(Json(c => Cell(c, r)))).Prepend(template.Render(Json(c => c.Header)));
+            return TextTable.Render([.. lines.Select(l => (IReadOnlyList<string>)l.Split('\t'))]);
+        }
+
+        if (format == "{{json .}}") // JSON has escapes of its own, so its fields stay exact
+            return string.Concat(rows.Select(r => template.Render(Json(c => c.Text(r)), ControlCharacters.Escape) + "\n"));
+        return string.Concat(
+            rows.Select(r => template.Render(Json(c => isTerminal ? ControlCharacters.Escape(c.Text(r)) : c.Text(r))) + "\n"));
     }
 
     private List<string> Header() => [.. Shown.Select(f => Columns.First(c => c.Field == f).Header)];
 
-    private string Cell(string field, T row)
-    {
-        var column = Columns.First(c => c.Field == field);
-        return (column.InTable ?? column.Text)(row);
-    }
+    private string Cell(string field, T row) => Cell(Columns.First(c => c.Field == field), row);
+
+    private static string Cell(Column<T> column, T row) => ControlCharacters.Escape((column.InTable ?? column.Text)(row));
 
     private JsonElement Json(Func<Column<T>, string> text)
     {

@@ -91,6 +91,8 @@ internal sealed class OptionsCheck(DaemonOptions options)
         else if (twice.Count == 0)
             Add("--log-opt", LogOptions.Check(options.LogDriver, options.DefaultLog.Config));
         Add("--dns", options.Defaults.Dns.Where(d => !AddressText.TryRead(d, out _)).Select(d => $"'{d}' is not an IP address"));
+        problems.AddRange(ResolverValidation.Check("--dns-search", options.Defaults.DnsSearch));
+        problems.AddRange(ResolverValidation.Check("--dns-opt", options.Defaults.DnsOptions));
         var malformed = options.DefaultUlimits.Where(l => UlimitValidation.Parse(l) is null).ToList();
         Add("--default-ulimit", malformed.Select(UlimitValidation.Malformed));
         if (malformed.Count == 0)

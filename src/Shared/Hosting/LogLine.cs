@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Hosting;
 
@@ -11,7 +12,7 @@ namespace Orchestrator.Shared.Hosting;
 /// <param name="category">The component that reports the event.</param>
 public delegate string LogLineFormat(DateTimeOffset at, LogLevel level, string category, string message, Exception? failure);
 
-/// <summary>The formats of the log.</summary>
+/// <summary>The formats of the log. Messages hold users' text, so control characters are escaped.</summary>
 public static class LogLine
 {
     private const string TimeFormat = "yyyy-MM-ddTHH:mm:ss.fffZ";
@@ -26,7 +27,7 @@ public static class LogLine
             .Append(message.ReplaceLineEndings(" ")).Append('\n');
         if (failure is not null)
             line.Append("    ").Append(failure.ToString().ReplaceLineEndings("\n    ")).Append('\n');
-        return line.ToString();
+        return ControlCharacters.EscapeKeepingLines(line.ToString());
     }
 
     /// <summary>One object a line. <c>time</c>, <c>level</c> and <c>msg</c> are as in dockerd's log.</summary>
@@ -45,7 +46,7 @@ public static class LogLine
             json.WriteEndObject();
         }
 
-        return Encoding.UTF8.GetString(buffer.WrittenSpan) + "\n";
+        return ControlCharacters.Escape(Encoding.UTF8.GetString(buffer.WrittenSpan)) + "\n";
     }
 
     private static string Time(DateTimeOffset at) => at.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);

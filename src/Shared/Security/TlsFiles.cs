@@ -18,6 +18,9 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     public const string CertificateFlag = "--tlscert";
     public const string KeyFlag = "--tlskey";
 
+    /// <summary>The common name of the daemons' certificates that <c>orch system certificates</c> issues.</summary>
+    public const string DaemonName = "orch-daemon";
+
     /// <summary>
     /// Reads all three files. When they are not valid, returns null and adds every problem to <paramref name="problems"/>, with the flag
     /// that names the file.

@@ -133,7 +133,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
         throw image.For(platform) is null
             ? new ImageException(
                 ImageFault.NotFound, $"image with reference {reference} was found but does not provide the specified platform ({platform})")
-            : ImageException.Invalid($"containers of {reference} take its image for {image.Here.Platform}: for {platform}, load that one alone (orch save --platform {platform} {reference} | orch load)");
+            : ImageException.Invalid($"containers of {reference} take its image for {image.Here.Platform}: for {platform}, load that one alone (orch save --platform {ShellQuoting.Quote($"{platform}")} {ShellQuoting.Quote(reference)} | orch load)");
     }
 
     /// <summary>Checks that an image has no other platforms than these, because only all of an image can be removed.</summary>

@@ -69,7 +69,8 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
         if (plugin.Settings.Mounts.FirstOrDefault(mount => string.IsNullOrEmpty(mount.Source)) is { } open)
             throw new ApiException(
                 400,
-                $"plugin {plugin.Name}: the mount {open.Name} has no source: set it with 'docker plugin set {plugin.Name} {open.Name}.source=PATH'");
+                $"plugin {plugin.Name}: the mount {open.Name} has no source: "
+                + $"set it with \"docker plugin set {plugin.Name} {ShellQuoting.Quote(open.Name)}.source=PATH\"");
         var patience = seconds > 0 ? TimeSpan.FromSeconds(seconds) : UsualPatience;
         try
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Completions;
 
@@ -41,8 +42,8 @@ internal static class CompletionCommand
                     : call;
                 var partial = given.Length > 0 ? given[^1] : "";
                 foreach (var found in (await CompletionNames.OfAsync(asked, noun, stop))
-                    .Where(n => n.StartsWith(partial, StringComparison.Ordinal)).Distinct(StringComparer.Ordinal)
-                    .Order(StringComparer.Ordinal))
+                    .Where(n => n.StartsWith(partial, StringComparison.Ordinal) && !n.Any(ControlCharacters.Includes))
+                    .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal))
                     await shell.Out.WriteLineAsync($"{found}\t");
             }
             if (plan.Files)

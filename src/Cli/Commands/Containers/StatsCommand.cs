@@ -24,7 +24,7 @@ internal static class StatsCommand
             {
                 var once = await Task.WhenAll((await TargetsAsync(call, call.Get(names), call.Get(all), stop))
                     .Select(name => ReadAsync(call, name, null, strict: true, stop)));
-                await call.Shell.Out.WriteAsync(listing.Render(once, call.FormatOf("statsFormat", format)));
+                await call.WriteAsync(listing, once, call.FormatOf("statsFormat", format));
                 return 0;
             }
 
@@ -35,8 +35,8 @@ internal static class StatsCommand
                 foreach (var reading in readings.Where(r => r.Stats is not null))
                     before[reading.Asked] = reading.Stats!;
                 if (call.Shell.Redraws)
-                    await call.Shell.Out.WriteAsync("\e[H\e[2J");
-                await call.Shell.Out.WriteAsync(listing.Render(readings, call.FormatOf("statsFormat", format)));
+                    await call.Shell.Out.Raw.WriteAsync("\e[H\e[2J");
+                await call.WriteAsync(listing, readings, call.FormatOf("statsFormat", format));
                 await call.Shell.Out.FlushAsync(stop);
                 await Task.Delay(Interval, call.Shell.Time, stop);
             }

@@ -11,7 +11,7 @@ internal static class TopText
 
     internal static string Write(ContainerTopReply reply)
     {
-        IReadOnlyList<string>[] lines = [reply.Titles, .. reply.Processes];
+        IReadOnlyList<string>[] lines = [reply.Titles, .. reply.Processes.Select(p => p.Select(ControlCharacters.Escape).ToList())];
         int[] widths = [.. reply.Titles.Select((_, i) => Math.Max(LeastWidth, lines.Max(l => l.Count > i ? l[i].Length + Gap : 0)))];
         var text = new StringBuilder();
         foreach (var line in lines)

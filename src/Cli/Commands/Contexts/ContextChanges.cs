@@ -129,7 +129,7 @@ internal static partial class ContextChanges
     private static string DefaultHost(Invocation call) =>
         EngineAddress.Find(new EngineFlags(null) { Context = ContextChoice.Default }, call.Shell.Environment).Url;
 
-    [GeneratedRegex("^[a-zA-Z0-9][a-zA-Z0-9_.+-]+$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^[a-zA-Z0-9][a-zA-Z0-9_.+-]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex NamePattern();
 
     private sealed record EndpointFiles(string Host, IReadOnlyDictionary<string, byte[]> Files);

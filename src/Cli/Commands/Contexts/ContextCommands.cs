@@ -45,7 +45,7 @@ internal static class ContextCommands
                 ],
                 ["Name", "Description", "DockerEndpoint", "Error"]);
             var shown = call.Get(quiet) ? "{{.Name}}" : call.Get(format) is null or "" or "table" ? Table : call.Get(format);
-            await shell.Out.WriteAsync(listing.Render(rows, shown));
+            await call.WriteAsync(listing, rows, shown);
             await WarnAsync(call, choice, "To use a context,");
             return 0;
         });

@@ -19,7 +19,7 @@ internal sealed class TransferMeter(Shell shell, string what) : IProgress<long>,
             if (!shell.ErrorRedraws || shell.Time.GetElapsedTime(drawn) < Pause)
                 return;
             (drawn, isShown) = (shell.Time.GetTimestamp(), true);
-            shell.Error.Write($"\r\e[K{what} {Humanized.Size(value)}");
+            shell.Error.Raw.Write($"\r\e[K{what} {Humanized.Size(value)}");
         }
     }
 
@@ -29,7 +29,7 @@ internal sealed class TransferMeter(Shell shell, string what) : IProgress<long>,
         lock (guard)
         {
             if (isShown)
-                shell.Error.Write("\r\e[K");
+                shell.Error.Raw.Write("\r\e[K");
             isShown = false;
         }
     }

@@ -3,6 +3,7 @@ using System.Text;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Images;
@@ -61,7 +62,7 @@ internal static class BuildCommand
             };
             // With an archive on standard output, the progress must not be there.
             var usesOutput = results.Exists(r => r is { Destination: null, KeepsImage: false });
-            var says = isQuiet ? TextWriter.Null : usesOutput ? shell.Error : shell.Out;
+            var says = isQuiet ? TerminalWriter.Discard : usesOutput ? shell.Error : shell.Out;
             await using var caches = extras.Caches(call);
             var source = await BuildSource.FindAsync(call, wish, extras.Inputs(call, caches), call.Get(compress), stop);
             using var body = source.Body;
@@ -86,7 +87,7 @@ internal static class BuildCommand
 
     /// <summary>Builds an image of a stack file: sends the context, prints the daemon's progress, and returns the image's id.</summary>
     internal static async Task<string?> RunAsync(
-        Invocation call, ComposeBuild build, BuildInputs inputs, TextWriter output, CancellationToken stop)
+        Invocation call, ComposeBuild build, BuildInputs inputs, TerminalWriter output, CancellationToken stop)
     {
         var source = await BuildSource.FindAsync(call, build, inputs, compresses: false, stop);
         using var body = source.Body;
@@ -94,8 +95,8 @@ internal static class BuildCommand
     }
 
     private static async Task<string?> SendAsync(
-        Invocation call, ComposeBuild build, BuildSource source, IReadOnlyList<(string Name, string? Value)> settings, TextWriter output,
-        CancellationToken stop)
+        Invocation call, ComposeBuild build, BuildSource source, IReadOnlyList<(string Name, string? Value)> settings,
+        TerminalWriter output, CancellationToken stop)
     {
         var query = EngineClient.Query("/build",
         [

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -11,7 +13,7 @@ internal static class ProgressStream
 
     /// <summary>Returns the last image id that the daemon sent, for <c>build -q</c>.</summary>
     internal static async Task<string?> WriteAsync(
-        HttpResponseMessage response, TextWriter to, CancellationToken stop, bool isTerminal = false)
+        HttpResponseMessage response, TerminalWriter to, CancellationToken stop, bool isTerminal = false)
     {
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
         try
@@ -24,8 +26,8 @@ internal static class ProgressStream
         }
     }
 
-    /// <inheritdoc cref="WriteAsync(HttpResponseMessage, TextWriter, CancellationToken, bool)"/>
-    internal static async Task<string?> WriteAsync(Stream stream, TextWriter to, CancellationToken stop, bool isTerminal = false)
+    /// <inheritdoc cref="WriteAsync(HttpResponseMessage, TerminalWriter, CancellationToken, bool)"/>
+    internal static async Task<string?> WriteAsync(Stream stream, TerminalWriter to, CancellationToken stop, bool isTerminal = false)
     {
         string? id = null;
         var layers = isTerminal ? new TransferLines(to) : null;
@@ -39,7 +41,7 @@ internal static class ProgressStream
             if (line.TryGetProperty("aux", out var aux) && aux.ValueKind == JsonValueKind.Object && aux.TryGetProperty("ID", out var given))
                 id = given.GetString();
             if (Text(line, "stream") is { } text)
-                await to.WriteAsync(text);
+                await to.Raw.WriteAsync(text); // the output of a build's steps, which is raw as logs are
             else if (Text(line, "status") is { } status)
                 await WriteAsync(line, status, layers, to);
             await to.FlushAsync(stop);
@@ -50,7 +52,7 @@ internal static class ProgressStream
     /// <summary>
     /// A terminal shows a progress bar for each layer. Elsewhere each step of a layer is one line, without its progress in bytes.
     /// </summary>
-    private static async Task WriteAsync(JsonElement line, string status, TransferLines? layers, TextWriter to)
+    private static async Task WriteAsync(JsonElement line, string status, TransferLines? layers, TerminalWriter to)
     {
         var hasDetail = line.TryGetProperty("progressDetail", out var detail) && detail.ValueKind == JsonValueKind.Object;
         var subject = Text(line, "id");
@@ -61,7 +63,7 @@ internal static class ProgressStream
         else if (!hasDetail)
         {
             layers?.End();
-            await to.WriteLineAsync(subject is { Length: > 0 } ? $"{subject}: {status}" : status);
+            await to.WriteLineAsync(ControlCharacters.Escape(subject is { Length: > 0 } ? $"{subject}: {status}" : status));
         }
     }
 

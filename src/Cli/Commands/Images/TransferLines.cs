@@ -3,7 +3,7 @@ using Orchestrator.Cli.Output;
 namespace Orchestrator.Cli.Commands.Images;
 
 /// <summary>Shows one line per layer on a terminal, and redraws it as the layer progresses.</summary>
-internal sealed class TransferLines(TextWriter to)
+internal sealed class TransferLines(TerminalWriter to)
 {
     private const int BarLength = 40;
 
@@ -21,7 +21,7 @@ internal sealed class TransferLines(TextWriter to)
 
         // ECMA-48: CUU moves up, EL clears the line, CUD moves down. The cursor rests below the last layer.
         var up = layers.Count - at;
-        await to.WriteAsync($"\e[{up}A\r\e[K{Cut($"{layer}: {status}{Bar(current, total)}")}\e[{up}B\r");
+        await to.Raw.WriteAsync($"\e[{up}A\r\e[K{Cut(ShownText.Clean($"{layer}: {status}{Bar(current, total)}"))}\e[{up}B\r");
     }
 
     /// <summary>Later output goes below these lines, which are not redrawn any longer.</summary>

@@ -50,7 +50,7 @@ internal static class WatchCommands
         {
             var all = (await AllAsync(call, stop)).Select(c => BuildWatch.Of(c.Spec)!).OrderBy(w => w.Name, StringComparer.Ordinal)
                 .ToList();
-            await call.Shell.Out.WriteAsync(Listing(call.Now).Render(all, call.Get(format)));
+            await call.WriteAsync(Listing(call.Now), all, call.Get(format));
             return 0;
         });
     }

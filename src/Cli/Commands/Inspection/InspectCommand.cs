@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Model;
 
@@ -19,11 +20,11 @@ internal static class InspectCommand
         new("image", "/images/{0}/json", Typed.Of<ImageInspect>, null),
         new("network", "/networks/{0}", Typed.Of<Network>, null),
         new("volume", "/volumes/{0}", Typed.Of<Volume>, null),
-        new("node", "/nodes/{0}", Typed.Of<Node>, (_, json, _) => Task.FromResult(NodeText.Write(Read<Node>(json)))),
+        new("node", "/nodes/{0}", Typed.Of<Node>, (_, json, _) => Task.FromResult(NodeText.Write(EscapedJson.Read<Node>(json)))),
         new("service", "/services/{0}?insertDefaults=true", Typed.Of<Service>, ServiceAsync),
         new("task", "/tasks/{0}", Typed.Of<ServiceTask>, null),
-        new("secret", "/secrets/{0}", Typed.Of<Secret>, (_, json, _) => Task.FromResult(PayloadText.Write(Read<Secret>(json)))),
-        new("config", "/configs/{0}", Typed.Of<Config>, (_, json, _) => Task.FromResult(PayloadText.Write(Read<Config>(json)))),
+        new("secret", "/secrets/{0}", Typed.Of<Secret>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Secret>(json)))),
+        new("config", "/configs/{0}", Typed.Of<Config>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Config>(json)))),
         new("plugin", "/plugins/{0}/json", Typed.Of<InstalledPlugin>, null),
     ];
 
@@ -126,8 +127,10 @@ internal static class InspectCommand
         var code = await call.EachAsync(names, async name => found.Add(await find(name)));
         if (template is not null)
         {
+            var escape = call.Shell.TemplateEscape;
             foreach (var (kind, json) in found)
-                await call.Shell.Out.WriteLineAsync(kind.Type is { } type ? template.Render(type(json)) : template.Render(json));
+                await call.Shell.Out.Raw.WriteLineAsync(
+                    kind.Type is { } type ? template.Render(type(json), escape) : template.Render(json, escape));
             return code;
         }
         await call.Shell.Out.WriteLineAsync(Text([.. found.Select(f => f.Json)], indented: format is null or ""));
@@ -136,19 +139,16 @@ internal static class InspectCommand
 
     private static async Task<string> ServiceAsync(Invocation call, JsonElement json, CancellationToken stop)
     {
-        var service = Read<Service>(json);
+        var service = EscapedJson.Read<Service>(json);
         var networks = new Dictionary<string, string>(StringComparer.Ordinal);
         if (service.Spec.TaskTemplate.Networks.Count > 0)
         {
             foreach (var network in await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", stop))
-                networks[network.Id.Value] = network.Name;
+                networks[network.Id.Value] = ControlCharacters.Escape(network.Name);
         }
 
         return ServiceText.Write(service, networks, call.Now);
     }
-
-    private static T Read<T>(JsonElement json) =>
-        json.Deserialize(ModelJson.Of<T>()) ?? throw new InvalidDataException($"the daemon returned null instead of a {typeof(T).Name}");
 
     /// <param name="Type">Gives a template the names of all fields, also of those that the JSON omits. Null: the JSON has all
     /// fields.</param>

@@ -68,7 +68,7 @@ internal sealed class LabImages(LabPlace place, Shell shell)
         using var body = new StreamContent(archive) { Headers = { ContentType = new MediaTypeHeaderValue("application/x-tar") } };
         using var response = await client.OpenAsync(HttpMethod.Post, EngineClient.Query("/images/load", ("quiet", "1")), body, stop);
         using var text = new StringWriter();
-        await ProgressStream.WriteAsync(response, text, stop);
+        await ProgressStream.WriteAsync(response, new(text), stop);
         return text.ToString();
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Lab;
 
@@ -18,7 +19,7 @@ internal static class LabLookCommands
             if (call.Get(quiet))
                 await shell.Out.WriteAsync(string.Concat(rows.Select(r => r.Host + "\n")));
             else
-                await shell.Out.WriteAsync(LabRow.Listing.Render(rows, call.Get(format)));
+                await call.WriteAsync(LabRow.Listing, rows, call.Get(format));
             return 0;
         });
     }
@@ -32,7 +33,8 @@ internal static class LabLookCommands
         {
             var (place, state) = flags.Read(call);
             var socket = place.Socket(state.Host(call.Get(host)).Name);
-            await shell.Out.WriteAsync($"export ORCH_HOST=unix://{socket}\nexport DOCKER_HOST=unix://{socket}\n");
+            var address = ShellQuoting.Quote($"unix://{socket}");
+            await shell.Out.WriteAsync($"export ORCH_HOST={address}\nexport DOCKER_HOST={address}\n");
             return 0;
         });
     }

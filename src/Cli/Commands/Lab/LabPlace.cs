@@ -47,6 +47,6 @@ internal sealed partial record LabPlace(string Root, string Name)
             yield return $"--root '{Root}' is too long: the hosts' sockets are below it, and a socket's path can have at most {LongestPath} bytes";
     }
 
-    [GeneratedRegex("^[a-z][a-z0-9-]{0,19}$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^[a-z][a-z0-9-]{0,19}\z", RegexOptions.CultureInvariant)]
     private static partial Regex NameWords();
 }

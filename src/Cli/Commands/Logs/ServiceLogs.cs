@@ -89,7 +89,7 @@ internal sealed class LogNames(Invocation call)
         if (!details.Contains(Prefix + "task.id", StringComparison.Ordinal))
             return line;
         if (!known.TryGetValue(details, out var prefix))
-            known[details] = prefix = await NameAsync(details, stop);
+            known[details] = prefix = ControlCharacters.Escape(await NameAsync(details, stop));
         var time = timestamps ? parts[0] + " " : "";
         return Encoding.UTF8.GetBytes($"{time}{prefix}    | {parts[^1]}");
     }

@@ -26,7 +26,7 @@ internal static class ManifestCommands
 
     private static ManifestList Draft(this Invocation call, string name) =>
         call.Drafts().Find(Name(name)) ?? throw new CommandException(
-            $"manifest list {name} does not exist: create it with \"orch manifest create {name} MANIFEST…\"");
+            $"manifest list {name} does not exist: create it with \"orch manifest create {ShellQuoting.Quote(name)} MANIFEST…\"");
 
     private static async Task<ListedManifest> AskAsync(Invocation call, string image, CancellationToken stop) =>
         await call.Client.GetAsync<ListedManifest>(

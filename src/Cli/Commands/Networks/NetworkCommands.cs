@@ -79,8 +79,8 @@ internal static class NetworkCommands
             };
             var reply = await call.Client.SendAsync<NetworkCreateRequest, NetworkCreateReply>(
                 HttpMethod.Post, "/networks/create", request, stop);
-            if (reply.Warning.Length > 0)
-                await call.Shell.Error.WriteLineAsync($"WARNING: {reply.Warning}");
+            foreach (var warning in reply.Warning.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+                await call.Shell.Error.WriteLineAsync($"WARNING: {warning}");
             await call.Shell.Out.WriteLineAsync(reply.Id);
             return 0;
         });

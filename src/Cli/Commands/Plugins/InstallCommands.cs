@@ -81,7 +81,7 @@ internal static class InstallCommands
             EngineClient.Query("/plugins/privileges", ("remote", wanted.Remote)), stop, credentials);
         if (!wanted.Granted && asked.Count > 0)
         {
-            var list = string.Concat(asked.Select(p => $" - {p.Name}: [{string.Join(' ', p.Value)}]\n"));
+            var list = string.Concat(asked.Select(p => ControlCharacters.Escape($" - {p.Name}: [{string.Join(' ', p.Value)}]") + "\n"));
             if (!await Consent.AskAsync(call,
                 $"Plugin \"{wanted.Remote}\" is requesting the following privileges:\n{list}Do you grant the above permissions?", stop))
                 throw new CommandException($"permission denied while installing plugin {wanted.Remote}");

@@ -29,12 +29,13 @@ internal sealed class ProgressLines(Shell shell)
     {
         // ECMA-48: CUU moves up, EL clears the line. Lines are cut, because a wrapped line would break the count of lines to move up.
         if (drawn > 0)
-            await shell.Out.WriteAsync($"\e[{drawn}A");
+            await shell.Out.Raw.WriteAsync($"\e[{drawn}A");
         var columns = Math.Max(20, Console.WindowWidth - 1);
         foreach (var service in services)
         {
             var line = ShownText.Clean($"{Mark(service.Outcome)} {service.Name.PadRight(width)}  {service.Text}");
-            await shell.Out.WriteAsync($"\r\e[K{Coloured(service.Outcome, line.Length > columns ? line[..(columns - 1)] + "…" : line)}\n");
+            var cut = line.Length > columns ? line[..(columns - 1)] + "…" : line;
+            await shell.Out.Raw.WriteAsync($"\r\e[K{Coloured(service.Outcome, cut)}\n");
         }
         drawn = services.Count;
     }

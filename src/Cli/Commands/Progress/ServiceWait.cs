@@ -43,7 +43,7 @@ internal sealed class ServiceWait(Invocation call)
             if (await RunAsync(ids, stop) is not { } reason)
                 return 0;
             await call.Shell.Out.FlushAsync(CancellationToken.None);
-            await call.Shell.Error.WriteLineAsync(reason);
+            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(reason));
             return 1;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

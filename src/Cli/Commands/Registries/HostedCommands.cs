@@ -35,7 +35,7 @@ internal static class HostedCommands
             await call.Client.SendAsync(HttpMethod.Put, Route, spec, stop);
             var nodes = await OpenedAsync(call, spec.Port, stop);
             await call.Shell.Out.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"The registry is on. From any node: docker push {nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE"}:{spec.Port}/NAME"));
+                CultureInfo.InvariantCulture, $"The registry is on. From any node: docker push {ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE")}:{spec.Port}/NAME"));
             foreach (var node in nodes.Where(n => n.Problem is not null))
                 await call.Shell.Error.WriteLineAsync($"warning: node {node.Hostname}: {node.Problem}");
             return 0;
@@ -63,7 +63,7 @@ internal static class HostedCommands
                     CultureInfo.InvariantCulture, $"{status.Repositories} repositories, {status.Tags} tags, {status.Manifests} manifests, {Humanized.Size(status.Size)}"));
             }
 
-            await call.Shell.Out.WriteAsync(Nodes().Render(await NodesAsync(call, stop), call.Get(format)));
+            await call.WriteAsync(Nodes(), await NodesAsync(call, stop), call.Get(format));
             return 0;
         });
     }
@@ -85,7 +85,7 @@ internal static class HostedCommands
                 return 0;
             }
 
-            await call.Shell.Out.WriteAsync(Images(call.Get(noTrunc), call.Now).Render(images, call.Get(format)));
+            await call.WriteAsync(Images(call.Get(noTrunc), call.Now), images, call.Get(format));
             return 0;
         });
     }

@@ -32,7 +32,7 @@ internal static class HostedMirrorCommands
         return new Command("ls", "List the mirrored registries").Also("list").Does(shell, [format], async (call, stop) =>
         {
             var spec = (await call.Client.GetAsync<RegistryStatus>(Route, stop)).Spec;
-            await call.Shell.Out.WriteAsync(Listing.Render(spec?.Mirrors ?? [], call.Get(format)));
+            await call.WriteAsync(Listing, spec?.Mirrors ?? [], call.Get(format));
             return 0;
         });
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands.Registries;
 
@@ -22,7 +23,7 @@ internal static class TransferCommands
             if (!call.Get(all) && !IsTagged(call.Get(image)) && !call.Get(quiet))
                 await call.Shell.Out.WriteLineAsync($"Using default tag: {name.Tag}");
             await PullAsync(
-                call, call.Get(image), call.Get(all), call.Get(platform), call.Get(quiet) ? TextWriter.Null : call.Shell.Out, stop);
+                call, call.Get(image), call.Get(all), call.Get(platform), call.Get(quiet) ? TerminalWriter.Discard : call.Shell.Out, stop);
             await call.Shell.Out.WriteLineAsync(call.Get(all) ? name.Repository : name.Canonical);
             return 0;
         });
@@ -49,7 +50,7 @@ internal static class TransferCommands
                 EngineClient.Query($"/images/{EngineClient.Name(name.Repository)}/push",
                     [("tag", call.Get(all) ? null : name.Tag), .. PlatformFlag.Query(call, platform)]),
                 null, stop, RegistryHeader.Of(await call.CredentialsAsync(call.Get(image), stop)));
-            await ProgressStream.WriteAsync(response, call.Get(quiet) ? TextWriter.Null : call.Shell.Out, stop, call.Shell.Redraws);
+            await ProgressStream.WriteAsync(response, call.Get(quiet) ? TerminalWriter.Discard : call.Shell.Out, stop, call.Shell.Redraws);
             if (call.Get(quiet))
                 await call.Shell.Out.WriteLineAsync(call.Get(all) ? name.Repository : name.Canonical);
             return 0;
@@ -58,7 +59,7 @@ internal static class TransferCommands
 
     /// <summary>Makes the daemon pull the image, with the user's credentials.</summary>
     internal static async Task PullAsync(
-        Invocation call, string image, bool allTags, string? platform, TextWriter output, CancellationToken stop)
+        Invocation call, string image, bool allTags, string? platform, TerminalWriter output, CancellationToken stop)
     {
         var name = RegistryCalls.Name(image);
         var path = EngineClient.Query(

@@ -48,7 +48,7 @@ internal static class ServiceCreate
             var asked = call.Get(auth) ? RegistryHeader.Of(await call.CredentialsAsync(call.Get(image), stop)) : null;
             var reply = await call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, "/services/create", spec, stop, asked);
             foreach (var warning in reply.Warnings ?? [])
-                await call.Shell.Error.WriteLineAsync(warning);
+                await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
             await call.Shell.Out.WriteLineAsync(reply.Id);
             await call.Shell.Out.FlushAsync(stop);
             if (call.Get(detach))

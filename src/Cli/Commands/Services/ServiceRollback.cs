@@ -27,7 +27,7 @@ internal static class ServiceRollback
             service.Spec,
             stop);
         foreach (var warning in reply.Warnings ?? [])
-            await call.Shell.Error.WriteLineAsync(warning);
+            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
         await call.Shell.Out.WriteLineAsync(name);
         return detach ? 0 : await wait.EndAsync([service.Id.Value], $"orch service ps {service.Spec.Name}", stop);
     }

@@ -84,7 +84,7 @@ internal static class ServiceUpdate
             stop,
             asked);
         foreach (var warning in reply.Warnings ?? [])
-            await call.Shell.Error.WriteLineAsync(warning);
+            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
     }
 
     private static IReadOnlyList<string> Words(string text)

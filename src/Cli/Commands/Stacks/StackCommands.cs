@@ -26,7 +26,8 @@ internal static class StackCommands
         return new Command("config", "Outputs the final config file, after doing merges and interpolations")
             .Does(shell, [files, skip], async (call, stop) =>
         {
-            await shell.Out.WriteAsync(call.Get(skip)
+            // Outside of a terminal the text is a file, which must keep its meaning.
+            await (shell.IsTerminal ? shell.Out : shell.Out.Raw).WriteAsync(call.Get(skip)
                 ? StackFiles.Template(shell, call.Get(files))
                 : ComposeWriter.Write((await StackFiles.ReadAsync(shell, call.Get(files))).Source));
             return 0;

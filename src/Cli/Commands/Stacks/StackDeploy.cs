@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -52,7 +53,7 @@ internal static class StackDeploy
     internal static async Task<int> RunAsync(
         Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
     {
-        var output = options.Quiet ? TextWriter.Null : call.Shell.Out;
+        var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
         await images.BuildAsync(file, stack, output, stop);
         var wait = new ServiceWait(call) { Quiet = options.Quiet };
         if (!options.Detach)
@@ -61,14 +62,14 @@ internal static class StackDeploy
         var reply = await PlacedAsync(file, stack, call.Client.SendAsync<StackSpec, StackReply>(
             HttpMethod.Put, $"/orch/stacks/{EngineClient.Name(stack)}", spec, stop, await images.CredentialsAsync(spec, stop)));
         foreach (var warning in reply.Warnings)
-            await call.Shell.Error.WriteLineAsync(warning);
+            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
         foreach (var change in reply.Changes)
             await output.WriteLineAsync(Words(change));
         await output.FlushAsync(stop);
         if (options.Detach)
             return 0;
         List<string> services = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not "removed" }).Select(c => c.Id)];
-        return await wait.EndAsync(services, $"orch stack ps {stack}", stop);
+        return await wait.EndAsync(services, $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
     }
 
     /// <summary>Waits for the manager's answer to the spec that was made from the file.</summary>

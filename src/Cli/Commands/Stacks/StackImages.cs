@@ -5,6 +5,7 @@ using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -22,7 +23,7 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// Builds the images of services with <c>build</c>. Uses an existing image instead if the file names it and it does not come from a
     /// build on this host.
     /// </summary>
-    internal async Task BuildAsync(ComposeFile file, string stack, TextWriter output, CancellationToken stop)
+    internal async Task BuildAsync(ComposeFile file, string stack, TerminalWriter output, CancellationToken stop)
     {
         foreach (var service in file.Services)
         {

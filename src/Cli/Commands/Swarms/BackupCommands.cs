@@ -97,6 +97,6 @@ internal static class BackupCommands
             lines.Add($"Former managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let new ones join: orch swarm join-token manager");
         if (reply.Workers > 0)
             lines.Add($"Workers come back by themselves if a manager of theirs had the address {reply.Addr}. On the others, run: orch swarm join {reply.Addr}");
-        return string.Join('\n', lines);
+        return string.Join('\n', lines.Select(ControlCharacters.Escape));
     }
 }

@@ -80,7 +80,7 @@ internal static class CaCommand
                 progress += $"; waiting for nodes that are down ({waits}): start them, or remove them with \"orch node rm --force\"";
             if (!quiet && progress != shown)
             {
-                await call.Shell.Out.WriteLineAsync(progress);
+                await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape(progress));
                 await call.Shell.Out.FlushAsync(stop);
             }
 

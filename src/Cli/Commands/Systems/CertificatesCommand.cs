@@ -69,17 +69,18 @@ internal static partial class CertificatesCommand
         var (now, life) = (shell.Time.GetUtcNow(), TimeSpan.FromDays(days));
         Directory.CreateDirectory(folder);
         var authority = Authority(folder, now);
+        var quoted = ShellQuoting.Quote(folder);
         if (hosts.Length > 0)
         {
             string[] names = [.. hosts.Select(h => h.Trim('[', ']'))];
-            Issue(Path.Combine(folder, Server), authority, key => authority.IssueFor("orch-daemon", key, names, now, life));
-            await shell.Out.WriteLineAsync($"For the daemon:  orch daemon -H tcp://0.0.0.0 --tlsverify --tlscacert {folder}/{Server}/ca.pem --tlscert {folder}/{Server}/cert.pem --tlskey {folder}/{Server}/key.pem");
+            Issue(Path.Combine(folder, Server), authority, key => authority.IssueFor(TlsFiles.DaemonName, key, names, now, life));
+            await shell.Out.WriteLineAsync($"For the daemon:  orch daemon -H tcp://0.0.0.0 --tlsverify --tlscacert {quoted}/{Server}/ca.pem --tlscert {quoted}/{Server}/cert.pem --tlskey {quoted}/{Server}/key.pem");
         }
 
         foreach (var client in clients)
         {
             Issue(Path.Combine(folder, client), authority, key => authority.IssueFor(client, key, [], now, life));
-            await shell.Out.WriteLineAsync($"For {client}:  export DOCKER_HOST=tcp://{(hosts.Length > 0 ? hosts[0] : "HOST")}:2376 DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH={folder}/{client}");
+            await shell.Out.WriteLineAsync($"For {client}:  export DOCKER_HOST=tcp://{ShellQuoting.Quote(hosts.Length > 0 ? hosts[0] : "HOST")}:2376 DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH={quoted}/{client}");
         }
 
         await shell.Out.WriteLineAsync($"Keep {KeyPath(folder)} secret: anyone who has it can become root on the daemon's host.");
@@ -127,6 +128,6 @@ internal static partial class CertificatesCommand
 
     private static string KeyPath(string folder) => Path.Combine(folder, "ca-key.pem");
 
-    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Plain();
 }

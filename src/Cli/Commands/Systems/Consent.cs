@@ -10,7 +10,7 @@ internal static class Consent
     /// <inheritdoc cref="IsGivenAsync"/>
     internal static async Task<bool> AskAsync(Invocation call, string question, CancellationToken stop)
     {
-        await call.Shell.Out.WriteAsync($"{question} [y/N] ");
+        await call.Shell.Out.WriteAsync(question + " [y/N] ");
         await call.Shell.Out.FlushAsync(stop);
         using var input = new StreamReader(call.Shell.OpenInput());
         return (await input.ReadLineAsync(stop))?.Trim().ToUpperInvariant() is "Y" or "YES";

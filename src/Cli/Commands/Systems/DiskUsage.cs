@@ -41,10 +41,11 @@ internal static class DiskUsage
     {
         var nodes = (await call.Client.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage", stop))
             .OrderBy(n => n.Hostname, StringComparer.Ordinal).ToList();
-        await call.Shell.Out.WriteAsync(ClusterListing.Render(
+        await call.WriteAsync(
+            ClusterListing,
             nodes.SelectMany(
                 n => n.Usage is { } usage ? Rows(usage).Where(r => r.Type != OfContainers).Select(r => r with { Node = n.Hostname }) : []),
-            format));
+            format);
         foreach (var silent in nodes.Where(n => n.Usage is null))
             await call.Shell.Error.WriteLineAsync($"{silent.Hostname}: not known: {silent.Problem}");
         return 0;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -14,7 +15,7 @@ internal sealed record Pruned(string Title, IReadOnlyList<string> Lines, long By
     internal async Task WriteAsync(Invocation call)
     {
         if (Lines.Count > 0)
-            await call.Shell.Out.WriteLineAsync($"{Title}\n{string.Join('\n', Lines)}\n");
+            await call.Shell.Out.WriteLineAsync(string.Concat(Lines.Prepend(Title).Select(line => ControlCharacters.Escape(line) + "\n")));
     }
 }
 

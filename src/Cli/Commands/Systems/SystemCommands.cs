@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -96,11 +97,11 @@ internal static class SystemCommands
         {
             if (call.Get(format) is { Length: > 0 } template)
             {
-                await shell.Out.WriteLineAsync(Template.Parse(template == "json" ? "{{json .}}" : template)
-                    .Render(Typed.Of<InfoReply>(await call.Client.GetJsonAsync("/info", stop))));
+                await shell.Out.Raw.WriteLineAsync(Template.Parse(template == "json" ? "{{json .}}" : template)
+                    .Render(Typed.Of<InfoReply>(await call.Client.GetJsonAsync("/info", stop)), shell.TemplateEscape));
                 return 0;
             }
-            var info = await call.Client.GetAsync<InfoReply>("/info", stop);
+            var info = EscapedJson.Read<InfoReply>(await call.Client.GetJsonAsync("/info", stop));
             await shell.Out.WriteAsync(InfoText.Write(info, call.Client.Address));
             foreach (var warning in info.Warnings)
                 await shell.Error.WriteLineAsync(warning);
@@ -130,9 +131,9 @@ internal static class SystemCommands
             await using var stream = await response.Content.ReadAsStreamAsync(stop);
             await foreach (var line in JsonLines.ReadAsync(stream, stop))
             {
-                await shell.Out.WriteLineAsync(template is null
-                    ? Words(line.Deserialize(ModelJson.Of<EventMessage>()) ?? new EventMessage())
-                    : template.Render(Typed.Of<EventMessage>(line)));
+                await shell.Out.Raw.WriteLineAsync(template is null
+                    ? ControlCharacters.Escape(Words(line.Deserialize(ModelJson.Of<EventMessage>()) ?? new EventMessage()))
+                    : template.Render(Typed.Of<EventMessage>(line), shell.TemplateEscape));
                 await shell.Out.FlushAsync(stop);
             }
             return 0;

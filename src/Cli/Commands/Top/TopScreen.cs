@@ -17,7 +17,7 @@ internal sealed class TopScreen : IAsyncDisposable
         this.shell = shell;
         hasColours = !shell.Environment.ContainsKey("NO_COLOR");
         // xterm: the alternate screen, no cursor, no wrapping of long lines.
-        shell.Out.Write("\e[?1049h\e[?25l\e[?7l\e[2J");
+        shell.Out.Raw.Write("\e[?1049h\e[?25l\e[?7l\e[2J");
     }
 
     /// <summary>Draws the lines that differ from those on the screen.</summary>
@@ -33,13 +33,13 @@ internal sealed class TopScreen : IAsyncDisposable
         }
 
         drawn = painted;
-        await shell.Out.WriteAsync(text);
+        await shell.Out.Raw.WriteAsync(text);
         await shell.Out.FlushAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
-        await shell.Out.WriteAsync("\e[?7h\e[?25h\e[?1049l");
+        await shell.Out.Raw.WriteAsync("\e[?7h\e[?25h\e[?1049l");
         await shell.Out.FlushAsync();
         keys.Dispose();
     }

@@ -14,21 +14,22 @@ internal sealed class Template
     internal static Template Parse(string text) => new(TemplateParser.Parse(text));
 
     /// <exception cref="TemplateException">A field or function does not exist, or an argument has the wrong type.</exception>
-    internal string Render(JsonElement data) => Render((object)data);
+    internal string Render(JsonElement data, Func<string, string>? escape = null) => Render((object)data, escape);
 
     /// <summary>
     /// Renders JSON of a known type. A field that the JSON leaves out is empty, and a field that the type does not have is an error.
     /// </summary>
-    internal string Render(Typed data) => Render((object)data);
+    /// <param name="escape">Applied to each printed value, but not to the template's own text.</param>
+    internal string Render(Typed data, Func<string, string>? escape = null) => Render((object)data, escape);
 
-    private string Render(object data)
+    private string Render(object data, Func<string, string>? escape)
     {
-        var run = new Run(data);
+        var run = new Run(data, escape ?? (static text => text));
         run.Write(parts, data);
         return run.Text.ToString();
     }
 
-    private sealed class Run(object root)
+    private sealed class Run(object root, Func<string, string> escape)
     {
         private readonly List<(string Name, object? Value)> variables = [("$", root)];
 
@@ -47,7 +48,7 @@ internal sealed class Template
                     case OutputPart output:
                         var value = Value(output.Value, dot);
                         if (output.Value.Into is null)
-                            Text.Append(Values.Print(value));
+                            Text.Append(escape(Values.Print(value)));
                         break;
                     case IfPart choice:
                         Write(Values.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot);

@@ -23,6 +23,10 @@ internal static class ContainerSpecValidation
         Hooks(found, spec.Hooks?.PreStop ?? [], Root + ".Hooks.PreStop");
         Kernel(found, spec);
         Templates(found, spec);
+        found.Add(ResolverValidation.Check(Root + ".Hostname", spec.Hostname));
+        found.Add(ResolverValidation.Check(Root + ".Hosts", spec.Hosts.Select(line => line.Replace('\t', ' '))));
+        found.Add(ResolverValidation.Check(Root + ".DNSConfig.Search", spec.DnsConfig?.Search ?? []));
+        found.Add(ResolverValidation.Check(Root + ".DNSConfig.Options", spec.DnsConfig?.Options ?? []));
 
         foreach (var mount in spec.Mounts)
             Mount(found, mount);

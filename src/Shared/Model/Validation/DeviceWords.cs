@@ -54,7 +54,7 @@ public static partial class DeviceWords
     private static bool IsAccess(string text) =>
         text.Length <= AllAccess.Length && text.All(AllAccess.Contains) && text.Distinct().Count() == text.Length;
 
-    [GeneratedRegex(@"^(?<type>[acb]) (?<major>[0-9]+|\*):(?<minor>[0-9]+|\*) (?<access>[rwm]{1,3})$",
+    [GeneratedRegex(@"^(?<type>[acb]) (?<major>[0-9]+|\*):(?<minor>[0-9]+|\*) (?<access>[rwm]{1,3})\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex RulePattern();
 }

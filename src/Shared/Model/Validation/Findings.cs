@@ -9,6 +9,8 @@ internal sealed class Findings
 
     internal void Add(string where, string message) => problems.Add(new(where, message));
 
+    internal void Add(IEnumerable<Problem> found) => problems.AddRange(found);
+
     internal void When(bool wrong, string where, string message)
     {
         if (wrong)

@@ -32,6 +32,7 @@ public static class ServiceSpecValidation
         found.When(
             spec.Networks.Count > 0
                 && spec.TaskTemplate.Networks.Count > 0, "Networks", "set networks in TaskTemplate.Networks or in Networks, not in both");
+        found.Add(ResolverValidation.Check("Networks.Aliases", spec.Networks.SelectMany(n => n.Aliases)));
         return found.Problems;
     }
 
@@ -101,6 +102,7 @@ public static class ServiceSpecValidation
         {
             found.When(network.Target.Length == 0, "TaskTemplate.Networks", "a network attachment needs the network's name or id");
             found.Unsupported(network.DriverOpts.Count > 0, "TaskTemplate.Networks.DriverOpts", "driver options of an attachment");
+            found.Add(ResolverValidation.Check("TaskTemplate.Networks.Aliases", network.Aliases));
         }
     }
 

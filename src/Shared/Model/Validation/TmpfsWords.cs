@@ -39,9 +39,9 @@ public static partial class TmpfsWords
         };
     }
 
-    [GeneratedRegex("^[0-9]+[kKmMgGtTpPeE]?$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^[0-9]+[kKmMgGtTpPeE]?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Size();
 
-    [GeneratedRegex("^[0-9]+%$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^[0-9]+%\z", RegexOptions.CultureInvariant)]
     private static partial Regex Percent();
 }

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 
@@ -128,6 +129,7 @@ internal sealed record EndpointPlan
             problems.Add(
                 new Problem(
                     "NetworkingConfig", $"IPv6 address {settings.IpamConfig.Ipv6Address}: network {network.Name} has no IPv6 subnet"));
+        problems.AddRange(ResolverValidation.Check("NetworkingConfig.Aliases", settings?.Aliases ?? []));
         var address = Address(settings, problems);
         if (address is not null && !network.Subnets.IsEmpty && !network.Subnets.Any(subnet => subnet.Prefix.Contains(address)))
             problems.Add(new Problem("NetworkingConfig", $"address {address} is not in {string.Join(" or ", network.Subnets.Select(subnet => subnet.Prefix))}, the subnet of network {network.Name}"));

@@ -68,7 +68,7 @@ internal static class HostsFile
         foreach (var extra in extraHosts)
         {
             var (name, address) = Split(extra);
-            if (name.Length == 0 || name.Any(char.IsWhiteSpace))
+            if (name.Length == 0 || name.Any(char.IsWhiteSpace) || extra.Any(ControlCharacters.Includes))
                 problems.Add(new Problem("HostConfig.ExtraHosts", $"bad format for add-host: \"{extra}\""));
             else if (address != ContainerSpec.HostGateway && !AddressText.TryRead(address, out _))
                 problems.Add(new Problem("HostConfig.ExtraHosts", $"invalid IP address in add-host: \"{address}\""));

@@ -29,7 +29,7 @@ internal static class LinkPlan
     internal static (string Name, string Alias)? Parse(string text)
     {
         var parts = text.Split(':');
-        if (parts.Length > 2 || parts.Any(p => p.Trim('/').Length == 0 || p.Any(char.IsWhiteSpace)))
+        if (parts.Length > 2 || text.Any(ControlCharacters.Includes) || parts.Any(p => p.Trim('/').Length == 0 || p.Any(char.IsWhiteSpace)))
             return null;
         return (parts[0].TrimStart('/'), parts[^1][(parts[^1].LastIndexOf('/') + 1)..]);
     }

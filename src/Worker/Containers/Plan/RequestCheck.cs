@@ -32,6 +32,10 @@ internal static partial class RequestCheck
         ResourcePlan.Check(host, facts, problems);
         RestartPlan.Check(host.RestartPolicy, host.AutoRemove, problems);
         HostsFile.Check(host.ExtraHosts, problems);
+        problems.AddRange(ResolverValidation.Check("Hostname", config.Hostname));
+        problems.AddRange(ResolverValidation.Check("Domainname", config.Domainname));
+        problems.AddRange(ResolverValidation.Check("HostConfig.DnsSearch", host.DnsSearch));
+        problems.AddRange(ResolverValidation.Check("HostConfig.DnsOptions", host.DnsOptions));
         LogPlan.Check(host.LogConfig, problems);
         SecurityPlan.Of(host, problems);
         NamespaceModes.Check(config, host, facts, problems);
@@ -63,6 +67,6 @@ internal static partial class RequestCheck
     private static bool IsNamespaced(string name, string? networkMode) =>
         SysctlNames.IsNamespaced(name, ownNetwork: networkMode != "host" && NamespaceModes.ContainerOf(networkMode ?? "") is null);
 
-    [GeneratedRegex("^[a-zA-Z0-9][a-zA-Z0-9_.-]+$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^[a-zA-Z0-9][a-zA-Z0-9_.-]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex NamePattern();
 }

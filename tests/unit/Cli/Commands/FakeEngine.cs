@@ -114,8 +114,8 @@ internal static class Run
         using var rawError = new MemoryStream();
         var shell = new Shell
         {
-            Out = output,
-            Error = error,
+            Out = new(output),
+            Error = new(error),
             OpenInput = () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
             RawOut = rawOut,
             RawError = rawError,

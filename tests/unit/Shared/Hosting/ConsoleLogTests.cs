@@ -24,6 +24,18 @@ public sealed class ConsoleLogTests
     }
 
     [Fact]
+    public void Users_text_neither_commands_the_terminal_nor_begins_a_line_of_the_log()
+    {
+        const string text = "a\e[2J\u202e\nb";
+        Assert.Equal(
+            "1970-01-01T00:00:00.000Z INF Api: a\\u001b[2J\\u202e b\n    System.IO.IOException: a\\u001b[2J\\u202e\n    b\n",
+            LogLine.Text(DateTimeOffset.UnixEpoch, LogLevel.Information, "Api", text, new IOException(text)));
+        Assert.EndsWith(
+            "\"msg\":\"a\\u001B[2J\\u202e\\nb\"}\n", LogLine.Json(DateTimeOffset.UnixEpoch, LogLevel.Information, "Api", text, null),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_line_of_the_JSON_log_is_one_object()
     {
         var at = new DateTimeOffset(2026, 12, 23, 20, 0, 1, TimeSpan.FromHours(1));

@@ -21,6 +21,26 @@ public sealed class ServiceSpecValidationTests
     }
 
     [Fact]
+    public void No_name_of_a_service_adds_a_line_to_the_hosts_file_or_to_resolv_conf()
+    {
+        var spec = Scene.Spec("web") with
+        {
+            TaskTemplate = new()
+            {
+                ContainerSpec = new()
+                {
+                    Image = "web", Hostname = "a\nb", Hosts = ["10.0.0.1\tdb", "10.0.0.1 a\nb"],
+                    DnsConfig = new() { Search = ["a\nb"], Options = ["a\nb"] },
+                },
+                Networks = [new() { Target = "back", Aliases = ["a\nb"] }],
+            },
+        };
+        var problems = ServiceSpecValidation.Check(spec);
+        Assert.Equal(["Aliases", "Hostname", "Hosts", "Options", "Search"], problems.Select(p => p.Where.Split('.')[^1]).Order());
+        Assert.All(problems, p => Assert.Contains(@"a\nb' must not contain a line end", p.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Every_problem_is_told_at_once_with_its_path()
     {
         var spec = new ServiceSpec

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
@@ -51,5 +52,5 @@ internal static class ContainerCreation
 
     private static Task PullAsync(Invocation call, ContainerRequest request, CancellationToken stop) =>
         TransferCommands.PullAsync(
-            call, request.Body.Image, allTags: false, request.Platform, request.Quiet ? TextWriter.Null : call.Shell.Error, stop);
+            call, request.Body.Image, allTags: false, request.Platform, request.Quiet ? TerminalWriter.Discard : call.Shell.Error, stop);
 }

@@ -130,7 +130,7 @@ internal static class NodeAddCommand
     /// <summary>Prints a step at once, because the next one may take long.</summary>
     internal static async Task SayAsync(Shell shell, string line)
     {
-        await shell.Out.WriteLineAsync(line);
+        await shell.Out.WriteLineAsync(ControlCharacters.Escape(line));
         await shell.Out.FlushAsync();
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images.Build.Mounts;
 
@@ -114,7 +115,7 @@ internal sealed class StepMounts : IDisposable
         if (await client.SecretAsync(mount.GivenName, stop) is not { } secret)
         {
             if (mount.Required)
-                throw new FormatException($"the step requires the secret {mount.GivenName}, which the build was not given: orch build --secret id={mount.GivenName},src=FILE");
+                throw new FormatException($"the step requires the secret {mount.GivenName}, which the build was not given: orch build --secret id={ShellQuoting.Quote(mount.GivenName)},src=FILE");
             return;
         }
         if (mount.Variable is { } variable)
@@ -130,7 +131,7 @@ internal sealed class StepMounts : IDisposable
         if (await client.AgentAsync(mount.GivenName, scratch, stop) is not { } agent)
         {
             if (mount.Required)
-                throw new FormatException($"the step requires the SSH agent {mount.GivenName}, which the build was not given: orch build --ssh {mount.GivenName}");
+                throw new FormatException($"the step requires the SSH agent {mount.GivenName}, which the build was not given: orch build --ssh {ShellQuoting.Quote(mount.GivenName)}");
             return;
         }
         held.Add(agent);

@@ -19,8 +19,8 @@ public sealed class FlagPartTests
         Assert.Empty(parsed.Errors);
         return new Invocation(parsed, new Shell
         {
-            Out = TextWriter.Null,
-            Error = TextWriter.Null,
+            Out = new(TextWriter.Null),
+            Error = new(TextWriter.Null),
             OpenInput = () => Stream.Null,
             RawOut = Stream.Null,
             RawError = Stream.Null,

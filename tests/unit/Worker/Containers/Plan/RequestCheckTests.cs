@@ -36,6 +36,25 @@ public sealed class RequestCheckTests
     }
 
     [Theory]
+    [InlineData("a\n10.0.0.1")]
+    [InlineData("a\r")]
+    [InlineData("a\0")]
+    [InlineData("a\e")]
+    public void No_name_adds_a_line_to_the_hosts_file_or_to_resolv_conf(string text)
+    {
+        var problems = new List<Problem>();
+        RequestCheck.Check(
+            new ContainerConfig { Cmd = ["sh"], Hostname = text, Domainname = text },
+            new HostConfig { DnsSearch = ["example", text], DnsOptions = [text], ExtraHosts = [$"{text}:10.0.0.2"] },
+            FakeHost.Facts, problems);
+        Assert.Equal(
+            ["HostConfig.ExtraHosts", "Hostname", "Domainname", "HostConfig.DnsSearch", "HostConfig.DnsOptions"],
+            problems.Select(p => p.Where));
+        Assert.Null(LinkPlan.Parse($"db:{text}"));
+        Assert.Throws<InvalidContainerException>(() => RequestCheck.CheckName("web\n"));
+    }
+
+    [Theory]
     [InlineData("8000-8002", 8000, 8002, 0)]
     [InlineData("8000", 8000, 0, 0)]
     [InlineData("", 0, 0, 0)]
