@@ -1,40 +1,47 @@
 namespace Orchestrator.Dashboard;
 
-/// <summary>
-/// The calls of the Engine API that the pages make, as <c>METHOD /path</c>. The dashboard passes on no others. In particular, it passes
-/// on none that shows the swarm's join tokens or its unlock key.
-/// </summary>
+/// <summary>The dashboard's allow-lists, as <c>METHOD /path</c>. No call in them shows the swarm's join tokens or its unlock key.</summary>
 internal static class AllowedCalls
 {
-    /// <summary>They change nothing, so that <c>--read-only</c> allows them too.</summary>
-    internal static readonly string[] Reading =
+    /// <summary>
+    /// The calls that <c>--read-only</c> allows; it refuses all others. The method is not enough to decide that: a GET may open a terminal
+    /// or download a task's secrets, and the preview of a stack uses the operator's registry logins and tells whether a guessed secret is
+    /// right.
+    /// </summary>
+    internal static readonly string[] ReadOnly =
     [
-        "GET /version", "GET /info", "GET /events", "GET /system/df",
-        "GET /orch/watch", "GET /orch/health", "GET /orch/audit", "GET /orch/storage", "GET /orch/stacks", "GET /orch/stacks/{name}",
-        "GET /services", "GET /services/{id}", "GET /services/{id}/logs",
-        "GET /tasks", "GET /tasks/{id}", "GET /tasks/{id}/logs",
-        "GET /nodes", "GET /nodes/{id}",
-        "GET /containers/json", "GET /containers/{id}/json", "GET /containers/{id}/logs", "GET /containers/{id}/stats",
-        "GET /containers/{id}/top",
-        "GET /orch/containers/{id}/files",
-        "GET /networks", "GET /networks/{id}",
-        "GET /images/json", "GET /images/{name*}/json", "GET /images/{name*}/history",
-        "GET /volumes", "GET /volumes/{name}",
-        "GET /secrets", "GET /secrets/{id}", "GET /configs", "GET /configs/{id}",
+        "GET /api/version", "GET /api/info", "GET /api/events", "GET /api/system/df",
+        "GET /api/orch/watch", "GET /api/orch/health", "GET /api/orch/audit", "GET /api/orch/storage",
+        "GET /api/orch/stacks", "GET /api/orch/stacks/{name}",
+        "GET /api/services", "GET /api/services/{id}", "GET /api/services/{id}/logs",
+        "GET /api/tasks", "GET /api/tasks/{id}", "GET /api/tasks/{id}/logs",
+        "GET /api/nodes", "GET /api/nodes/{id}",
+        "GET /api/containers/json", "GET /api/containers/{id}/json", "GET /api/containers/{id}/logs", "GET /api/containers/{id}/stats",
+        "GET /api/networks", "GET /api/networks/{id}",
+        "GET /api/images/json",
+        "GET /api/volumes", "GET /api/volumes/{name}",
+        "GET /api/secrets", "GET /api/secrets/{id}", "GET /api/configs", "GET /api/configs/{id}",
+        "GET /own/session", "GET /own/troubles", "GET /own/stacks/{name}/file",
     ];
 
-    /// <summary>They change something, or let the user run a program.</summary>
-    internal static readonly string[] Changing =
+    /// <summary>The other calls of the Engine API that the pages make.</summary>
+    private static readonly string[] FullAccess =
     [
-        "POST /services/{id}/update", "DELETE /services/{id}",
-        "POST /nodes/{id}/update",
-        "POST /containers/{id}/start", "POST /containers/{id}/stop", "POST /containers/{id}/restart", "POST /containers/{id}/kill",
-        "DELETE /containers/{id}",
-        "POST /containers/{id}/exec", "POST /exec/{id}/resize",
-        "PUT /orch/stacks/{name}", "DELETE /orch/stacks/{name}",
-        "POST /networks/create", "DELETE /networks/{id}",
-        "DELETE /images/{name*}", "DELETE /volumes/{name}", "DELETE /secrets/{id}", "DELETE /configs/{id}",
-        "POST /secrets/create", "POST /configs/create",
-        "POST /containers/prune", "POST /images/prune", "POST /volumes/prune", "POST /networks/prune",
+        "GET /api/containers/{id}/top", "GET /api/orch/containers/{id}/files",
+        "GET /api/images/{name*}/json", "GET /api/images/{name*}/history",
+        "POST /api/services/{id}/update", "DELETE /api/services/{id}",
+        "POST /api/nodes/{id}/update",
+        "POST /api/containers/{id}/start", "POST /api/containers/{id}/stop", "POST /api/containers/{id}/restart",
+        "POST /api/containers/{id}/kill", "DELETE /api/containers/{id}",
+        "POST /api/containers/{id}/exec", "POST /api/exec/{id}/resize",
+        "PUT /api/orch/stacks/{name}", "DELETE /api/orch/stacks/{name}",
+        "POST /api/networks/create", "DELETE /api/networks/{id}",
+        "DELETE /api/images/{name*}", "DELETE /api/volumes/{name}", "DELETE /api/secrets/{id}", "DELETE /api/configs/{id}",
+        "POST /api/secrets/create", "POST /api/configs/create",
+        "POST /api/containers/prune", "POST /api/images/prune", "POST /api/volumes/prune", "POST /api/networks/prune",
     ];
+
+    /// <summary>The calls that are passed on to the daemon. No others are.</summary>
+    internal static IEnumerable<string> OfDaemon =>
+        ReadOnly.Concat(FullAccess).Where(call => call.Contains(" /api/", StringComparison.Ordinal));
 }

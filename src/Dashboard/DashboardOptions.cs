@@ -9,7 +9,7 @@ public sealed record DashboardOptions
     /// <summary>Port 0: any free port.</summary>
     public IPEndPoint Listen { get; init; } = new(IPAddress.Loopback, 0);
 
-    /// <summary>Refuses every call that changes something.</summary>
+    /// <summary>Refuses every call that changes something or reads the files of a container.</summary>
     public bool ReadOnly { get; init; }
 
     /// <summary>The server's certificate with its key; null: plain HTTP, which only loopback may have.</summary>

@@ -17,25 +17,22 @@ public sealed class DashboardRoutes
     internal DashboardRoutes(ApiRouter router, DashboardOptions options, Admission admission, TimeProvider time) =>
         (this.router, this.options, this.admission, this.time) = (router, options, admission, time);
 
-    /// <summary>Maps a call that changes nothing, as <c>METHOD /path</c>.</summary>
-    public void Reading(string call, ApiHandler handler) => Open(call, request =>
+    /// <summary>Maps <c>METHOD /path</c>. A read-only dashboard refuses it, unless <see cref="AllowedCalls.ReadOnly"/> has it.</summary>
+    public void Map(string call, ApiHandler handler) => Open(call, request =>
     {
         Demand(request.Http);
-        return handler(request);
+        return !options.ReadOnly || AllowedCalls.ReadOnly.Contains(call, StringComparer.Ordinal)
+            ? handler(request)
+            : throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing and shows no files");
     });
 
     /// <summary>Maps a call whose answer goes on: lines of JSON over a WebSocket.</summary>
     /// <param name="tell">Writes the lines, until the browser leaves. If it ends before, the page calls again.</param>
-    public void Following(string call, Func<PipeWriter, CancellationToken, Task> tell) => Reading(call, async request =>
+    public void Following(string call, Func<PipeWriter, CancellationToken, Task> tell) => Map(call, async request =>
     {
         await using var browser = await WebSocketClient.TakeAsync(request, time);
         await BrowserSocket.TellAsync(browser.Connection, "application/json"u8.ToArray(), tell);
     });
-
-    /// <summary>Maps a call that changes something, which a read-only dashboard refuses.</summary>
-    public void Changing(string call, ApiHandler handler) => Reading(call, options.ReadOnly
-        ? _ => throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing")
-        : handler);
 
     /// <summary>Maps a call for everybody: it shows nothing of the cluster.</summary>
     internal void Open(string call, ApiHandler handler)

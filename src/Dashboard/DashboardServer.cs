@@ -13,8 +13,6 @@ namespace Orchestrator.Dashboard;
 /// <summary>Serves the dashboard's pages to browsers, and passes their calls on to the daemon.</summary>
 public sealed class DashboardServer : IAsyncDisposable
 {
-    private const string Api = "/api";
-
     /// <summary>What is longer cannot be right, and everybody may send it.</summary>
     private const int LongestPassword = 1024;
 
@@ -73,13 +71,11 @@ public sealed class DashboardServer : IAsyncDisposable
 
     private void Map(DashboardRoutes routes, ApiRouter router, Action<DashboardRoutes, ApiRouter> more)
     {
-        var passage = new Passage(daemon, Api, time);
-        foreach (var call in AllowedCalls.Reading)
-            routes.Reading(call.Replace(" /", $" {Api}/", StringComparison.Ordinal), passage.PassAsync);
-        foreach (var call in AllowedCalls.Changing)
-            routes.Changing(call.Replace(" /", $" {Api}/", StringComparison.Ordinal), passage.PassAsync);
-        routes.Changing("GET /terminal/{exec}", new TerminalCall(daemon, time).ServeAsync);
-        routes.Reading("GET /own/session", SessionAsync);
+        var passage = new Passage(daemon, time);
+        foreach (var call in AllowedCalls.OfDaemon)
+            routes.Map(call, passage.PassAsync);
+        routes.Map("GET /terminal/{exec}", new TerminalCall(daemon, time).ServeAsync);
+        routes.Map("GET /own/session", SessionAsync);
         more(routes, router);
         routes.Open("GET /web/{file*}", request => PageFiles.SendAsync(request.Http, request.Argument("file")));
         routes.Open("POST /login", LogInAsync);

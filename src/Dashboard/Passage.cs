@@ -7,8 +7,7 @@ using Orchestrator.Shared.Http;
 namespace Orchestrator.Dashboard;
 
 /// <summary>Passes the pages' calls on to the daemon, and its answers back as they arrive.</summary>
-/// <param name="prefix">The pages' part of the path, which the daemon does not know.</param>
-internal sealed class Passage(DaemonDoor daemon, string prefix, TimeProvider time)
+internal sealed class Passage(DaemonDoor daemon, TimeProvider time)
 {
     private const int PieceSize = 64 << 10;
 
@@ -45,9 +44,10 @@ internal sealed class Passage(DaemonDoor daemon, string prefix, TimeProvider tim
     }
 
     /// <summary>The path is checked against the allowed calls, then escaped again for the daemon. So both read the same path.</summary>
-    private string Target(HttpRequest request)
+    private static string Target(HttpRequest request)
     {
-        var segments = request.Path.Value![prefix.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries)
+        var segments = request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries)
+            .SkipWhile(segment => segment != "api").Skip(1) // the router accepts a version before it
             .Select(segment => Uri.EscapeDataString(segment.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)));
         return $"/{string.Join('/', segments)}{request.QueryString}";
     }

@@ -16,11 +16,13 @@ public sealed partial class DashboardTests : IAsyncLifetime
     private Process? command;
     private Uri address = null!;
 
-    public async ValueTask InitializeAsync()
+    public async ValueTask InitializeAsync() => host = await CliHost.StartAsync();
+
+    /// <summary>Starts the dashboard and enters it.</summary>
+    private async Task EnterAsync(params string[] flags)
     {
-        host = await CliHost.StartAsync();
         command = Process.Start(
-            new ProcessStartInfo(OrchBinary.Path, ["-H", $"unix://{host.Socket}", "dashboard"])
+            new ProcessStartInfo(OrchBinary.Path, ["-H", $"unix://{host.Socket}", "dashboard", .. flags])
             {
                 RedirectStandardOutput = true, UseShellExecute = false, RedirectStandardInput = true,
             })!;
@@ -47,6 +49,7 @@ public sealed partial class DashboardTests : IAsyncLifetime
     [Fact]
     public async Task A_browser_has_a_terminal_and_the_files_of_a_container()
     {
+        await EnterAsync();
         (await host.OrchAsync("run", "-d", "--name", "box", "busybox", "sleep", "1000")).Succeeded();
 
         using var uploaded = await browser.PutAsync(
@@ -68,6 +71,54 @@ public sealed partial class DashboardTests : IAsyncLifetime
         left.Abort(); // as a browser whose page is closed
         await Shell.EventuallyAsync(
             "the end of the shell and its program", () => host.OrchAsync("top", "box"), r => r.Output.Split('\n').Length == 3);
+    }
+
+    [Fact]
+    public async Task A_read_only_dashboard_gives_no_secret_token_key_or_login()
+    {
+        const string secret = "the-bytes-of-the-secret", password = "the-password-of-the-registry";
+        await EnterAsync("--read-only");
+        Directory.CreateDirectory(Path.Combine(host.Root, "config"));
+        await CliHost.WriteAsync(host, "secret", secret);
+        await CliHost.WriteAsync(
+            host, "config/config.json", $$"""{"auths": {"docker.io": {"username": "ann", "password": "{{password}}"} } }""");
+        var file = await CliHost.WriteAsync(host, "s.yml",
+            "services: {web: {image: busybox, command: sleep 1000, secrets: [word]}}\nsecrets: {word: {file: ./secret}}\n");
+        await OrchAsync(
+            "--config", Path.Combine(host.Root, "config"), "stack", "deploy", "-q", "--resolve-image", "never", "--with-registry-auth",
+            "-c", file, "s");
+        await OrchAsync("swarm", "update", "--autolock");
+        string[] hidden =
+        [
+            secret, Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)), password, "PRIVATE KEY",
+            await OrchAsync("swarm", "unlock-key", "-q"), await OrchAsync("swarm", "join-token", "-q", "worker"),
+            await OrchAsync("swarm", "join-token", "-q", "manager"), await OrchAsync("registry", "token", "create", "ci"),
+        ];
+        var container = await OrchAsync("ps", "-q");
+
+        string[] allowed =
+        [
+            "api/info", "api/system/df", "api/orch/audit", "api/orch/health", "api/orch/storage",
+            "api/orch/stacks/s", "own/stacks/s/file", "api/services", "api/services/s_web?insertDefaults=1", "api/tasks", "api/nodes",
+            "api/secrets", "api/secrets/s_word", "api/containers/json", $"api/containers/{container}/json",
+            $"api/events?since=1&until={TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1}",
+        ];
+        foreach (var path in allowed)
+        {
+            var text = await browser.GetStringAsync(At(path), CancellationToken.None);
+            Assert.All(hidden, one => Assert.DoesNotContain(one, text, StringComparison.Ordinal));
+        }
+
+        foreach (var path in (string[])["own/containers/s_web.1/file?path=/run/secrets/word", $"own/containers/{container}/file?path=/run"])
+        {
+            using var download = await browser.GetAsync(At(path), CancellationToken.None);
+            Assert.Equal(403, (int)download.StatusCode);
+        }
+
+        using var preview = await browser.PostAsync(At("own/stacks/s/preview"), new StringContent("services: {}"), CancellationToken.None);
+        Assert.Equal(403, (int)preview.StatusCode);
+
+        async Task<string> OrchAsync(params string[] arguments) => (await host.OrchAsync(arguments)).Succeeded().Output.Trim();
     }
 
     /// <summary>Opens a terminal in the container and types.</summary>

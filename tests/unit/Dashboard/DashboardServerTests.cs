@@ -120,6 +120,49 @@ public sealed class DashboardServerTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("own/lines", 403)] // a GET that is in no list
+    [InlineData("v1.50/own/lines", 403)]
+    [InlineData("own//lines/", 403)]
+    [InlineData("api/orch/containers/web/files?path=/run/secrets", 403)]
+    [InlineData("v1.41/api/orch/containers/web/files?path=/run/secrets", 403)]
+    [InlineData("api/containers/web/top", 403)]
+    [InlineData("api/images/web/history", 403)]
+    [InlineData("api/containers/web/archive?path=/run/secrets", 404)]
+    [InlineData("api/v1.50/containers/web/archive?path=/run/secrets", 404)]
+    [InlineData("api/containers/web/export", 404)]
+    [InlineData("api/containers/web/attach/ws?stream=1", 404)]
+    [InlineData("api/images/get?names=web", 404)]
+    [InlineData("api/images/web/get", 404)]
+    [InlineData("api/swarm", 404)]
+    [InlineData("api/swarm/unlockkey", 404)]
+    [InlineData("api/orch/registry/tokens", 404)]
+    public async Task A_read_only_dashboard_refuses_every_GET_that_is_not_in_its_list(string path, int status)
+    {
+        await server.DisposeAsync();
+        server = await StartAsync(new DashboardOptions { ReadOnly = true });
+        await EnterAsync();
+
+        using var response = await browser.GetAsync(server.Address + path);
+
+        Assert.Equal(status, (int)response.StatusCode);
+        Assert.Empty(calls);
+    }
+
+    [Theory]
+    [InlineData("v1.50/api/services", "/services")]
+    [InlineData("/api//services/", "/services")]
+    [InlineData("api/containers/web%2Farchive%3Fpath=%2Fa%23/json", "/containers/web%2Farchive%3Fpath%3D%2Fa%23/json")]
+    [InlineData("api/services/%252e%252e", "/services/%252e%252e")]
+    public async Task The_daemon_gets_the_route_that_was_allowed_however_the_path_is_spelled(string path, string sent)
+    {
+        await EnterAsync();
+
+        (await browser.GetAsync(server.Address + path)).Dispose();
+
+        Assert.Equal([$"GET {sent} "], calls);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("services/web")]
     [InlineData("web/main.js")]

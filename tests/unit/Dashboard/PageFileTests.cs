@@ -32,6 +32,22 @@ public sealed partial class PageFileTests
         from Match found in Forbidden().Matches(File.ReadAllText(file))
         select $"{Path.GetRelativePath(Folder, file)}: {found.Value}"));
 
+    [Fact]
+    public void Every_value_in_a_command_is_quoted()
+    {
+        var commands = Files.SelectMany(file => Command().Matches(File.ReadAllText(file))).Select(found => found.Value).ToList();
+
+        Assert.Contains(commands, command => command.Contains("nslookup", StringComparison.Ordinal));
+        Assert.DoesNotContain(commands, Unquoted().IsMatch);
+    }
+
+    [GeneratedRegex("`orch [^`]*`", RegexOptions.CultureInvariant)]
+    private static partial Regex Command();
+
+    /// <summary>A placeholder that neither quotes its value nor chooses between two literals.</summary>
+    [GeneratedRegex(@"\$\{(?!quote\(|[\w.]+ \? '[^']*' : '[^']*'\})", RegexOptions.CultureInvariant)]
+    private static partial Regex Unquoted();
+
     [GeneratedRegex(@"innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(|new Function|<style|<script(?![^>]*\bsrc=)| style=""",
         RegexOptions.CultureInvariant)]
     private static partial Regex Forbidden();

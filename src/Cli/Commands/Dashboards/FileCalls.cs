@@ -16,8 +16,8 @@ internal sealed class FileCalls(EngineClient client, TimeProvider time)
 {
     internal void Map(DashboardRoutes routes)
     {
-        routes.Reading("GET /own/containers/{id}/file", DownloadAsync);
-        routes.Changing("PUT /own/containers/{id}/file", UploadAsync);
+        routes.Map("GET /own/containers/{id}/file", DownloadAsync);
+        routes.Map("PUT /own/containers/{id}/file", UploadAsync);
     }
 
     /// <summary>A file as it is, and a directory as a tar archive.</summary>

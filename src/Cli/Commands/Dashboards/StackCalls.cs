@@ -21,10 +21,10 @@ internal sealed class StackCalls(Invocation call)
 
     internal void Map(DashboardRoutes routes)
     {
-        routes.Reading("GET /own/stacks/{name}/file", SendFileAsync);
-        routes.Reading("POST /own/stacks/{name}/preview", async request =>
+        routes.Map("GET /own/stacks/{name}/file", SendFileAsync);
+        routes.Map("POST /own/stacks/{name}/preview", async request =>
             await request.ReplyAsync(await AskAsync<StackPreview>(request, HttpMethod.Post, "/preview")));
-        routes.Changing("PUT /own/stacks/{name}", async request =>
+        routes.Map("PUT /own/stacks/{name}", async request =>
             await request.ReplyAsync(await AskAsync<StackReply>(request, HttpMethod.Put, "")));
     }
 

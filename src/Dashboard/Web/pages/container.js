@@ -2,10 +2,10 @@
 import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
 import { time } from '../lib/words.js';
 import { go } from '../main.js';
-import { quote } from '../parts/command.js';
 import { inside } from '../parts/container.js';
 import { act, ask } from '../parts/dialog.js';
 

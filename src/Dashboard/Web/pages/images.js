@@ -1,10 +1,10 @@
 // The images of all nodes: where they are, what they take, who uses them, and what may go.
 import { post, remove } from '../lib/api.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { usersOfImage } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { count, short, size, time } from '../lib/words.js';
-import { quote } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { counted, rooms, stored, usedBy } from '../parts/storage.js';
 import { table } from '../parts/table.js';

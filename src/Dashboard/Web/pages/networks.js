@@ -4,10 +4,11 @@ import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
 import { between, namesOn, networksOf, published, servicesOn } from '../lib/reach.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { isRunning, slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
-import { command, quote } from '../parts/command.js';
+import { command } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { table } from '../parts/table.js';
 import { tiles } from '../parts/tile.js';
@@ -62,7 +63,7 @@ function reach(view, page) {
             { name: 'Through', show: ({ service, shared }) => shared.length > 0 ? shared.map(network => network.Name).join(', ') : h('span.soft', networksOf(service).length > 0 ? 'they share no network' : 'it is on no network') },
         ], { key: ({ service }) => service.ID, label: `What ${from.Spec.Name} reaches`, empty: '' }),
         h('p.soft.hint', near ? 'Any port works on which the program listens: nothing has to be published for that.' : 'To connect two services, put both on one network:'),
-        near ? task && command(`orch exec ${task.ID.slice(0, 12)} nslookup ${namesOn(near.service, near.shared[0].Id)[0]}`) : command(`orch service update --network-add NETWORK ${quote(from.Spec.Name)}`),
+        near ? task && command(`orch exec ${quote(task.ID.slice(0, 12))} nslookup ${quote(namesOn(near.service, near.shared[0].Id)[0])}`) : command(`orch service update --network-add NETWORK ${quote(from.Spec.Name)}`),
     ];
 }
 

@@ -2,10 +2,10 @@
 import { get, post } from '../lib/api.js';
 import { live } from '../lib/live.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { nodeName, slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count, size, time } from '../lib/words.js';
-import { quote } from '../parts/command.js';
 import { act, ask } from '../parts/dialog.js';
 import { facts } from '../parts/facts.js';
 import { legend, tiles } from '../parts/tile.js';

@@ -3,10 +3,10 @@ import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { stackOf } from '../lib/stacks.js';
 import { h } from '../lib/view.js';
 import { count, size, time } from '../lib/words.js';
-import { quote } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { table } from '../parts/table.js';
 import { users } from '../parts/users.js';
@@ -68,12 +68,12 @@ const create = (kind, path) => ask({
             ? h('input', { name: 'data', type: 'password', required: true, autocomplete: 'off' })
             : h('textarea', { name: 'data', rows: 8, spellcheck: 'false' })),
     ],
-    same: ({ title: name = '' }) => `orch ${kind.noun} create ${quote(name || 'NAME')} FILE`, done: ({ title: name }) => `The ${kind.noun} ${name} is created`,
+    same: ({ title: name = '' }) => `orch ${quote(kind.noun)} create ${quote(name || 'NAME')} FILE`, done: ({ title: name }) => `The ${kind.noun} ${name} is created`,
     run: ({ title: name, data }) => post(`${path}/create`, { Name: name, Data: inBase64(data.replaceAll('\r\n', '\n')) }),
 });
 
 const removeOne = (kind, one, path) => ask({
     title: `Remove the ${kind.noun} ${one.Spec.Name}?`, text: kind.noun === 'secret' ? 'Its data is lost for good: nobody can read it before.' : 'No service uses it.',
-    name: one.Spec.Name, action: 'Remove', same: `orch ${kind.noun} rm ${quote(one.Spec.Name)}`, done: `The ${kind.noun} ${one.Spec.Name} is removed`,
+    name: one.Spec.Name, action: 'Remove', same: `orch ${quote(kind.noun)} rm ${quote(one.Spec.Name)}`, done: `The ${kind.noun} ${one.Spec.Name} is removed`,
     run: () => remove(`${path}/${one.ID}`),
 });

@@ -2,11 +2,11 @@
 import { get, post, remove } from '../lib/api.js';
 import { live } from '../lib/live.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { hasEnded, hasFailed, isRunning, nodeName, slotsOf, taskName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count, image, size, span, time } from '../lib/words.js';
 import { go } from '../main.js';
-import { quote } from '../parts/command.js';
 import { act, ask } from '../parts/dialog.js';
 import { facts } from '../parts/facts.js';
 import { log } from '../parts/log.js';
@@ -167,7 +167,7 @@ function scale(service) {
     ask({
         title: `Scale ${name}`, action: 'Scale',
         fields: () => h('label', 'Replicas', h('input', { name: 'replicas', type: 'number', min: 0, max: 100_000, required: true, defaultValue: now, autofocus: true })),
-        same: ({ replicas = now }) => `orch service scale ${quote(name)}=${replicas}`,
+        same: ({ replicas = now }) => `orch service scale ${quote(name)}=${quote(replicas)}`,
         run: ({ replicas }) => update(service, spec => spec.Mode.Replicated.Replicas = Number(replicas)),
         done: ({ replicas }) => `${name} gets ${count(Number(replicas), 'replica')}`,
     });

@@ -4,6 +4,7 @@ import { changes } from '../lib/changes.js';
 import { live } from '../lib/live.js';
 import { problems } from '../lib/problems.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { runningOf, shortName, stacks } from '../lib/stacks.js';
 import { slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
@@ -45,7 +46,7 @@ export async function open(view) {
     const drawn = () => {
         const services = stacks().get(file.name) ?? [];
         if (!isNew && services.length === 0 && file.problem?.status === 404)
-            return [h('h1', file.name), h('p', 'There is no such stack. It may have been removed.'), h('p', h('a', { href: '/deploy' }, 'Deploy a new stack'))];
+            return [h('h1', file.name), h('p', 'There is no such stack. It may have been removed.'), !session.readOnly && h('p', h('a', { href: '/deploy' }, 'Deploy a new stack'))];
         return [
             isNew ? h('header.head', h('div', h('h1', 'A new stack'), h('p', 'Write or paste a Compose file. Nothing happens before you deploy it.'))) : head(file.name, services),
             !isNew && state(file.name, services),
@@ -85,6 +86,8 @@ const state = (name, services) => services.length > 0 && h('section', { 'aria-la
 function fileOf(view, file, isNew) {
     if (file.began === null)
         return file.problem ? h('p.problem', { role: 'alert' }, file.problem.message) : h('p.empty', 'Asking the manager…');
+    if (session.readOnly)
+        return isNew ? h('p.empty', 'This dashboard is read only, so it deploys nothing.') : h('pre.content', { tabindex: 0 }, file.began);
     const places = placesOf(file.problem);
     const check = () => act(view, file, async () => file.preview = await request(view, file, 'POST', '/preview').catch(unforeseen));
     return h('form.deploy', {
@@ -160,7 +163,7 @@ function previewOf(view, file, isNew) {
     const { Changes: all = [], Warnings: warnings = [], Before: before, After: after, isUnknown } = file.preview;
     const changing = all.filter(change => change.Action !== 'unchanged');
     const gone = all.filter(change => change.Action === 'removed');
-    const same = `orch stack deploy -c stack.yml --resolve-image changed${file.prune ? ' --prune' : ''}${file.auth ? ' --with-registry-auth' : ''} ${file.name}`;
+    const same = `orch stack deploy -c stack.yml --resolve-image changed${file.prune ? ' --prune' : ''}${file.auth ? ' --with-registry-auth' : ''} ${quote(file.name)}`;
     const told = `${file.name} is deployed. Its services show how it goes on.`;
     const deploy = async () => {
         await request(view, file, 'PUT', '');
@@ -173,7 +176,7 @@ function previewOf(view, file, isNew) {
         h('ul.plain', changing.map(change => h('li', { key: change.Name }, h('span.tag', { class: { created: 'runs', removed: 'fails' }[change.Action] ?? 'starts' }, change.Action), ` ${change.Kind} `, h('b', change.Name),
             change.Action === 'updated' && fieldsOf(changes(find(before, change), find(after, change)))))),
         warnings.map(text => h('p', text)),
-        (isUnknown || changing.length > 0) && !session.readOnly && [
+        (isUnknown || changing.length > 0) && [
             command(same),
             h('div.actions', h('button.main', { type: 'button', disabled: file.isBusy, onclick: () => gone.length === 0 ? act(view, file, () => deploy().then(() => done(told, same))) : ask({
                 title: `Deploy ${file.name} and remove ${count(gone.length, 'thing')}?`, text: `This removes ${gone.map(change => `${change.Kind} ${change.Name}`).join(', ')}.`,
@@ -189,7 +192,7 @@ const fieldsOf = found => found.length > 0 && h('dl.changes', found.map(({ field
 
 const removeStack = (name, services) => ask({
     title: `Remove ${name}?`, text: `This stops and removes ${count(services.length, 'service')}, and the networks, secrets and configs of the stack. Volumes stay.`,
-    name, action: 'Remove', same: `orch stack rm ${name}`, done: `${name} is removed`,
+    name, action: 'Remove', same: `orch stack rm ${quote(name)}`, done: `${name} is removed`,
     run: async () => {
         await remove(`/orch/stacks/${encodeURIComponent(name)}`);
         go('/stacks');

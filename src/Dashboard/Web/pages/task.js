@@ -2,6 +2,7 @@
 import { get, post } from '../lib/api.js';
 import { live } from '../lib/live.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { hasEnded, hasFailed, nodeName, taskName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { image, short, time } from '../lib/words.js';
@@ -48,6 +49,6 @@ export async function open(view) {
 
 const replace = task => ask({
     title: `Replace ${taskName(task)}?`, text: 'Its program is killed, and the service starts another task for it.', action: 'Replace',
-    same: `orch kill ${short(task.ID)}`, done: `${taskName(task)} was stopped`,
+    same: `orch kill ${quote(short(task.ID))}`, done: `${taskName(task)} was stopped`,
     run: () => post(`/containers/${task.ID}/kill`),
 });

@@ -1,11 +1,11 @@
 // The volumes of all nodes: what they hold, who uses them, and what may go.
 import { post, remove } from '../lib/api.js';
 import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { stackOf } from '../lib/stacks.js';
 import { usersOfVolume } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { count, size, time } from '../lib/words.js';
-import { quote } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { counted, rooms, stored, usedBy } from '../parts/storage.js';
 import { table } from '../parts/table.js';

@@ -1,9 +1,6 @@
 // The command that does the same, to copy.
 import { h } from '../lib/view.js';
 
-/** Quotes an argument for a shell, if it needs quotes. */
-export const quote = text => /^[\w@%+=:,./-]+$/.test(text) ? text : `'${String(text).replaceAll("'", "'\\''")}'`;
-
 /** Shows a command with a button that copies it. */
 export const command = text => h('div.command', { key: `command ${text}` },
     h('code', text),

@@ -19,7 +19,7 @@ export function inside(view, id, logPath = `/containers/${id}/logs`) {
         const parts = [
             ['log', 'Log', () => log(logPath, { isOver: () => !isRunning })],
             isRunning && !session.readOnly && ['terminal', 'Terminal', () => terminal(id)],
-            hasContainer && ['files', 'Files', () => files(view, id)],
+            hasContainer && !session.readOnly && ['files', 'Files', () => files(view, id)],
         ].filter(Boolean);
         const open = parts.find(([name]) => name === view.query.get('show')) ?? parts[0];
         return [

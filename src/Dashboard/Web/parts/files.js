@@ -1,9 +1,8 @@
 // The files of a container: browse, download, upload.
 import { get, open } from '../lib/api.js';
-import { session } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
 import { size, time } from '../lib/words.js';
-import { quote } from './command.js';
 import { done, refused } from './message.js';
 import { table } from './table.js';
 
@@ -33,7 +32,7 @@ export function files(view, container) {
             upload(view, container, path, [...event.dataTransfer.files], state);
         },
     },
-        h('div.bar', crumbs(path, address), !session.readOnly && h('label.button', 'Upload files', h('input', {
+        h('div.bar', crumbs(path, address), h('label.button', 'Upload files', h('input', {
             type: 'file', multiple: true, class: 'unseen', onchange: event => upload(view, container, path, [...event.target.files], state),
         }))),
         state.problem && h('p.problem', { role: 'alert' }, state.problem),
@@ -73,7 +72,7 @@ async function upload(view, container, path, chosen, state) {
         const to = `${path.replace(/\/$/, '')}/${file.name}`;
         try {
             await open('PUT', `/own/containers/${container}/file`, { body: file, query: { path: to } });
-            done(`${file.name} was uploaded to ${path}`, `orch cp ${quote(file.name)} ${container.slice(0, 12)}:${quote(path)}`);
+            done(`${file.name} was uploaded to ${path}`, `orch cp ${quote(file.name)} ${quote(container.slice(0, 12))}:${quote(path)}`);
         } catch (failure) {
             refused(failure);
         }

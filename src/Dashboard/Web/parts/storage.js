@@ -1,10 +1,11 @@
 // What the pages of images and volumes share: the other nodes, and how to free room on each node.
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
+import { quote } from '../lib/shell.js';
 import { readOtherNodes, readStorage } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { count, size } from '../lib/words.js';
-import { command, quote } from './command.js';
+import { command } from './command.js';
 import { table } from './table.js';
 import { containerUsers } from './users.js';
 
@@ -52,6 +53,6 @@ export function rooms({ here, others, problem }, kind, listOf, isUnused, sizeOf)
             { name: `${kind[0].toUpperCase()}${kind.slice(1)}s`, class: 'end', by: node => listOf(node).length, show: node => node.problem ? h('span.soft', 'unknown') : listOf(node).length },
             { name: 'Unused', class: 'end', by: node => sum(listOf(node).filter(isUnused)), show: node => !node.problem && size(sum(listOf(node).filter(isUnused))) },
             { name: 'To remove', class: 'wide', show: node => node.problem ? h('span.soft', node.problem) : listOf(node).some(isUnused)
-                ? command(`orch ${node === here ? '' : `-H ssh://${quote(node.node)} `}${kind} prune --all`) : h('span.soft', 'nothing is unused') },
+                ? command(node === here ? `orch ${quote(kind)} prune --all` : `orch -H ssh://${quote(node.node)} ${quote(kind)} prune --all`) : h('span.soft', 'nothing is unused') },
         ], { key: node => node.id, label: `${kind}s by node`, empty: '' }));
 }

@@ -53,6 +53,25 @@ step('a new stack is shown before it is deployed, and its tasks start', async ()
     await page.getByRole('heading', { level: 1, name: 'shop' }).waitFor();
     await page.getByText('2 services · 2 of 2 tasks run').waitFor();
 });
+step('a read-only dashboard offers nothing that it refuses', async () => {
+    const limited = await dashboard(socket, '--read-only');
+    try {
+        const other = await open(browser, limited.address);
+        other.setDefaultTimeout(60_000);
+        await other.goto(new URL('/stacks/shop', limited.address).href);
+        await other.locator('pre', { hasText: 'MODE: fast' }).waitFor();
+        assert.equal(await other.getByRole('button', { name: /Show what would change|Remove/ }).count(), 0);
+        const [task] = await other.evaluate(async () => (await fetch('/api/tasks')).json());
+        await other.goto(new URL(`/tasks/${task.ID}?show=files`, limited.address).href);
+        await other.getByText('read only', { exact: true }).waitFor();
+        await other.getByRole('tab', { name: 'Log' }).waitFor();
+        assert.deepEqual(await other.getByRole('tab').allTextContents(), ['Log']);
+        assert.deepEqual(other.faults, []);
+        await other.close();
+    } finally {
+        limited.end();
+    }
+});
 step('the file of a stack that runs changes nothing, and a change of it is told', async () => {
     await text.waitFor();
     await foresee();
