@@ -85,7 +85,8 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
     }
 
     /// <summary>Why a client's certificate is not accepted; null if it is.</summary>
-    internal static string? Judge(X509Certificate2 presented, X509Chain chain, DateTimeOffset now)
+    /// <param name="own">The daemon's own certificate.</param>
+    internal static string? Judge(X509Certificate2 presented, X509Chain chain, X509Certificate2 own, DateTimeOffset now)
     {
         var name = $"the client's certificate '{presented.Subject}'";
         var faults = chain.ChainStatus.Select(s => s.Status).Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one);
@@ -98,16 +99,25 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
             return $"{name} is valid from {presented.NotBefore.ToUniversalTime():u}, but the daemon's clock shows {now.UtcDateTime:u}: check the clocks of both hosts";
         if (NodeSubject.Read(presented) is { } node)
             return $"{name} belongs to node {node.NodeId}. Nodes may use the cluster port, but the Engine API is for operators";
+        if (IsOfDaemon(presented, own))
+            return $"{name} belongs to a daemon, not to a client: issue one with \"orch system certificates FOLDER --client NAME\"";
         return (faults & X509ChainStatusFlags.NotValidForUsage) != X509ChainStatusFlags.NoError
             ? $"{name} is not for clients: its extended key usage must include clientAuth"
             : faults != X509ChainStatusFlags.NoError ? $"a certificate of the CA that issued {name} has expired or is not valid yet"
             : null;
     }
 
+    /// <summary>
+    /// The extended key usage is not enough: a certificate may have none, and releases before 0.11.0 gave daemons that of clients too.
+    /// </summary>
+    private static bool IsOfDaemon(X509Certificate2 presented, X509Certificate2 own) =>
+        presented.GetPublicKey().AsSpan().SequenceEqual(own.GetPublicKey())
+        || (presented.Subject == $"CN={TlsFiles.DaemonName}" && presented.Extensions.OfType<X509SubjectAlternativeNameExtension>().Any());
+
     private TlsHandshake Handshake(string endpoint)
     {
-        var client = new Client(log, endpoint);
         var own = certificates.Current;
+        var client = new Client(log, endpoint, own.Own.TargetCertificate);
         return new(
             new SslServerAuthenticationOptions
             {
@@ -124,7 +134,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
     }
 
     /// <summary>One client. It is refused until its certificate has been accepted.</summary>
-    private sealed class Client(ILogger log, string endpoint) : IPeerFeature
+    private sealed class Client(ILogger log, string endpoint, X509Certificate2 own) : IPeerFeature
     {
         public PeerIdentity? Identity => null; // an operator's certificate names no node
 
@@ -135,7 +145,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
         internal bool Judge(X509Certificate? certificate, X509Chain? chain, DateTimeOffset now)
         {
             if (certificate is X509Certificate2 presented && chain is not null)
-                Refusal = ApiTls.Judge(presented, chain, now);
+                Refusal = ApiTls.Judge(presented, chain, own, now);
             if (Refusal is not null)
                 log.ApiClientRefused(endpoint, Refusal);
             return true;

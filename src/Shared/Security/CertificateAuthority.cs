@@ -16,7 +16,6 @@ public sealed class CertificateAuthority
     public static readonly TimeSpan DefaultValidity = TimeSpan.FromDays(90);
 
     private static readonly TimeSpan RootValidity = TimeSpan.FromDays(365 * 20);
-    private static readonly Oid[] BothSides = [new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")];
 
     private CertificateAuthority(X509Certificate2 root) => Root = root;
 
@@ -76,7 +75,7 @@ public sealed class CertificateAuthority
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(NodeSubject.Unit(owner.Role));
         names.AddDnsName(owner.NodeId.Value);
-        AddLeaf(request, names);
+        AddLeaf(request, names, [CertificateUsage.Server, CertificateUsage.Client]);
         return Sign(request, now, validity);
     }
 
@@ -89,19 +88,19 @@ public sealed class CertificateAuthority
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(hosts[0]);
         var request = new CertificateRequest(subject.Build(), Read(signingRequest).PublicKey, HashAlgorithmName.SHA256);
-        AddLeaf(request, Names(hosts));
+        AddLeaf(request, Names(hosts), [CertificateUsage.Server]);
         return Sign(request, now, validity);
     }
 
     /// <summary>Issues a certificate for the Engine API's server or one of its clients.</summary>
     /// <param name="key">The private key. It is part of the returned certificate.</param>
-    /// <param name="hosts">The server's names and addresses.</param>
+    /// <param name="hosts">The server's names and addresses; empty: a client. No certificate is valid for both.</param>
     public X509Certificate2 IssueFor(string name, ECDsa key, IReadOnlyList<string> hosts, DateTimeOffset now, TimeSpan validity)
     {
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
-        AddLeaf(request, hosts.Count > 0 ? Names(hosts) : null);
+        AddLeaf(request, hosts.Count > 0 ? Names(hosts) : null, [hosts.Count > 0 ? CertificateUsage.Server : CertificateUsage.Client]);
         using var bare = Sign(request, now, validity);
         return bare.CopyWithPrivateKey(key);
     }
@@ -160,12 +159,12 @@ public sealed class CertificateAuthority
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, critical: false));
     }
 
-    private static void AddLeaf(CertificateRequest request, SubjectAlternativeNameBuilder? names)
+    private static void AddLeaf(CertificateRequest request, SubjectAlternativeNameBuilder? names, OidCollection usages)
     {
         request.CertificateExtensions.Add(
             new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. BothSides], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         if (names is not null)
             request.CertificateExtensions.Add(names.Build());

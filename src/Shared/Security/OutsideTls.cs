@@ -27,6 +27,7 @@ public sealed record OutsideTls(X509Certificate2Collection Authorities, X509Cert
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.ApplicationPolicy.Add(CertificateUsage.Server);
         chain.ChainPolicy.CustomTrustStore.AddRange(Authorities);
         foreach (var between in sent?.ChainElements ?? Enumerable.Empty<X509ChainElement>())
             chain.ChainPolicy.ExtraStore.Add(between.Certificate);

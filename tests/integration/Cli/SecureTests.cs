@@ -140,6 +140,12 @@ public sealed class SecureTests(ITestOutputHelper output) : IAsyncLifetime
         foreach (var client in Clients)
             await RefusedAsync(client, forged, "the client's certificate 'CN=me' was not issued by a CA that this daemon trusts");
         await RefusedAsync("docker", expired, "the client's certificate 'CN=late' expired at ");
+        var server = authority.Give(Path.Combine(host.Root, "other"), "other", ["other.example"]);
+        foreach (var client in Clients)
+        {
+            await RefusedAsync(client, Server, "the client's certificate 'CN=daemon' belongs to a daemon, not to a client");
+            await RefusedAsync(client, server, "'CN=other' is not for clients: its extended key usage must include clientAuth");
+        }
 
         // Ours looks at its own files first.
         await RefusedAsync("orch", expired, $"--tlscert: {expired}/cert.pem: the certificate 'CN=late' expired at ");

@@ -99,12 +99,48 @@ public sealed class ApiTlsTests : IDisposable
         using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy([authority.Root], Now) };
         chain.Build(presented);
 
-        var refusal = ApiTls.Judge(presented, chain, Now);
+        var refusal = ApiTls.Judge(presented, chain, authority.Root, Now);
 
         if (sentence is null)
             Assert.Null(refusal);
         else
             Assert.Contains(sentence, refusal, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mine", true, true, true)] // the daemon's own key, under any name
+    [InlineData("orch-daemon", false, true, true)] // another daemon's, as release 0.10.0 issued it
+    [InlineData("orch-daemon", false, false, false)] // a client with that name
+    [InlineData("ann", false, true, false)]
+    public void A_daemons_certificate_is_refused_even_if_its_usages_allow_clients(string name, bool isOwnKey, bool hasHosts, bool isRefused)
+    {
+        using var ownKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var otherKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var own = authority.IssueFor("daemon", ownKey, ["engine.example"], Now, TimeSpan.FromDays(31));
+        using var presented = authority.IssueFor(
+            name, isOwnKey ? ownKey : otherKey, hasHosts ? ["other.example"] : [], Now, TimeSpan.FromDays(31));
+        using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy([authority.Root], Now) }; // asks for no usage
+        chain.Build(presented);
+
+        Assert.Equal(isRefused ? true : null, ApiTls.Judge(presented, chain, own, Now)?.Contains("to a daemon", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Only_a_nodes_certificate_is_for_both_ends_of_a_connection()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var request = SigningRequest.Create();
+        var life = TimeSpan.FromDays(1);
+        X509Certificate2[] issued =
+        [
+            authority.IssueFor("daemon", key, ["engine.example"], Now, life), authority.IssueServer(request.Der, ["node1"], Now, life),
+            authority.IssueFor("ann", key, [], Now, life), Node(),
+        ];
+
+        Assert.Equal(
+            ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2", "1.3.6.1.5.5.7.3.1 1.3.6.1.5.5.7.3.2"],
+            issued.Select(c => string.Join(
+                ' ', c.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages.Cast<Oid>().Select(o => o.Value))));
     }
 
     [Theory]
