@@ -20,12 +20,12 @@ internal sealed class MemberServices
     private readonly ReachServer reach;
     private readonly NodeRegistry registry;
 
-    internal MemberServices(SwarmParts parts, MemberManager manager, ManagerLinks managers, NodeRegistry registry)
+    internal MemberServices(SwarmParts parts, MemberManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
     {
         (this.manager, this.managers, reach, this.registry) = (manager, managers, parts.Reach, registry);
         Rpc = new(parts.Time, parts.Logs.CreateLogger("Orchestrator.Shared.Rpc"))
         {
-            Gate = (peer, access) => manager.Host?.Refuse(peer, access),
+            Gate = (peer, access) => manager.Host is { } host ? host.Refuse(peer, access) : removed.Refuse(peer.NodeId),
         };
         DispatcherRpc.Map(Rpc, () => manager.Host?.Dispatcher);
         CertificatesRpc.Map(Rpc, () => manager.Host?.Certificates);

@@ -26,6 +26,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     private readonly RoleChanges roles;
     private readonly ManagerBook book;
     private readonly ManagerCertificates authority;
+    private readonly RemovedNodes removed = new();
     private readonly CancellationTokenSource leaving = new();
     private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -84,7 +85,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         var own = Identity.Current;
         if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
             throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
-        var services = new MemberServices(parts, Manager, Managers, Registry);
+        var services = new MemberServices(parts, Manager, Managers, Registry, removed);
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseMembers(Managers.ToMember);
         loops.Start("agent", token => parts.Worker.RunAgentAsync(Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, token),
@@ -162,13 +163,14 @@ internal sealed class SwarmMember : IAsyncDisposable
         leaving.Dispose();
     }
 
-    /// <summary>Takes the node's part of a session's message: root certificates, role and managers.</summary>
+    /// <summary>Takes the node's part of a session's message: root certificates, removed nodes, role and managers.</summary>
     private void Hear(Assignments message)
     {
         if (message.TrustedRoots is { } roots)
             renewal.Hear(roots);
         if (message.Registry is { } registry)
             Registry.Hear(registry);
+        removed.Apply(message);
         roles.Hear(message);
         heard.TrySetResult();
     }

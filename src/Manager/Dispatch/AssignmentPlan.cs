@@ -13,6 +13,8 @@ internal sealed record SentState(
 {
     internal RegistryTable? Registry { get; init; }
 
+    internal ImmutableSortedDictionary<NodeId, Revocation>? Revocations { get; init; }
+
     internal static SentState Nothing { get; } = new(
         0, false, ImmutableDictionary<TaskId, ServiceTask>.Empty, [], null, null, [], [], null, null);
 }
@@ -48,10 +50,11 @@ internal static class AssignmentPlan
         var role = Role(state, node) ?? sent.Role;
         var roots = NewRoots(sent.Security, state.Security);
         var registry = ReferenceEquals(cluster.Registry, sent.Registry) ? null : cluster.Registry;
+        var removedNodes = RemovedNodes(sent.Revocations, state.Revocations);
         if (!first && changed.Count == 0 && removed.Count == 0 && !networksChanged && !endpointsChanged && !overlayChanged
             && payloads.IsEmpty
-            && !managersChanged && role == sent.Role && roots is null && registry is null)
-            return (null, sent with { Security = state.Security });
+            && !managersChanged && role == sent.Role && roots is null && registry is null && removedNodes.Count == 0)
+            return (null, sent with { Security = state.Security, Revocations = state.Revocations });
 
         var message = new Assignments
         {
@@ -71,6 +74,7 @@ internal static class AssignmentPlan
             Role = role == sent.Role ? null : role,
             TrustedRoots = roots,
             Registry = registry,
+            RemovedNodes = removedNodes,
         };
         var known = sent.Tasks.RemoveRange(removed).SetItems(changed.Select(t => KeyValuePair.Create(t.Id, t)));
         return (message, new(
@@ -79,6 +83,7 @@ internal static class AssignmentPlan
                 : sent.Endpoints, overlay, payloads.After(sent.Payloads), managers, role, state.Security)
         {
             Registry = cluster.Registry,
+            Revocations = state.Revocations,
         });
     }
 
@@ -114,6 +119,12 @@ internal static class AssignmentPlan
     /// </summary>
     private static string? NewRoots(ClusterSecurity? sent, ClusterSecurity? now) =>
         !ReferenceEquals(sent, now) && now?.TrustedRootsPem is { } roots && roots != sent?.TrustedRootsPem ? roots : null;
+
+    private static List<NodeId> RemovedNodes(
+        ImmutableSortedDictionary<NodeId, Revocation>? sent, ImmutableSortedDictionary<NodeId, Revocation> now) =>
+        ReferenceEquals(sent, now)
+            ? []
+            : [.. now.Values.Where(r => r.Removed && sent?.GetValueOrDefault(r.NodeId) is not { Removed: true }).Select(r => r.NodeId)];
 
     /// <summary>The node's present role, which is not always the requested one (<see cref="NodeSpec.Role"/>).</summary>
     private static NodeRole? Role(ClusterState state, NodeId node) =>

@@ -71,6 +71,8 @@ public sealed record Assignments
     public string? TrustedRoots { get; init; }
     /// <summary>The cluster's registry; null: unchanged. Releases before 0.5.0 do not read it.</summary>
     public RegistryTable? Registry { get; init; }
+    /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
+    public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>A task as its node needs it: the stored task and its service's labels.</summary>

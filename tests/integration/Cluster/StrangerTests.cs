@@ -51,6 +51,27 @@ public sealed class StrangerTests(ITestOutputHelper output)
 
         // The door is not simply shut: who has today's token comes in.
         (await lab.OrchAsync("host4", "swarm", "join", "--token", await TokenAsync(lab), $"{lab.Address("host1")}:2377")).Succeeded();
+        await RemovedNodeAsync(lab, files);
+    }
+
+    private static async Task RemovedNodeAsync(LabCluster lab, ScratchFolder files)
+    {
+        var certificate = files.At("removed.pem");
+        File.Copy(Path.Combine(Data(lab, "host4"), "swarm", "certificates", "node.pem"), certificate);
+        Assert.Equal("404", (await LayerAsync("host3")).Output); // a member asks for a layer that is not there
+
+        (await lab.OrchAsync("host1", "node", "rm", "--force", "host4")).Succeeded();
+
+        foreach (var host in (string[])["host1", "host3"])
+        {
+            var ran = await Shell.EventuallyAsync(
+                $"a refusal by {host}", () => LayerAsync(host), r => r.Output.EndsWith("403", StringComparison.Ordinal));
+            Assert.Contains("was removed from this cluster", ran.Output, StringComparison.Ordinal);
+        }
+
+        Task<Ran> LayerAsync(string host) => lab.InsideAsync(
+            "switch", "curl", "-sk", "--http1.1", "-w", "%{http_code}", "--cert", certificate, "--key", certificate,
+            $"https://{lab.Address(host)}:2377/layers/sha256:{new string('0', 64)}");
     }
 
     private async Task NoCertificateAsync(RpcConnect port)

@@ -1,0 +1,37 @@
+using Orchestrator.Daemon.Members;
+using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Unit.Manager;
+
+namespace Orchestrator.Tests.Unit.Daemon.Members;
+
+public sealed class RemovedNodesTests
+{
+    [Fact]
+    public void A_worker_learns_of_each_removal_once_and_of_all_in_a_new_session()
+    {
+        var scene = new Scene(nodes: 4);
+        var (removed, sent) = (new RemovedNodes(), SentState.Nothing);
+        Remove("node-3");
+        Assert.Equal("node-3", Next());
+        Remove("node-4");
+        Assert.Equal("node-4", Next());
+
+        Assert.Equal("node node-3 was removed from this cluster", removed.Refuse(new("node-3")));
+        Assert.Null(removed.Refuse(new("node-1")));
+        sent = SentState.Nothing;
+        Assert.Equal("node-3 node-4", Next());
+        removed.Apply(new Assignments { SessionId = "restored", Sequence = 1, Complete = true });
+        Assert.Null(removed.Refuse(new("node-3")));
+
+        void Remove(string node) => Assert.Null(scene.Do(new RemoveNode(new(node), Force: true) { At = scene.Now }).Outcome.Refusal);
+
+        string Next()
+        {
+            (var message, sent) = AssignmentPlan.Plan(EndpointMap.Of(scene.State), new("node-2"), "s", sent, WithdrawalPlan.None);
+            removed.Apply(message!);
+            return string.Join(' ', message!.RemovedNodes);
+        }
+    }
+}
