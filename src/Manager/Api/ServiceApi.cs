@@ -105,7 +105,7 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
         if (spec.Name.Length == 0)
             spec = spec with { Name = FreeName(door.State) };
         var id = new ServiceId(ClusterDoor.NewId());
-        await door.ProposeAsync(new CreateService(id, spec) { At = door.Now, Registry = Credentials(request) }, request);
+        await door.ProposeAsync(new CreateService(id, spec) { At = door.Now, Registry = Credentials(request, spec) }, request);
         await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = Warnings(spec) }, 201);
     }
 
@@ -126,12 +126,19 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
             "previous" => true,
             var other => throw new ApiException(400, $"query parameter 'rollback' must be 'previous', not '{other}'"),
         };
+        var isFromPrevious = request.Query("registryAuthFrom") switch
+        {
+            null or "" or "spec" => false,
+            "previous-spec" => true,
+            var other => throw new ApiException(
+                400, $"query parameter 'registryAuthFrom' must be 'spec' or 'previous-spec', not '{other}'"),
+        };
         var spec = await request.BodyAsync<ServiceSpec>();
-        var credentials = Credentials(request);
+        var login = door.State.RegistryLogins.GetValueOrDefault(service.Id);
+        var credentials = Credentials(request, spec) ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
         if (!rollback && spec.TaskTemplate.ForceUpdate != service.Spec.TaskTemplate.ForceUpdate)
-            spec = await PinAsync(spec,
-                credentials ?? door.State.RegistryLogins.GetValueOrDefault(service.Id)?.Credentials ?? RegistryAuth.Anonymous,
-                request.Stop);
+            spec = await PinAsync(
+                spec, credentials ?? login?.For(service, spec.TaskTemplate)?.Credentials ?? RegistryAuth.Anonymous, request.Stop);
         await door.ProposeAsync(new UpdateService(service.Id, version, spec, rollback) { At = door.Now, Registry = credentials }, request);
         await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : Warnings(spec) });
     }
@@ -151,9 +158,9 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
     private static IReadOnlyList<string> Warnings(ServiceSpec spec) =>
         [.. (spec.TaskTemplate.Placement?.Preferences ?? []).Select(p => p.Spread?.Warning()).OfType<string>()];
 
-    /// <summary>Null if the request has no credentials: the service then keeps those that it has.</summary>
-    private static RegistryAuth? Credentials(ApiRequest request) =>
-        request.RegistryCredentials() is { IsEmpty: false } given ? given : null;
+    /// <summary>The request's credentials, bound to the image's registry; null if it has none: the service then keeps its own.</summary>
+    private static RegistryAuth? Credentials(ApiRequest request, ServiceSpec spec) =>
+        request.RegistryCredentials() is { IsEmpty: false } given ? given.BoundTo(RegistryLogin.ImageOf(spec.TaskTemplate)) : null;
 
     private async Task RemoveAsync(ApiRequest request)
     {

@@ -140,9 +140,9 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
         var own = new Dictionary<string, RegistryAuth>(StringComparer.Ordinal);
         foreach (var service in spec.Services)
         {
-            if (all.TryGetValue(RegistryNames.Split(service.TaskTemplate.ContainerSpec?.Image ?? "").Registry, out var credentials)
-                && !credentials.IsEmpty)
-                own[service.Name] = credentials;
+            var image = RegistryLogin.ImageOf(service.TaskTemplate);
+            if (all.TryGetValue(RegistryNames.Split(image).Registry, out var credentials) && !credentials.IsEmpty)
+                own[service.Name] = credentials.BoundTo(image);
         }
 
         return own;

@@ -21,10 +21,7 @@ internal sealed record PayloadPlan(
 
     internal static PayloadPlan Plan(ClusterState state, IReadOnlyList<ServiceTask> tasks, ImmutableHashSet<string> sent)
     {
-        var logins = state.RegistryLogins.IsEmpty
-            ? []
-            : tasks.Where(t => !t.Status.State.IsTerminal()).Select(t => t.ServiceId).Distinct().Order()
-            .Select(id => state.RegistryLogins.GetValueOrDefault(id)).OfType<RegistryLogin>().ToList();
+        var logins = LoginPlan.Plan(state, tasks);
         var specs = tasks.Where(t => !t.Status.State.IsTerminal()).Select(t => t.Spec.ContainerSpec).OfType<ContainerSpec>()
             .Distinct(ReferenceEqualityComparer.Instance)
             .Cast<ContainerSpec>().Where(s => s.Secrets.Count + s.Configs.Count > 0).ToList();

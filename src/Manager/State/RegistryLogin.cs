@@ -4,6 +4,25 @@ namespace Orchestrator.Manager.State;
 
 /// <summary>
 /// The credentials for a service's image. They are stored apart from the service, so that no answer, event or log text can contain them.
+/// Their <see cref="RegistryAuth.ServerAddress"/> names the only registry that gets them.
 /// </summary>
 /// <param name="Id">Changes with the credentials: a node that was sent this id has them.</param>
-public sealed record RegistryLogin(ServiceId ServiceId, string Id, RegistryAuth Credentials);
+public sealed record RegistryLogin(ServiceId ServiceId, string Id, RegistryAuth Credentials)
+{
+    /// <summary>The login of the spec before the present one, for its tasks and for a rollback. It has no previous login itself.</summary>
+    public RegistryLogin? Previous { get; init; }
+
+    internal static string ImageOf(TaskSpec spec) => spec.ContainerSpec?.Image ?? "";
+
+    /// <summary>This login alone. Releases before 0.11.0 stored some without a registry: they belong to the service's image.</summary>
+    internal RegistryLogin Current(Service service) => new(
+        ServiceId, Id,
+        string.IsNullOrEmpty(Credentials.ServerAddress) ? Credentials.BoundTo(ImageOf(service.Spec.TaskTemplate)) : Credentials);
+
+    /// <summary>The newest login of the service for the registry of a spec's image; null if there is none.</summary>
+    internal RegistryLogin? For(Service service, TaskSpec spec) =>
+        Current(service) is var current && current.Credentials.IsFor(ImageOf(spec)) ? current : PreviousFor(spec);
+
+    /// <summary>The previous login, if it is for the registry of a spec's image.</summary>
+    internal RegistryLogin? PreviousFor(TaskSpec spec) => Previous?.Credentials.IsFor(ImageOf(spec)) == true ? Previous : null;
+}

@@ -47,6 +47,13 @@ public sealed record RegistryAuth
     /// <summary>Whether there are no credentials.</summary>
     [JsonIgnore] public bool IsEmpty => Login is null && string.IsNullOrEmpty(IdentityToken) && string.IsNullOrEmpty(RegistryToken);
 
+    /// <summary>The same credentials, for the registry of this image only.</summary>
+    public RegistryAuth BoundTo(string image) => this with { ServerAddress = RegistryNames.Split(image).Registry };
+
+    /// <summary>Whether the image's registry may get them. Credentials that name no registry are not bound to one.</summary>
+    public bool IsFor(string image) =>
+        string.IsNullOrEmpty(ServerAddress) || RegistryNames.AreSame(RegistryNames.Of(ServerAddress), RegistryNames.Split(image).Registry);
+
     /// <summary>The header's value.</summary>
     public string ToHeader() => Base64Url.EncodeToString(ModelJson.Write(this));
 

@@ -36,6 +36,11 @@ public static class RegistryNames
         return (registry, registry == Hub && !repository.Contains('/') ? Official + repository : repository);
     }
 
+    /// <summary>Whether two names mean one registry. Host names have no case, and 443 is the port of a name without one.</summary>
+    public static bool AreSame(string left, string right) => Canonical(left).Equals(Canonical(right), StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The registry's key in a file of credentials.</summary>
     public static string KeyOf(string registry) => registry == Hub ? HubKey : registry;
+
+    private static string Canonical(string name) => Of(name.EndsWith(":443", StringComparison.Ordinal) ? name[..^4] : name);
 }

@@ -86,7 +86,7 @@ internal sealed class ContainerTaskExecutor(
             if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null || images.Has(task.Task))
                 return;
             await payloadsKnown.Task.WaitAsync(stop);
-            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task.ServiceId), tell, stop);
+            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), tell, stop);
         }
         catch (ImageException e)
         {

@@ -24,7 +24,8 @@ internal sealed record NodePayloads(
         Logins = Logins.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Logins.Select(l => KeyValuePair.Create(l.Id, l))),
     };
 
-    /// <summary>The credentials for the registry of the service's image.</summary>
-    internal RegistryAuth LoginOf(ServiceId service) =>
-        Logins.Values.FirstOrDefault(l => l.ServiceId == service)?.Credentials ?? RegistryAuth.Anonymous;
+    /// <summary>The credentials of the task's service for the registry of the task's own image, which may be an older one.</summary>
+    internal RegistryAuth LoginOf(ServiceTask task) =>
+        Logins.Values.FirstOrDefault(l => l.ServiceId == task.ServiceId && l.Credentials.IsFor(task.Spec.ContainerSpec?.Image ?? ""))
+            ?.Credentials ?? RegistryAuth.Anonymous;
 }

@@ -79,6 +79,40 @@ public sealed class ServiceTests : IAsyncLifetime
             .GetProperty("ContainerSpec").GetProperty("Image").GetString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_login_stays_with_its_registry_and_comes_back_with_a_rollback()
+    {
+        await using var second = await RegistryServer.StartAsync(isGuarded: true, host: host);
+        (await RunAsync("orch", RegistryServer.Password, "login", "-u", "ann", "--password-stdin", registry.Address)).Succeeded();
+        await OrchAsync("tag", "busybox", Box);
+        await OrchAsync("push", "-q", Box);
+        await OrchAsync("rmi", Box, "busybox");
+        await OrchAsync("service", "create", "-d", "--name", "web", "--replicas", "0", "--restart-delay", "100ms", "--with-registry-auth",
+            Box, "sleep", "1000");
+
+        // The second registry would accept the first one's password.
+        await MoveAsync("may require 'login'");
+        await OrchAsync("service", "rollback", "-d", "web");
+        await File.WriteAllTextAsync(
+            Path.Combine(host.Root, "config", "config.json"),
+            $$"""{"auths": {"{{second.Address}}": {"username": "bob", "password": "other"} } }""", TestContext.Current.CancellationToken);
+        await MoveAsync("access denied to bob", "--with-registry-auth");
+        await OrchAsync("service", "rollback", "-d", "web");
+        await OrchAsync("service", "scale", "-d", "web=1");
+
+        await RunsAsync("web");
+
+        async Task OrchAsync(params string[] arguments) => (await RunAsync("orch", null, arguments)).Succeeded();
+
+        async Task MoveAsync(string error, params string[] flags)
+        {
+            await OrchAsync(
+                ["service", "update", "-d", "--no-resolve-image", "--replicas", "1", "--image", $"{second.Address}/box:2", .. flags, "web"]);
+            await Shell.EventuallyAsync(
+                error, () => host.OrchAsync("service", "ps", "--no-trunc", "web"), r => r.Output.Contains(error, StringComparison.Ordinal));
+        }
+    }
+
     private Task RunsAsync(string service) =>
         Shell.EventuallyAsync($"a running {service}",
             () => host.OrchAsync("service", "ps", "--format", "{{.CurrentState}}", "--filter", "desired-state=running", service),

@@ -57,6 +57,7 @@ internal sealed class Draft
     internal ImmutableSortedDictionary<string, Repository> Repositories { get; set; }
     internal IReadOnlyDictionary<NodeId, Node> Nodes => nodes;
     internal IReadOnlyDictionary<ServiceId, Service> Services => services;
+    internal IReadOnlyDictionary<ServiceId, RegistryLogin> Logins => logins;
     internal IReadOnlyDictionary<TaskId, ServiceTask> Tasks => tasks;
     internal IReadOnlyDictionary<NetworkId, Network> Networks => networks;
     internal IReadOnlyDictionary<NetworkId, Network> LeavingNetworks => leaving;
@@ -125,15 +126,8 @@ internal sealed class Draft
         services[service.Id] = next;
     }
 
-    /// <summary>
-    /// Records no change, as for secrets. Null keeps the present credentials. Equal ones keep their id, so that nodes do not get them
-    /// again.
-    /// </summary>
-    internal void LogIn(ServiceId service, RegistryAuth? credentials)
-    {
-        if (credentials is not null && logins.GetValueOrDefault(service)?.Credentials != credentials)
-            logins[service] = new(service, $"{service}@{Version.Index}", credentials);
-    }
+    /// <summary>Records no change, as for secrets.</summary>
+    internal void Put(RegistryLogin login) => logins[login.ServiceId] = login;
 
     internal void Put(ServiceTask task)
     {

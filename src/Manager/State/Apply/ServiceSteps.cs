@@ -12,7 +12,7 @@ internal static class ServiceSteps
         if (draft.Refused is not null)
             return;
         Put(draft, command.Id, spec);
-        draft.LogIn(command.Id, command.Registry);
+        LoginSteps.Set(draft, command.Id, command.Registry);
         DependencySteps.Refuse(draft, spec, "");
     }
 
@@ -42,9 +42,11 @@ internal static class ServiceSteps
             RefuseTakenPorts(draft, service.Id, previous, "");
             if (previous.TaskTemplate.ContainerSpec is { } container)
                 PayloadSteps.Resolve(draft, container, "");
-            if (draft.Refused is null)
-                Replace(draft, service, previous,
-                    new() { State = "rollback_started", StartedAt = draft.At, Message = "manually requested rollback" });
+            if (draft.Refused is not null)
+                return;
+            Replace(draft, service, previous,
+                new() { State = "rollback_started", StartedAt = draft.At, Message = "manually requested rollback" });
+            LoginSteps.RollBack(draft, service);
             return;
         }
 
@@ -57,7 +59,8 @@ internal static class ServiceSteps
         if (draft.Refused is not null)
             return;
         Replace(draft, service, spec, status: null);
-        draft.LogIn(service.Id, command.Registry);
+        LoginSteps.Update(draft, service, spec);
+        LoginSteps.Set(draft, service.Id, command.Registry);
         DependencySteps.Refuse(draft, spec, "");
     }
 
@@ -118,6 +121,7 @@ internal static class ServiceSteps
                 SpecVersion = draft.Version,
                 UpdateStatus = new() { State = "rollback_started", StartedAt = draft.At, Message = command.Message },
             });
+            LoginSteps.RollBack(draft, service);
         }
     }
 

@@ -79,7 +79,7 @@ internal static class StackSteps
         if (draft.Services.Values.FirstOrDefault(s => !s.PendingDelete && s.Spec.Name == wanted.Name) is not { } existing)
         {
             ServiceSteps.Put(draft, id, stored);
-            draft.LogIn(id, command.Registries.GetValueOrDefault(wanted.Name));
+            LoginSteps.Set(draft, id, command.Registries.GetValueOrDefault(wanted.Name));
             services.Add((id, stored, where));
             return new("service", wanted.Name, id.Value, "created");
         }
@@ -89,11 +89,14 @@ internal static class StackSteps
             draft.Refuse(RefusalKind.Invalid, $"service {wanted.Name} is named twice in stack {command.Name}", where);
         else if (!InStack(existing.Spec.Labels, command.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
-        draft.LogIn(existing.Id, command.Registries.GetValueOrDefault(wanted.Name));
         if (draft.Rules >= 3)
             stored = SpecMeaning.Complete(stored, existing.Spec);
-        if (draft.Rules >= 3 ? SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
-            : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec))
+        var isSame = draft.Rules >= 3 ? SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
+            : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec);
+        if (!isSame)
+            LoginSteps.Update(draft, existing, stored);
+        LoginSteps.Set(draft, existing.Id, command.Registries.GetValueOrDefault(wanted.Name));
+        if (isSame)
             return new("service", wanted.Name, existing.Id.Value, "unchanged");
         ServiceSteps.RefuseChangedIdentity(draft, existing, stored, where);
         ServiceSteps.Replace(draft, existing, stored, status: null);

@@ -25,11 +25,12 @@ internal static class RedirectPlan
 
     /// <summary>
     /// Whether the address is the registry's own, so that it gets the registry's credentials. Storage that a registry redirects to has an
-    /// address that is signed, and refuses calls with further credentials.
+    /// address that is signed, and refuses calls with further credentials. Another port is another registry, except the default one: a
+    /// proxy in front of a registry often leaves the port out of its redirects.
     /// </summary>
     internal static bool IsOwn(Uri registry, Uri address) =>
         address.Host == registry.Host
-        && (address.Port == registry.Port || address.AbsolutePath.StartsWith("/v2/", StringComparison.Ordinal))
+        && (address.Port == registry.Port || (address.IsDefaultPort && address.AbsolutePath.StartsWith("/v2/", StringComparison.Ordinal)))
         && !IsDowngrade(registry, address);
 
     /// <summary>Whether a redirect gives up the encryption.</summary>

@@ -47,6 +47,14 @@ internal sealed partial class RegistrySession
 
     private async Task<string> TokenAsync(Challenge challenge, CancellationToken stop)
     {
+        if (!credentials.IsEmpty && !MayAsk(challenge.Realm!))
+        {
+            throw new ImageException(
+                ImageFault.Refused,
+                $"{Endpoint.Name} wants the login at {challenge.Realm!.GetLeftPart(UriPartial.Authority)}, which is not encrypted: "
+                + $"start the daemon with --insecure-registry {Endpoint.Registry} to allow that");
+        }
+
         using var request = TokenRequest(challenge, [.. scopes.Union(wished, StringComparer.Ordinal)]);
         using var response = await AnswerAsync(request, stop);
         if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden && !wished.IsEmpty)

@@ -69,7 +69,7 @@ public sealed class PayloadPlanTests
     [Fact]
     public void Credentials_for_a_registry_go_where_the_services_tasks_are_and_come_anew_when_they_change()
     {
-        var ann = new RegistryAuth { Username = "ann", Password = "old" };
+        var ann = new RegistryAuth { Username = "ann", Password = "old", ServerAddress = RegistryNames.Hub };
         var service = new ServiceId(scene.Ids.Next());
         scene.Do(new CreateService(service, Scene.Spec("web")) { At = scene.Now, Registry = ann });
         scene.Create(Scene.Spec("other"));

@@ -53,6 +53,23 @@ public sealed partial class NodeAgentTests
         Assert.Equal(ann, Assert.Single(node.Shown));
     }
 
+    [Theory]
+    [InlineData("missing-b.example/app:1", "bob")]
+    [InlineData("missing-a.example:5000/app:1", null)]
+    [InlineData("missing:1", null)]
+    public async Task A_registry_gets_only_its_own_login_of_the_service(string image, string? user)
+    {
+        await using var node = new TestNode();
+        node.Manager.Logins =
+        [
+            new() { Id = "1", ServiceId = new("svc"), Credentials = new() { Username = "ann", ServerAddress = "missing-a.example" } },
+            new() { Id = "2", ServiceId = new("svc"), Credentials = new() { Username = "bob", ServerAddress = "missing-b.example" } },
+        ];
+        node.Manager.Send(complete: true, [TestNode.Assign(1, image: image)]);
+        await FakeHost.UntilAsync(() => node.Manager.States.Any(s => s.Value is TaskState.Rejected), "the task is rejected");
+        Assert.Equal(user, Assert.Single(node.Shown).Username);
+    }
+
     [Fact]
     public async Task A_task_can_be_stopped_while_its_image_is_downloaded()
     {

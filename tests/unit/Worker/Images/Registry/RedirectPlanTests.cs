@@ -12,6 +12,7 @@ public sealed class RedirectPlanTests
     [InlineData("https://registry.example/v2/app/blobs/sha256:1", true, false)]
     [InlineData("https://registry.example/bucket/1?signature=2", false, false)]
     [InlineData("https://registry.example:9000/bucket/docker/registry/v2/blobs/1", false, false)]
+    [InlineData("https://registry.example:5001/v2/app/blobs/sha256:1", false, false)]
     [InlineData("https://storage.example/v2/1", false, false)]
     [InlineData("http://registry.example:5000/v2/app/blobs/sha256:1", false, true)]
     [InlineData("http://storage.example/1", false, true)]

@@ -1,0 +1,186 @@
+using System.Text;
+using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Unit.Manager.Api;
+
+namespace Orchestrator.Tests.Unit.Manager.Dispatch;
+
+/// <summary>The logins that nodes get, as a service moves between registries.</summary>
+public sealed class LoginPlanTests
+{
+    private const string First = "first.example/app:1";
+    private const string Second = "second.example/app:2";
+
+    private static readonly ServiceId Id = new("app");
+
+    private readonly Scene scene = new();
+    private int rules = 8;
+
+    private Service Service => scene.State.Services[Id];
+
+    [Fact]
+    public void An_image_of_another_registry_gets_no_login_and_the_first_one_gets_it_again()
+    {
+        Create(Login("ann", First));
+        Update(Second, null);
+        Assert.Equal(("", "ann"), (Users(Second), Users(First)));
+        Update("first.example:5000/app", null);
+        Assert.Equal("", Users("first.example:5000/app"));
+        Update("first.example/other:3", null);
+        Assert.Equal("ann", Users("first.example/other:3"));
+    }
+
+    [Fact]
+    public void Tasks_of_both_specs_get_the_login_of_their_own_registry()
+    {
+        Create(Login("ann", First));
+        Update(Second, Login("bob", Second));
+        Assert.Equal(("ann", "bob", "ann bob"), (Users(First), Users(Second), Users(First, Second)));
+    }
+
+    [Theory]
+    [InlineData(Second, true)]
+    [InlineData(Second, false)]
+    [InlineData("first.example/app:2", true)]
+    [InlineData("first.example/app:2", false)]
+    public void A_rollback_brings_the_former_login_back(string image, bool isManual)
+    {
+        Create(Login("ann", First));
+        Update(image, Login("bob", image));
+        Assert.Equal("bob", Users(image));
+
+        RollBack(isManual);
+
+        Assert.Equal("ann", Users(First));
+        if (!isManual)
+            return;
+        RollBack(isManual);
+        Assert.Equal("bob", Users(image));
+    }
+
+    [Fact]
+    public void A_rollback_to_a_spec_without_a_login_sends_none_to_its_registry()
+    {
+        Create(null);
+        Update(Second, Login("bob", Second));
+        RollBack(isManual: true);
+        Assert.Equal("", Users(First));
+    }
+
+    [Fact]
+    public void A_stack_deploy_keeps_the_former_login_also_when_it_is_repeated()
+    {
+        var labels = new Dictionary<string, string> { ["com.docker.stack.namespace"] = "s" };
+        Deploy(First, "ann");
+        Deploy(Second, "bob");
+        Deploy(Second, "carl");
+        Assert.Equal("carl", Users(Second));
+        RollBack(isManual: true);
+        Assert.Equal("ann", Users(First));
+
+        void Deploy(string image, string user) => Do(new DeployStack(
+            "s", new() { Services = [Spec(image) with { Labels = labels }] }, [], [Id])
+        {
+            At = scene.Now,
+            Registries = new Dictionary<string, RegistryAuth> { ["s_app"] = Login(user, image) },
+        });
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("https://First.example:443/v1/")]
+    public void A_login_of_an_older_release_stays_with_the_registry_of_its_image(string? address)
+    {
+        rules = 7;
+        Create(new() { Username = "ann", ServerAddress = address });
+        Assert.Equal("ann", Users(First));
+        rules = 8;
+        Update(Second, null);
+        Assert.Equal(("", "ann"), (Users(Second), Users(First)));
+    }
+
+    [Fact]
+    public void Older_rules_store_what_older_managers_store_and_still_send_no_login_to_another_registry()
+    {
+        rules = 7;
+        Create(Login("ann", First));
+        Update(Second, Login("bob", Second));
+        RollBack(isManual: true);
+
+        var line = StateSnapshot.Lines(scene.State).Select(l => Encoding.UTF8.GetString(l))
+            .Single(l => l.Contains("bob", StringComparison.Ordinal));
+        Assert.DoesNotContain("Previous", line, StringComparison.Ordinal);
+        Assert.Equal("", Users(First));
+    }
+
+    [Fact]
+    public async Task Both_logins_survive_a_snapshot()
+    {
+        Create(Login("ann", First));
+        Update(Second, Login("bob", Second));
+        using var stream = new MemoryStream([.. StateSnapshot.Lines(scene.State).SelectMany(l => l)]);
+
+        var restored = await StateSnapshot.ReadAsync(stream, TestContext.Current.CancellationToken);
+
+        Assert.Equal("ann", restored.RegistryLogins[Id].Previous?.Credentials.Username);
+        Assert.Equal(scene.State.RegistryLogins[Id], restored.RegistryLogins[Id]);
+    }
+
+    [Fact]
+    public void An_older_node_gets_a_login_only_if_it_fits_every_task_that_may_download()
+    {
+        Create(Login("ann", First));
+        Update(Second, Login("bob", Second));
+        var node = scene.State.Nodes[new("node-1")];
+        node = node with { Description = node.Description! with { Engine = new() { EngineVersion = "0.10.0" } } };
+        var state = scene.State with { Nodes = scene.State.Nodes.SetItem(node.Id, node) };
+
+        Assert.Equal("bob", Users(state, TaskOf(First, TaskState.Running), TaskOf(Second, TaskState.Assigned)));
+        Assert.Equal("", Users(state, TaskOf(First, TaskState.Preparing), TaskOf(Second, TaskState.Assigned)));
+        Assert.Equal("", Users(state, TaskOf("public", TaskState.Preparing), TaskOf(Second, TaskState.Assigned)));
+    }
+
+    [Theory]
+    [InlineData("previous-spec", "first.example/app:0", 200, "ann")]
+    [InlineData("previous-spec", Second, 200, null)]
+    [InlineData("spec", First, 200, null)]
+    [InlineData("other", First, 400, null)]
+    public async Task An_update_may_ask_for_the_previous_login_of_its_registry(string from, string image, int status, string? user)
+    {
+        Create(Login("ann", First));
+        Update("first.example/app:2", Login("bob", First));
+        var node = new FakeNode { Current = scene.State };
+
+        var call = await node.SendAsync(
+            "POST", $"/services/s_app/update?version={Service.Version.Index}&registryAuthFrom={from}",
+            Encoding.UTF8.GetString(ModelJson.Write(Spec(image))));
+
+        Assert.Equal((status, user), (call.Status, node.Proposed.OfType<UpdateService>().SingleOrDefault()?.Registry?.Username));
+    }
+
+    private static RegistryAuth Login(string user, string image) => new RegistryAuth { Username = user }.BoundTo(image);
+
+    private static ServiceSpec Spec(string image) => Scene.WithImage(Scene.Spec("s_app"), image);
+
+    private static ServiceTask TaskOf(string image, TaskState state) => new()
+    {
+        Id = new(image), ServiceId = Id, NodeId = new("node-1"), Spec = Spec(image).TaskTemplate, Status = new() { State = state },
+    };
+
+    private static string Users(ClusterState state, params ServiceTask[] tasks) =>
+        string.Join(' ', LoginPlan.Plan(state, tasks).Select(l => l.Credentials.Username));
+
+    private string Users(params string[] images) => Users(scene.State, [.. images.Select(image => TaskOf(image, TaskState.Assigned))]);
+
+    private void Create(RegistryAuth? login) => Do(new CreateService(Id, Spec(First)) { At = scene.Now, Registry = login });
+
+    private void Update(string image, RegistryAuth? login) =>
+        Do(new UpdateService(Id, Service.Version.Index, Spec(image)) { At = scene.Now, Registry = login });
+
+    private void RollBack(bool isManual) => Do(isManual
+        ? new UpdateService(Id, Service.Version.Index, Service.Spec, Rollback: true) { At = scene.Now }
+        : new RollBackService(Id, Service.SpecVersion.Index, "the update failed") { At = scene.Now });
+
+    private void Do(Command command) => Assert.Null(scene.Do(command with { Rules = rules }).Outcome.Refusal);
+}
