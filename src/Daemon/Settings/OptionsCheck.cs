@@ -92,6 +92,8 @@ internal sealed class OptionsCheck(DaemonOptions options)
         else if (twice.Count == 0)
             Add("--log-opt", LogOptions.Check(options.LogDriver, options.DefaultLog.Config));
         Add("--dns", options.Defaults.Dns.Where(d => !AddressText.TryRead(d, out _)).Select(d => $"'{d}' is not an IP address"));
+        problems.AddRange(ResolverValidation.Check("--dns-search", options.Defaults.DnsSearch));
+        problems.AddRange(ResolverValidation.Check("--dns-opt", options.Defaults.DnsOptions));
         if (options.Ip is { Length: > 0 } ip
             && !(AddressText.TryRead(ip, out var address) && address.AddressFamily == AddressFamily.InterNetwork))
             Add("--ip", $"'{ip}' is not an IPv4 address");
