@@ -11,9 +11,9 @@ public sealed partial class DockerIgnore
 {
     public static DockerIgnore Nothing { get; } = new([]);
 
-    private readonly ImmutableArray<(Regex Pattern, bool Excludes)> rules;
+    private readonly ImmutableArray<(PathPattern Pattern, bool Excludes)> rules;
 
-    private DockerIgnore(ImmutableArray<(Regex, bool)> rules) => this.rules = rules;
+    private DockerIgnore(ImmutableArray<(PathPattern, bool)> rules) => this.rules = rules;
 
     public bool IsEmpty => rules.IsEmpty;
 
@@ -21,9 +21,11 @@ public sealed partial class DockerIgnore
     /// <exception cref="ImageException">A pattern is invalid.</exception>
     public static DockerIgnore Parse(string text, string where = ".dockerignore")
     {
-        var parsed = ImmutableArray.CreateBuilder<(Regex, bool)>();
-        foreach (var line in text.TrimStart('\ufeff').Split('\n'))
+        var parsed = ImmutableArray.CreateBuilder<(PathPattern, bool)>();
+        foreach (var written in LineEnd().Split(text))
         {
+            // Files that were joined have a byte order mark in the middle, and DOS ends a file with ^Z.
+            var line = written.Trim('\ufeff', '\u001a');
             var pattern = line.Trim();
             if (pattern.Length == 0 || line.StartsWith('#'))
                 continue;
@@ -70,25 +72,19 @@ public sealed partial class DockerIgnore
     [GeneratedRegex(@"\*\*(?=[^/*])", RegexOptions.CultureInvariant)]
     private static partial Regex Folders();
 
+    /// <summary>Every line end of Unicode. A CR in brackets is none: <c>Icon[CR]</c> names a file of macOS.</summary>
+    [GeneratedRegex(@"[\n\u0085\u2028\u2029]|\r(?!\])", RegexOptions.CultureInvariant)]
+    private static partial Regex LineEnd();
+
     /// <summary>Whether a path is excluded. A pattern that matches a directory matches everything below it.</summary>
     public bool Excludes(string path)
     {
         var excluded = false;
         foreach (var (pattern, excludes) in rules)
         {
-            if (excludes != excluded && FitsPathOrParent(pattern, path))
+            if (excludes != excluded && pattern.IsMatchOfPathOrParent(path))
                 excluded = excludes;
         }
         return excluded;
-    }
-
-    private static bool FitsPathOrParent(Regex pattern, string path)
-    {
-        for (var end = path.Length; end > 0; end = path.LastIndexOf('/', end - 1))
-        {
-            if (pattern.IsMatch(path.AsSpan(0, end)))
-                return true;
-        }
-        return false;
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Client;
 
@@ -81,7 +82,7 @@ internal sealed class ClientConfig(string folder)
     {
         if (!File.Exists(FilePath))
             return null;
-        var text = File.ReadAllBytes(FilePath);
+        var text = InputFile.Read(FilePath);
         if (text.AsSpan().IndexOf(System.Text.Encoding.ASCII.GetBytes(word)) < 0)
             return null;
         try

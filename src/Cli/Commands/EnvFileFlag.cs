@@ -44,7 +44,8 @@ internal static class EnvFileFlag
         if (!File.Exists(full))
             throw new CommandException($"{flag}: there is no file {path}");
         var problems = new ProblemList();
-        var text = FileText.Read(path, File.ReadAllBytes(full), problems) ?? throw new CommandException(
+        using var file = File.OpenRead(full);
+        var text = FileText.Read(path, FileText.Bytes(file), problems) ?? throw new CommandException(
             $"{flag}: {string.Join('\n', problems.InOrder([path]))}");
         return text.Split(["\r\n", "\n", "\r"], StringSplitOptions.None);
     }

@@ -29,8 +29,17 @@ internal sealed record ComposeInputs
     /// The text of the file at an absolute path; null when it is missing. If the bytes are not text, adds a problem and returns an empty
     /// text.
     /// </summary>
-    internal string? ReadText(string path, string shown, ProblemList problems) =>
-        ReadFile(path) is { } bytes ? FileText.Read(shown, bytes, problems) ?? "" : null;
+    internal string? ReadText(string path, string shown, ProblemList problems, StackBudget budget) =>
+        Read(path, budget) is { } bytes ? FileText.Read(shown, bytes, problems) ?? "" : null;
+
+    /// <summary>Calls <see cref="ReadFile"/>, and counts what it read.</summary>
+    internal byte[]? Read(string path, StackBudget budget)
+    {
+        const int valuesPerFile = 10;
+        var bytes = ReadFile(path);
+        budget.Count(valuesPerFile, bytes?.Length ?? 0);
+        return bytes;
+    }
 }
 
 /// <summary>

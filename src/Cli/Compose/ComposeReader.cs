@@ -15,40 +15,51 @@ internal static class ComposeReader
     internal static ComposeResult Read(ComposeInputs inputs)
     {
         var problems = new ProblemList();
-        string[] names = [.. inputs.Files.Select(f => f.Name)];
-        var variables = Variables(inputs, problems);
-        var folder = new StackFolder(inputs.Folder, Path.GetDirectoryName(names[0]) ?? "");
-        if (new StackLoading(inputs, problems).Load(inputs.Files, folder, variables, []) is not { } merged)
-            return new ComposeResult(null, problems.InOrder(names), problems.Warnings);
-
-        var source = ComposeMerge.Settle(merged);
-        var context = new ReadingContext(inputs, variables, problems);
-        var read = new FileReading(context).Read(source);
-        SpecChecks.Check(read, problems);
-        if (problems.Any)
-            return new ComposeResult(null, problems.InOrder(names), problems.Warnings);
-        return new ComposeResult(
-            read with { Source = context.Types.Apply(StandaloneFile.Of(read, context.Absolute)) }, [], problems.Warnings);
+        var file = Load(inputs, problems, (source, context) =>
+        {
+            var read = new FileReading(context).Read(source);
+            SpecChecks.Check(read, problems);
+            return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Of(read, context.Absolute)) };
+        });
+        return new ComposeResult(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings);
     }
 
     /// <summary>Only merges the files. What they mean may depend on variables that are not filled in, so it is not checked.</summary>
     internal static (MappingNode? Source, IReadOnlyList<Problem> Problems) Merge(ComposeInputs inputs)
     {
         var problems = new ProblemList();
-        string[] names = [.. inputs.Files.Select(f => f.Name)];
-        var merged = new StackLoading(inputs, problems)
-            .Load(inputs.Files, new StackFolder(inputs.Folder, Path.GetDirectoryName(names[0]) ?? ""), Variables(inputs, problems), []);
-        return (merged is null || problems.Any ? null : ComposeMerge.Settle(merged), problems.InOrder(names));
+        var merged = Load(inputs, problems, (source, _) => problems.Any ? null : source);
+        return (merged, problems.InOrder([.. inputs.Files.Select(f => f.Name)]));
+    }
+
+    /// <summary>Merges the files and interprets the result; null if there is none, or if the stack is beyond a limit.</summary>
+    private static T? Load<T>(ComposeInputs inputs, ProblemList problems, Func<MappingNode, ReadingContext, T?> interpret)
+        where T : class
+    {
+        var budget = new StackBudget { At = new Place(inputs.Files[0].Name, 1, 1) };
+        try
+        {
+            var variables = Variables(inputs, problems, budget);
+            var folder = new StackFolder(inputs.Folder, Path.GetDirectoryName(inputs.Files[0].Name) ?? "");
+            return new StackLoading(inputs, problems, budget).Load(inputs.Files, folder, variables, []) is { } merged
+                ? interpret(ComposeMerge.Settle(merged), new ReadingContext(inputs, variables, problems) { Budget = budget })
+                : null;
+        }
+        catch (StackLimitException limit)
+        {
+            problems.Add(limit);
+            return null;
+        }
     }
 
     /// <summary>Variables come from the environment first, then from <c>.env</c> beside the first file.</summary>
-    private static Func<string, string?> Variables(ComposeInputs inputs, ProblemList problems)
+    private static Func<string, string?> Variables(ComposeInputs inputs, ProblemList problems, StackBudget budget)
     {
         var path = Path.Combine(inputs.Folder, ".env");
         var fromFile = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (inputs.ReadText(path, ".env", problems) is { } text)
+        if (inputs.ReadText(path, ".env", problems, budget) is { } text)
         {
-            foreach (var (name, value) in EnvFile.Parse(".env", text, OfShell, problems))
+            foreach (var (name, value) in EnvFile.Parse(".env", text, OfShell, problems, budget))
             {
                 if (value is not null)
                     fromFile[name] = value;

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Daemon.Backups;
 
@@ -57,7 +58,7 @@ internal sealed record BackupOptions(string Folder, TimeSpan Every, int Keep, st
     {
         try
         {
-            return path is null ? null : File.ReadAllText(path);
+            return path is null ? null : InputFile.ReadText(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

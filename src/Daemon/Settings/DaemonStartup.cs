@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Daemon.Settings;
 
@@ -27,7 +28,7 @@ public sealed record DaemonStartup
         try
         {
             if (ConfigFile is not null || File.Exists(path))
-                file = FileSettings.Read(File.ReadAllBytes(path), path, problems);
+                file = FileSettings.Read(InputFile.Read(path), path, problems);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -33,8 +33,9 @@ internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Tex
         try
         {
             var reader = new Utf8JsonReader(json);
+            var places = new Places(json);
             reader.Read();
-            var value = Read(ref reader, json);
+            var value = Read(ref reader, ref places);
             reader.Read(); // throws if something follows
             return value;
         }
@@ -51,25 +52,25 @@ internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Tex
         }
     }
 
-    private static FileValue Read(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
+    private static FileValue Read(ref Utf8JsonReader reader, ref Places places)
     {
-        var place = PlaceOf(json, (int)reader.TokenStartIndex);
+        var place = places.MoveTo((int)reader.TokenStartIndex);
         switch (reader.TokenType)
         {
             case JsonTokenType.StartObject:
                 var members = ImmutableArray.CreateBuilder<FileMember>();
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
                 {
-                    var (key, at) = (reader.GetString()!, PlaceOf(json, (int)reader.TokenStartIndex));
+                    var (key, at) = (reader.GetString()!, places.MoveTo((int)reader.TokenStartIndex));
                     reader.Read();
-                    members.Add(new(key, at, Read(ref reader, json)));
+                    members.Add(new(key, at, Read(ref reader, ref places)));
                 }
 
                 return new(JsonTokenType.StartObject, place) { Members = members.ToImmutable() };
             case JsonTokenType.StartArray:
                 var items = ImmutableArray.CreateBuilder<FileValue>();
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
-                    items.Add(Read(ref reader, json));
+                    items.Add(Read(ref reader, ref places));
                 return new(JsonTokenType.StartArray, place) { Items = items.ToImmutable() };
             case JsonTokenType.String:
                 return new(JsonTokenType.String, place, reader.GetString()!);
@@ -78,10 +79,20 @@ internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Tex
         }
     }
 
-    private static FilePlace PlaceOf(ReadOnlySpan<byte> json, int offset)
+    /// <summary>Counts lines and columns in one pass over the text.</summary>
+    private ref struct Places(ReadOnlySpan<byte> json)
     {
-        var before = json[..offset];
-        var column = Encoding.UTF8.GetCharCount(before[(before.LastIndexOf((byte)'\n') + 1)..]) + 1;
-        return new(before.Count((byte)'\n') + 1, column);
+        private readonly ReadOnlySpan<byte> text = json;
+        private FilePlace place = new(1, 1);
+        private int at;
+
+        internal FilePlace MoveTo(int offset)
+        {
+            var passed = text[at..offset];
+            var line = passed.LastIndexOf((byte)'\n') + 1;
+            var column = (line > 0 ? 1 : place.Column) + Encoding.UTF8.GetCharCount(passed[line..]);
+            (place, at) = (new(place.Line + passed.Count((byte)'\n'), column), offset);
+            return place;
+        }
     }
 }

@@ -5,8 +5,11 @@ namespace Orchestrator.Files.Archives;
 /// <summary>Makes names from archives safe: relative, without <c>.</c> and empty components, never with <c>..</c>.</summary>
 public static class EntryPath
 {
+    /// <summary>Unpacking looks up and remembers every directory above an entry, which costs the square of the path's length.</summary>
+    internal const int MaxLevels = 2048, MaxLength = 64 << 10;
+
     /// <summary>The clean path, empty for the root itself.</summary>
-    /// <exception cref="ImageException">The name leaves the root or is not a valid file name.</exception>
+    /// <exception cref="ImageException">The name leaves the root, is too long, or is not a valid file name.</exception>
     public static string Clean(string name)
     {
         if (name.Contains('\0'))
@@ -14,6 +17,9 @@ public static class EntryPath
         var parts = name.Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (parts.Contains(".."))
             throw ImageException.Bad($"the archive has an entry that leaves its root: {name}");
+        if (name.Length > MaxLength || parts.Count(p => p != ".") > MaxLevels)
+            throw ImageException.Bad(
+                $"the archive has a path of more than {MaxLevels} levels or {MaxLength >> 10} KiB: {name.AsSpan(0, 100)}…");
         return string.Join('/', parts.Where(p => p != "."));
     }
 

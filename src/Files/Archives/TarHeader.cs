@@ -33,7 +33,8 @@ public static class TarHeader
                 throw ImageException.Bad("the archive has a number that is too large");
             foreach (var b in field[^8..])
                 value = (value << 8) | b;
-            return value;
+            // In a field of eight bytes, the bit that marks the form is among them.
+            return field.Length == 8 && (field[0] & 0x40) == 0 ? value & long.MaxValue : value;
         }
         var number = 0L;
         foreach (var b in field.Trim(" \0"u8))

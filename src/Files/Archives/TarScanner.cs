@@ -13,12 +13,19 @@ namespace Orchestrator.Files.Archives;
 [SuppressMessage("Design", "CA1001", Justification = "BoundedStream holds nothing of its own.")]
 public sealed class TarScanner(Stream archive)
 {
+    /// <summary>The limit for all extended headers and long names of one entry.</summary>
     private const int LongestMeta = 1 << 20;
+
+    /// <summary>The limit for the global records that have an effect, because every entry gets a copy of them.</summary>
+    private const int MaxGlobalBytes = 4 << 10;
+
+    private const string SparsePrefix = "GNU.sparse.";
 
     private readonly byte[] block = new byte[TarHeader.BlockSize];
     private readonly Dictionary<string, byte[]> global = new(StringComparer.Ordinal);
     private BoundedStream content = new(Stream.Null, 0);
     private long padding;
+    private long metaBytes;
 
     /// <summary>Whether the end marker was read; an archive cut between two entries has none.</summary>
     public bool SawEnd { get; private set; }
@@ -32,6 +39,7 @@ public sealed class TarScanner(Stream archive)
     {
         var pax = new Dictionary<string, byte[]>(global, StringComparer.Ordinal);
         string? longName = null, longLink = null;
+        metaBytes = 0;
         while (true)
         {
             SkipContent();
@@ -51,9 +59,7 @@ public sealed class TarScanner(Stream archive)
                     PaxRecords.Read(ReadMeta(size), pax);
                     break;
                 case 'g':
-                    PaxRecords.Read(ReadMeta(size), global);
-                    foreach (var (key, value) in global)
-                        pax[key] = value;
+                    ReadGlobal(size, pax);
                     break;
                 case 'L':
                     longName = TarHeader.Text(ReadMeta(size));
@@ -101,7 +107,7 @@ public sealed class TarScanner(Stream archive)
 
     private TarKind Kind(string name, Dictionary<string, byte[]> pax)
     {
-        if (pax.Keys.Any(k => k.StartsWith("GNU.sparse.", StringComparison.Ordinal)))
+        if (pax.Keys.Any(k => k.StartsWith(SparsePrefix, StringComparison.Ordinal)))
             throw ImageException.Bad(
                 $"the archive contains {name} as a sparse file, which is not supported; create the archive without --sparse");
         return (char)block[156] switch
@@ -114,10 +120,25 @@ public sealed class TarScanner(Stream archive)
         };
     }
 
+    private void ReadGlobal(long size, Dictionary<string, byte[]> pax)
+    {
+        var records = new Dictionary<string, byte[]>(StringComparer.Ordinal);
+        PaxRecords.Read(ReadMeta(size), records);
+        foreach (var (key, value) in records.Where(record => HasEffect(record.Key)))
+            pax[key] = global[key] = value;
+        if (global.Sum(record => record.Key.Length + record.Value.Length) > MaxGlobalBytes)
+            throw ImageException.Bad($"the archive has more than {MaxGlobalBytes >> 10} KiB of global records for its entries");
+    }
+
+    private static bool HasEffect(string key) => key is "path" or "linkpath" or "size" or "uid" or "gid" or "mtime"
+        || key.StartsWith(PaxRecords.XattrPrefix, StringComparison.Ordinal) || key.StartsWith(SparsePrefix, StringComparison.Ordinal);
+
     private byte[] ReadMeta(long size)
     {
         if (size is < 0 or > LongestMeta)
             throw ImageException.Bad($"the archive has an extended header of {size} bytes; at most {LongestMeta} are supported");
+        if ((metaBytes += Math.Max(size, TarHeader.BlockSize)) > LongestMeta)
+            throw ImageException.Bad($"the archive has more than {LongestMeta >> 20} MiB of extended headers for one entry");
         var body = new byte[size];
         Exactly(body);
         content = new(Stream.Null, 0);

@@ -37,26 +37,41 @@ internal static class PortPlan
 
     private static List<PortConfig> Settle(Service service, HashSet<(string Protocol, int Port)> taken)
     {
+        var chosenBefore = service.Endpoint.Ports.Where(p => p.PublishedPort is >= First and <= Last)
+            .GroupBy(p => (p.Protocol, p.TargetPort, p.PublishMode), p => p.PublishedPort)
+            .ToDictionary(g => g.Key, g => new Queue<int>(g));
         var settled = new List<PortConfig>();
+        var used = new HashSet<(string Protocol, int Port)>();
+        var next = new Dictionary<string, int>(StringComparer.Ordinal); // by protocol: every port below it is taken
         foreach (var port in service.Spec.EndpointSpec?.Ports ?? [])
         {
-            if (port.PublishedPort != 0)
-            {
-                settled.Add(port);
-                continue;
-            }
-
-            // A port that was chosen earlier for the same target stays, so that an update does not change it.
-            var earlier = service.Endpoint.Ports.FirstOrDefault(p =>
-                p.Protocol == port.Protocol && p.TargetPort == port.TargetPort && p.PublishMode == port.PublishMode
-                    && p.PublishedPort is >= First and <= Last
-                && !settled.Exists(s => s.PublishedPort == p.PublishedPort && s.Protocol == p.Protocol));
-            var chosen = earlier?.PublishedPort ?? Enumerable.Range(First, Last - First + 1)
-                .FirstOrDefault(n => !taken.Contains((port.Protocol, n)));
-            taken.Add((port.Protocol, chosen));
-            settled.Add(port with { PublishedPort = chosen });
+            settled.Add(port.PublishedPort != 0 ? port : port with { PublishedPort = Earlier(port) ?? Free(port.Protocol) });
+            used.Add((port.Protocol, settled[^1].PublishedPort));
+            taken.Add((port.Protocol, settled[^1].PublishedPort));
         }
 
         return settled;
+
+        // A port that was chosen earlier for the same target stays, so that an update does not change it.
+        int? Earlier(PortConfig port)
+        {
+            var left = chosenBefore.GetValueOrDefault((port.Protocol, port.TargetPort, port.PublishMode));
+            while (left is not null && left.TryDequeue(out var number))
+            {
+                if (!used.Contains((port.Protocol, number)))
+                    return number;
+            }
+
+            return null;
+        }
+
+        int Free(string protocol)
+        {
+            var number = next.GetValueOrDefault(protocol, First);
+            while (number <= Last && taken.Contains((protocol, number)))
+                number++;
+            next[protocol] = number;
+            return number <= Last ? number : 0;
+        }
     }
 }

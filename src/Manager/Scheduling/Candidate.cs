@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.Scheduling;
 internal sealed class Candidate(Node node, NetworkFit networks)
 {
     private readonly Dictionary<ServiceId, int> byService = [];
-    private readonly List<PortConfig> hostPorts = [];
+    private readonly PortSet hostPorts = new();
 
     internal Node Node { get; } = node;
     internal long FreeNanoCpus { get; private set; } = node.Description?.Resources.NanoCpus ?? 0;
@@ -28,7 +28,7 @@ internal sealed class Candidate(Node node, NetworkFit networks)
 
     internal int TasksOf(ServiceId service) => byService.GetValueOrDefault(service);
 
-    internal bool HasHostPort(PortConfig port) => hostPorts.Exists(port.Meets);
+    internal bool HasHostPort(PortConfig port) => hostPorts.Meets(port);
 
     /// <summary>Counts a task. One that has to stop keeps its resources until it has ended, but no longer counts for the spread.</summary>
     internal void Add(ServiceTask task)
@@ -36,7 +36,8 @@ internal sealed class Candidate(Node node, NetworkFit networks)
         var reserved = task.Spec.Resources?.Reservations ?? new();
         FreeNanoCpus -= reserved.NanoCpus;
         FreeMemory -= reserved.MemoryBytes;
-        hostPorts.AddRange(task.HostPorts);
+        foreach (var port in task.HostPorts)
+            hostPorts.Add(port);
         if (task.DesiredState > TaskState.Running)
             return;
         Tasks++;

@@ -22,6 +22,7 @@ public static class ShimFrame
     public const int HeaderSize = 9;
     private const int LengthSize = 4;
     private const int Largest = 64 << 20;
+    private const int FirstBuffer = 1 << 20;
 
     private const int FilesShift = 4;
     private const int KindMask = 0xf;
@@ -59,8 +60,7 @@ public static class ShimFrame
             var length = BinaryPrimitives.ReadInt32LittleEndian(header) - (HeaderSize - LengthSize);
             if (length is < 0 or > Largest)
                 throw new InvalidDataException($"The shim's socket delivered a frame with an invalid length of {length} bytes.");
-            var payload = new byte[length];
-            stream.ReadExactly(payload);
+            var payload = ReadPayload(stream, length);
             var files = stream.TakeFiles(header[LengthSize] >> FilesShift);
             yield return (
                 (FrameKind)(header[LengthSize] & KindMask), BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(LengthSize + 1)),
@@ -68,8 +68,25 @@ public static class ShimFrame
         }
     }
 
+    /// <summary>The buffer of a long payload grows as the bytes arrive, so that a wrong length alone takes little memory.</summary>
+    private static byte[] ReadPayload(Stream stream, int length)
+    {
+        var payload = new byte[Math.Min(length, FirstBuffer)];
+        for (var read = 0; read < length; read = payload.Length)
+        {
+            if (read > 0)
+                Array.Resize(ref payload, Math.Min(length, 4 * read));
+            if (stream.ReadAtLeast(payload.AsSpan(read), payload.Length - read, throwOnEndOfStream: false) < payload.Length - read)
+                throw new EndOfStreamException($"The shim's socket was closed in the middle of a frame of {length} bytes.");
+        }
+
+        return payload;
+    }
+
     private static string Name(ref ReadOnlyMemory<byte> payload)
     {
+        if (payload.IsEmpty || payload.Span[0] >= payload.Length)
+            throw new InvalidDataException("A call on the shim's socket ends in the name of its service or operation.");
         var length = payload.Span[0];
         var name = Encoding.ASCII.GetString(payload.Span.Slice(1, length));
         payload = payload[(length + 1)..];

@@ -17,6 +17,8 @@ public sealed record SwarmBackupRequest
 /// <summary>Body of <c>POST /orch/swarm/restore</c>.</summary>
 public sealed record SwarmRestoreRequest
 {
+    public const int MaxBackupBytes = 256 << 20;
+
     /// <summary>The backup's bytes, in base64.</summary>
     public byte[] Backup { get; init => field = value ?? []; } = [];
 

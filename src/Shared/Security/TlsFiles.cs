@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Shared.Security;
 
@@ -106,7 +107,7 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     {
         try
         {
-            return File.ReadAllText(path);
+            return InputFile.ReadText(path);
         }
         catch (Exception gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
         {

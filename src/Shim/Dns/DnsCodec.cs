@@ -143,13 +143,17 @@ internal static class DnsCodec
         return Finish(query, answer, end);
     }
 
+    /// <summary>Answers with a name. Users choose names, so one may be too long for DNS: then the answer has no record.</summary>
     internal static int WritePointer(ReadOnlySpan<byte> request, in DnsQuery query, string name, Span<byte> answer)
     {
+        var labels = name.Split('.', StringSplitOptions.RemoveEmptyEntries);
+        if (labels.Sum(label => 1 + Math.Min(label.Length, 63)) >= MaximumName)
+            return WriteEmpty(request, query, DnsResult.Ok, answer);
         var end = Start(request, query, DnsResult.Ok, 1, answer);
         var start = end;
         end = WriteRecordHeader(answer, end, TypePtr, 0);
         var data = end;
-        foreach (var label in name.Split('.', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var label in labels)
         {
             var length = Encoding.Latin1.GetBytes(label.Length > 63 ? label[..63] : label, answer[(end + 1)..]);
             answer[end] = (byte)length;
@@ -180,12 +184,24 @@ internal static class DnsCodec
     /// </summary>
     internal static bool Answers(ReadOnlySpan<byte> response, ReadOnlySpan<byte> request, in DnsQuery query)
         => response.Length >= query.QuestionEnd && response[..2].SequenceEqual(request[..2]) && (response[2] & 0x80) != 0
-            && Ascii.EqualsIgnoreCase(response[HeaderLength..query.QuestionEnd], request[HeaderLength..query.QuestionEnd]);
+            && IsSameQuestion(response[HeaderLength..query.QuestionEnd], request[HeaderLength..query.QuestionEnd]);
 
     /// <summary>
     /// Whether the response is a failure (server failure, not implemented, refused), so that another resolver may do better.
     /// </summary>
     internal static bool IsFailure(ReadOnlySpan<byte> response) => (response[3] & 0x0f) is 2 or 4 or 5;
+
+    /// <summary>Only the ASCII letters of the name may differ in case (RFC 4343). Type and class follow it.</summary>
+    private static bool IsSameQuestion(ReadOnlySpan<byte> a, ReadOnlySpan<byte> b)
+    {
+        for (var i = 0; i < a.Length; i++)
+        {
+            if (a[i] != b[i] && !(i < a.Length - 4 && char.IsAsciiLetter((char)a[i]) && (a[i] ^ b[i]) == 0x20))
+                return false;
+        }
+
+        return true;
+    }
 
     private static int Start(ReadOnlySpan<byte> request, in DnsQuery query, DnsResult result, int answers, Span<byte> answer)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Shim.Oci;
 
@@ -18,7 +19,7 @@ internal sealed record Bundle(string Folder, string Root, OciSpec Spec)
         byte[] text;
         try
         {
-            text = File.ReadAllBytes(path);
+            text = InputFile.Read(path);
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {

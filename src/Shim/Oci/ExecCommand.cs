@@ -10,6 +10,7 @@ using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Shim.Containers;
 using Orchestrator.Shim.Plan;
 
@@ -53,7 +54,7 @@ internal sealed class ExecCommand(RuntimeCall call, string root, RuntimeReport r
     private OciProcess ReadProcess(OciProcess own)
     {
         if (call.Get("process") is { } path)
-            return Parse(File.ReadAllBytes(path));
+            return Parse(InputFile.Read(path));
         if (call.Arguments.Length < 2)
             throw new RuntimeException("usage: orch runtime exec [FLAGS] CONTAINER COMMAND [ARG...]");
         ImmutableArray<string> more = [.. call.GetAll("cap").Select(c => c.StartsWith("CAP_", StringComparison.Ordinal) ? c : $"CAP_{c}")];

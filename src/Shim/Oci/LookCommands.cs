@@ -4,6 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Shim.Containers;
 
 namespace Orchestrator.Shim.Oci;
@@ -127,14 +128,7 @@ internal sealed class LookCommands(RuntimeCall call, string root, RuntimeReport 
         var other => throw new RuntimeException($"--format {other}: expected table or json"),
     };
 
-    private static byte[] ReadFile(string path)
-    {
-        if (path != "-")
-            return File.ReadAllBytes(path);
-        using var all = new MemoryStream();
-        new StandardStream(0).CopyTo(all);
-        return all.ToArray();
-    }
+    private static byte[] ReadFile(string path) => path == "-" ? InputFile.Read(new StandardStream(0), "stdin") : InputFile.Read(path);
 
     internal static TimeSpan Interval(string? text)
     {

@@ -1,5 +1,4 @@
 using System.Text;
-using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -17,33 +16,36 @@ internal static class PayloadTemplate
 
     /// <exception cref="TemplateFailedException">The template is invalid or refers to something that does not exist; the message is a
     /// sentence.</exception>
-    internal static string Expand(string text, TaskAssignment assignment, string nodeHostname, TemplateSources sources)
+    internal static string Expand(string text, TaskTemplate task, TemplateSources sources)
     {
         var result = new StringBuilder(text.Length);
-        var at = 0;
+        var (at, line) = (0, 1);
         while (text.IndexOf("{{", at, StringComparison.Ordinal) is var open and >= 0)
         {
-            var (inner, next) = Action(text, open);
+            line += text.AsSpan(at..open).Count('\n');
+            var (inner, next) = Action(text, open, line);
             var (trimBefore, trimAfter) = (inner.StartsWith("- ", StringComparison.Ordinal),
                 inner.EndsWith(" -", StringComparison.Ordinal));
             var before = text[at..open];
-            result.Append(trimBefore ? before.TrimEnd() : before);
-            var action = inner[(trimBefore ? 2 : 0)..^(trimAfter && inner.Length > 2 ? 2 : 0)].Trim();
+            result.Append(task.Count(trimBefore ? before.TrimEnd() : before));
+            var action = inner[(trimBefore ? 1 : 0)..^(trimAfter ? 1 : 0)].Trim();
             if (!action.StartsWith("/*", StringComparison.Ordinal))
-                result.Append(Value(action, Line(text, open), assignment, nodeHostname, sources));
+                result.Append(task.Count(Value(action, line, task, sources)));
             at = next;
             if (trimAfter)
             {
                 while (at < text.Length && char.IsWhiteSpace(text[at]))
                     at++;
             }
+
+            line += text.AsSpan(open..at).Count('\n');
         }
 
-        return result.Append(text.AsSpan(at)).ToString();
+        return result.Append(task.Count(text[at..])).ToString();
     }
 
     /// <summary>Returns the text between the braces and the position after them. Closing braces inside quotes do not count.</summary>
-    private static (string Inner, int Next) Action(string text, int open)
+    private static (string Inner, int Next) Action(string text, int open, int line)
     {
         var quote = '\0';
         for (var i = open + 2; i < text.Length; i++)
@@ -66,10 +68,10 @@ internal static class PayloadTemplate
             }
         }
 
-        throw new TemplateFailedException($"line {Line(text, open)}: '{{{{' is not closed");
+        throw new TemplateFailedException($"line {line}: '{{{{' is not closed");
     }
 
-    private static string Value(string action, int line, TaskAssignment assignment, string nodeHostname, TemplateSources sources)
+    private static string Value(string action, int line, TaskTemplate task, TemplateSources sources)
     {
         var words = Words(action, line);
         if (words is [{ Quoted: true, Text: var literal }])
@@ -88,7 +90,7 @@ internal static class PayloadTemplate
             throw new TemplateFailedException(
                 $"line {line}: {incomplete.Text} takes one name in quotes, as in {{{{ {incomplete.Text} \"NAME\" }}}}");
         var placeholder = string.Join(' ', words.Select(w => w.Quoted ? $"\"{w.Text}\"" : w.Text));
-        if (TaskTemplate.Value(placeholder, assignment, nodeHostname) is { } value)
+        if (task.Value(placeholder) is { } value)
             return value;
         var first = words is [{ Quoted: false } one, ..] ? one.Text : action;
         if (Control.Contains(first) || words.Any(w => w is { Quoted: false, Text: "|" }))
@@ -144,8 +146,6 @@ internal static class PayloadTemplate
         '"' or '\\' => c,
         _ => throw new TemplateFailedException($"line {line}: '\\{c}' is not a valid escape sequence"),
     };
-
-    private static int Line(string text, int at) => 1 + text.AsSpan(0, at).Count('\n');
 
     private static TemplateFailedException Missing(string noun, string name, int line) =>
         new($"line {line}: the service has no {noun} with the target or name '{name}'");

@@ -24,7 +24,19 @@ internal static class TaskContainerPlan
         var task = assignment.Task;
         var spec = task.Spec.ContainerSpec ?? throw new TaskFailedException(
             "the task has no container: plugin and attachment tasks are not supported");
-        string Expand(string text) => TaskTemplate.Expand(text, assignment, nodeHostname, problems);
+        var template = new TaskTemplate(assignment, nodeHostname);
+        string Expand(string text)
+        {
+            try
+            {
+                return template.Expand(text, problems);
+            }
+            catch (TemplateFailedException e)
+            {
+                throw new TaskFailedException(e.Message);
+            }
+        }
+
 
         var request = new ContainerCreateRequest
         {

@@ -23,8 +23,12 @@ internal static class TaskFilesPlan
             return ContainerFiles.None;
         var spec = assignment.Task.Spec.ContainerSpec!;
         var problems = new List<string>();
+        var template = new TaskTemplate(assignment, nodeHostname);
+        Dictionary<string, string>? variables = null;
         var sources = new TemplateSources(
-            name => Variable(spec, name, assignment, nodeHostname),
+            name => (variables ??= EnvironmentList.ByName(spec.Env)).TryGetValue(name, out var value)
+                ? template.Expand(template.Count(value), [])
+                : null,
             name => Text(spec.Secrets.FirstOrDefault(r => r.File?.Name == name || r.SecretName == name) is { } r
                 ? payloads.Secrets.GetValueOrDefault(r.SecretId)
                 : null),
@@ -52,7 +56,7 @@ internal static class TaskFilesPlan
             try
             {
                 var bytes = payload.Template
-                    ? Utf8.GetBytes(PayloadTemplate.Expand(Utf8.GetString(payload.Data), assignment, nodeHostname, sources))
+                    ? Utf8.GetBytes(PayloadTemplate.Expand(Utf8.GetString(payload.Data), template, sources))
                     : payload.Data;
                 files.Add(new(target, uint.Parse(file.Uid, CultureInfo.InvariantCulture),
                     uint.Parse(file.Gid, CultureInfo.InvariantCulture), file.Mode, bytes));
@@ -69,9 +73,4 @@ internal static class TaskFilesPlan
     }
 
     private static string? Text(AssignedPayload? payload) => payload is null ? null : Encoding.UTF8.GetString(payload.Data);
-
-    private static string? Variable(ContainerSpec spec, string name, TaskAssignment assignment, string nodeHostname) =>
-        spec.Env.LastOrDefault(v => v.StartsWith(name + "=", StringComparison.Ordinal)) is { } variable
-            ? TaskTemplate.Expand(variable[(name.Length + 1)..], assignment, nodeHostname, [])
-            : null;
 }

@@ -4,6 +4,7 @@ using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Unpack;
@@ -47,6 +48,8 @@ internal sealed class RemoteFiles(ImageStore images)
     internal async Task<ReadResponse> ReadAsync(BuildJob job, ReadRequest request, CancellationToken stop)
     {
         var node = await FindAsync(job, request.Reference, request.Path, stop);
+        if (node.Status.Size > InputFile.MaxBytes)
+            throw new RpcException(RpcStatus.InvalidArgument, InputFile.TooLong(request.Path, InputFile.MaxBytes));
         return node.Status.Kind == FileKind.Regular
             ? new() { Data = ByteString.CopyFrom(await File.ReadAllBytesAsync(node.HostPath, stop)) }
             : throw new RpcException(RpcStatus.InvalidArgument, $"{request.Path} is not a regular file");

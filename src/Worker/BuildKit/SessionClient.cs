@@ -28,13 +28,13 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
         var (remote, source) = request.Remote is null ? default : await RemoteAsync(request, request.Remote, folder, blobs, stop);
         var named = await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop);
         foreach (var (name, local) in folders.Named)
-            named.Add(new(name, (await folders.ReadAsync(new(local, $"[context {name}] load from client"), folder, events, stop)).Path));
+            named.Add(new(name, await NamedAsync(name, local, folder, stop)));
         if (remote is not null && !folders.HasOwnDockerfile)
-            return await Task.Run(() => BuildContext.Of(remote, request.DockerfilePath, null, named) with { Source = source }, stop);
+            return await Task.Run(() => BuildContext.Of(remote, request.DockerfilePath, null, named, stop) with { Source = source }, stop);
 
         var (text, ignored) = await DockerfileAsync(request.DockerfilePath, folder, stop);
         if (remote is not null)
-            return await Task.Run(() => BuildContext.Of(remote, request.DockerfilePath, text, named) with { Source = source }, stop);
+            return await Task.Run(() => BuildContext.Of(remote, request.DockerfilePath, text, named, stop) with { Source = source }, stop);
         ignored ??= await TextAsync(new(folders.Context, "[internal] load .dockerignore") { Path = ".dockerignore" }, folder, stop) ?? "";
         var wish = new FolderWish(folders.Context, "[internal] load build context") { Excluded = DockerIgnore.Parse(ignored) };
         if (folders.Key.Length == 0)
@@ -169,6 +169,14 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
         {
             Metadata = RpcMetadata.Empty.With("buildkit-attachable-exporter-id", $"{output}").With("buildkit-exporter-multi-platform", "1"),
         };
+
+    /// <summary>Copies a named context without the files that its own ignore file excludes, and returns the folder.</summary>
+    private async Task<string> NamedAsync(string name, string local, string folder, CancellationToken stop)
+    {
+        var ignored = await TextAsync(new(local, null) { Path = ".dockerignore" }, folder, stop) ?? "";
+        var wish = new FolderWish(local, $"[context {name}] load from client") { Excluded = DockerIgnore.Parse(ignored) };
+        return (await folders.ReadAsync(wish, folder, events, stop)).Path;
+    }
 
     /// <summary>The text of the Dockerfile, and of the ignore file that is only for it.</summary>
     private async Task<(string Text, string? Ignored)> DockerfileAsync(string path, string folder, CancellationToken stop)

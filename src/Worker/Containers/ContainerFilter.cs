@@ -8,6 +8,9 @@ namespace Orchestrator.Worker.Containers;
 /// <summary>The filters of <c>docker ps</c>, pure.</summary>
 internal static class ContainerFilter
 {
+    /// <summary>The longest time that an expression takes for one name. Backtracking makes it exponential for some short ones.</summary>
+    internal static readonly TimeSpan NameTimeout = TimeSpan.FromSeconds(1);
+
     internal static IReadOnlyList<ContainerSnapshot> Apply(ContainerQuery query, IReadOnlyList<ContainerSnapshot> all)
     {
         foreach (var name in query.Filters.Keys)
@@ -35,10 +38,11 @@ internal static class ContainerFilter
 
         var everyState = query.All || query.Limit is > 0
             || query.Filters.ContainsKey("status") || query.Filters.ContainsKey("exited");
+        var names = (query.Filters.GetValueOrDefault("name") ?? []).SelectMany(NameExpressions).ToList();
         var ordered = all.OrderByDescending(s => s.Container.Created).ThenBy(s => s.Id, StringComparer.Ordinal);
         var found = ordered.Where(s => (everyState || s.State.Status is ContainerStatus.Running or ContainerStatus.Restarting)
             && query.Filters.All(
-                f => f.Value.Count == 0 || Fits(f.Key, f.Value, s, all)
+                f => f.Value.Count == 0 || (f.Key == "name" ? NameFits(names, s, all) : Fits(f.Key, f.Value, s, all))
                     || (f.Key == "ancestor" && query.Descendants.Contains(s.Container.ImageId))));
         return [.. query.Limit is > 0 and var limit ? found.Take(limit) : found];
     }
@@ -58,7 +62,6 @@ internal static class ContainerFilter
         return filter switch
         {
             "id" => values.Any(v => container.Id.StartsWith(v, StringComparison.Ordinal)),
-            "name" => LinkPlan.NamesOf(container.Id, all).Prepend(container.Name).Any(name => values.Any(v => NameFits(v, name))),
             "label" => values.All(v => LabelFits(v, container.Config.Labels)), // Docker: labels must all hold
             "status" => values.Any(v => v == ContainerViews.Word(state)),
             "health" => values.Any(v => v == (state.Health?.Status ?? "none")),
@@ -76,17 +79,31 @@ internal static class ContainerFilter
         };
     }
 
-    private static bool NameFits(string pattern, string name)
+    /// <summary>Docker's names begin with a slash, so a pattern that begins with <c>^/</c> is also tried with a slash.</summary>
+    private static (Regex Expression, string Prefix)[] NameExpressions(string pattern)
     {
         try
         {
-            var expression = new Regex(pattern.TrimStart('/'), RegexOptions.CultureInvariant, TimeSpan.FromMilliseconds(100));
-            return expression.IsMatch(name) || (pattern.StartsWith("^/", StringComparison.Ordinal)
-                && Regex.IsMatch("/" + name, pattern, RegexOptions.CultureInvariant, TimeSpan.FromMilliseconds(100)));
+            var expression = new Regex(pattern.TrimStart('/'), RegexOptions.CultureInvariant, NameTimeout);
+            return pattern.StartsWith("^/", StringComparison.Ordinal) ? [(expression, ""), (expression, "/")] : [(expression, "")];
         }
         catch (ArgumentException)
         {
             throw new InvalidContainerException("filters", $"the name filter '{pattern}' is not a regular expression");
+        }
+    }
+
+    private static bool NameFits(List<(Regex Expression, string Prefix)> filters, ContainerSnapshot s, IReadOnlyList<ContainerSnapshot> all)
+    {
+        try
+        {
+            return LinkPlan.NamesOf(s.Container.Id, all).Prepend(s.Container.Name)
+                .Any(name => filters.Exists(filter => filter.Expression.IsMatch(filter.Prefix + name)));
+        }
+        catch (RegexMatchTimeoutException e)
+        {
+            throw new InvalidContainerException(
+                "filters", $"the name filter '{e.Pattern}' takes more than {NameTimeout.TotalSeconds} s for one name: write a simpler one");
         }
     }
 

@@ -170,11 +170,11 @@ internal static class ContainerViews
             .Select(p =>
                 new PortSummary { Ip = p.HostIp ?? "0.0.0.0", PrivatePort = p.ContainerPort, PublicPort = p.HostPort, Type = p.Protocol })
             .ToList();
+        var listed = snapshot.Ports.Select(p => (p.ContainerPort, p.Protocol)).ToHashSet();
         foreach (var exposed in snapshot.Container.Config.ExposedPorts.Keys)
         {
             var parts = exposed.Split('/');
-            if (int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-                && !published.Exists(p => p.PrivatePort == port && p.Type == parts[^1]))
+            if (int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var port) && listed.Add((port, parts[^1])))
                 published.Add(new PortSummary { PrivatePort = port, Type = parts[^1] });
         }
 

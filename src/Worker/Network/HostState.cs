@@ -26,6 +26,8 @@ internal sealed record NetworkState(HostNetwork Network, string Bridge, int Brid
 /// <summary>The networks, containers and services that this host knows. Only the network thread uses this object.</summary>
 internal sealed class HostState
 {
+    private readonly Ports.PortIndex ports = new();
+
     internal Dictionary<string, NetworkState> Networks { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Sandboxes that are complete.</summary>
@@ -115,12 +117,11 @@ internal sealed class HostState
         var name = new HostPort(protocol, port);
         foreach (var file in Sandboxes.Values)
         {
-            if (file.Sandbox.Ports.Any(other => other.Protocol == protocol && other.HostPort == port && Meet(other.HostIp, hostIp)))
+            if (ports.Find(file.Sandbox, name).Any(other => Meet(other.HostIp, hostIp)))
                 return $"port {name} is already published by container {file.Request.Name} ({Short(file.Request.Id)})";
         }
 
-        return Services.Ports.FirstOrDefault(
-            other => other.Protocol == protocol && other.Port == port && Meet(other.HostIp, hostIp)) is { } service
+        return ports.Find(Services, name).FirstOrDefault(other => Meet(other.HostIp, hostIp)) is { } service
             ? $"port {name} is already published by service {service.ServiceName}"
             : null;
     }

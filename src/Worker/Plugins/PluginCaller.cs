@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Streams;
 using Polly;
 
 namespace Orchestrator.Worker.Plugins;
@@ -183,9 +184,9 @@ internal sealed class PluginCaller : IDisposable
     {
         X509Certificate2Collection authorities = [], clients = [];
         if (files is { CertFile.Length: > 0, KeyFile.Length: > 0 })
-            clients.Add(X509Certificate2.CreateFromPemFile(files.CertFile, files.KeyFile));
+            clients.Add(X509Certificate2.CreateFromPem(InputFile.ReadText(files.CertFile), InputFile.ReadText(files.KeyFile)));
         if (!string.IsNullOrEmpty(files.CaFile))
-            authorities.ImportFromPemFile(files.CaFile);
+            authorities.ImportFromPem(InputFile.ReadText(files.CaFile));
         // As with Docker, the plugin's certificate is checked only if its file names a CA.
         return new OutsideTls(authorities, clients).Options(verified: !files.InsecureSkipVerify && authorities.Count > 0);
     }

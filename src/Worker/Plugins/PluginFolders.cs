@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Plugins;
 
@@ -34,7 +35,7 @@ internal sealed class PluginFolders(string sockets, ImmutableArray<string> descr
         foreach (var folder in descriptions)
         {
             if (Paths(folder, name, ".spec").FirstOrDefault(File.Exists) is { } spec)
-                return new PluginPlace(name, Address(File.ReadAllText(spec).Trim(), spec));
+                return new PluginPlace(name, Address(InputFile.ReadText(spec).Trim(), spec));
             if (Paths(folder, name, ".json").FirstOrDefault(File.Exists) is { } json)
                 return Read(name, json);
         }
@@ -46,7 +47,7 @@ internal sealed class PluginFolders(string sockets, ImmutableArray<string> descr
     {
         try
         {
-            var file = JsonSerializer.Deserialize(File.ReadAllBytes(path), PluginJson.Default.PluginFile);
+            var file = JsonSerializer.Deserialize(InputFile.Read(path), PluginJson.Default.PluginFile);
             return new PluginPlace(name, Address(file?.Addr ?? "", path), file?.Tls);
         }
         catch (JsonException e)

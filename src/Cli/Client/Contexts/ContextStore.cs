@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Client.Contexts;
 
@@ -77,7 +78,7 @@ internal sealed class ContextStore(string folder)
     {
         try
         {
-            return JsonNode.Parse(File.ReadAllBytes(path)) is JsonObject json
+            return JsonNode.Parse(InputFile.Read(path)) is JsonObject json
                 ? new EngineContext(json)
                 : throw new JsonException("it must be an object");
         }

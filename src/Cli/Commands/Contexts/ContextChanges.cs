@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Contexts;
 
@@ -41,7 +42,7 @@ internal static partial class ContextChanges
                     store.SaveTls(
                         wanted, part,
                         files.ToDictionary(
-                            f => f, f => File.ReadAllBytes(Path.Combine(store.TlsFolder(source), part, f)), StringComparer.Ordinal));
+                            f => f, f => InputFile.Read(Path.Combine(store.TlsFolder(source), part, f)), StringComparer.Ordinal));
             }
 
             await shell.Out.WriteLineAsync(wanted);
@@ -124,7 +125,7 @@ internal static partial class ContextChanges
 
     private static Dictionary<string, byte[]> Files(Func<string, string?> pathOf) =>
         new[] { "ca.pem", "cert.pem", "key.pem" }.Where(f => pathOf(f) is not null)
-            .ToDictionary(f => f, f => File.ReadAllBytes(pathOf(f)!), StringComparer.Ordinal);
+            .ToDictionary(f => f, f => InputFile.Read(pathOf(f)!), StringComparer.Ordinal);
 
     private static string DefaultHost(Invocation call) =>
         EngineAddress.Find(new EngineFlags(null) { Context = ContextChoice.Default }, call.Shell.Environment).Url;

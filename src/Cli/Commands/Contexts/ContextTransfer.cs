@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Contexts;
 
@@ -83,7 +84,7 @@ internal static class ContextTransfer
             foreach (var (endpoint, files) in store.TlsFiles(name))
             {
                 foreach (var file in files)
-                    Add(tar, $"tls/{endpoint}/{file}", File.ReadAllBytes(Path.Combine(store.TlsFolder(name), endpoint, file)),
+                    Add(tar, $"tls/{endpoint}/{file}", InputFile.Read(Path.Combine(store.TlsFolder(name), endpoint, file)),
                         UnixFileMode.UserRead | UnixFileMode.UserWrite);
             }
         }

@@ -6,6 +6,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -97,7 +98,7 @@ internal static class DashboardCommand
                 new(files.Key is null ? TlsFiles.KeyFlag : TlsFiles.CertificateFlag,
                     $"is required too: {TlsFiles.CertificateFlag} and {TlsFiles.KeyFlag} belong together"));
         if (password is not null)
-            options = options with { Password = File.ReadAllText(At(password)).TrimEnd('\r', '\n') };
+            options = options with { Password = InputFile.ReadText(At(password)).TrimEnd('\r', '\n') };
         if (options.Password is { Length: < ShortestPassword })
             problems.Add(
                 new("--password-file",

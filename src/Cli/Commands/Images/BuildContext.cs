@@ -14,19 +14,20 @@ internal sealed class BuildContext : HttpContent
 {
     private readonly ContextFolder files;
     private readonly byte[] extras;
-    private readonly IReadOnlyList<string> others;
+    private readonly IReadOnlyList<ContextFolder> others;
 
     /// <param name="dockerfile">Its path within the folder. It is sent even if it is ignored, because the daemon needs it.</param>
     /// <param name="more">What is sent in front of the archive; null: nothing.</param>
     /// <param name="others">The folders that <paramref name="more"/> names.</param>
-    internal BuildContext(string folder, string dockerfile, BuildExtras? more = null, IReadOnlyList<string>? others = null)
+    /// <param name="outside">The Dockerfile's path on this host, if it is outside the folder.</param>
+    internal BuildContext(string folder, string dockerfile, BuildExtras? more, IEnumerable<string> others, string? outside)
     {
         if (!Directory.Exists(folder))
             throw new CommandException($"unable to prepare context: there is no folder {folder}");
         if (more?.Dockerfile is null && !File.Exists(Path.Combine(folder, dockerfile)))
             throw new CommandException($"unable to prepare context: there is no {Path.Combine(folder, dockerfile)}");
-        this.others = others ?? [];
-        files = new(folder, dockerfile);
+        this.others = [.. others.Select(other => new ContextFolder(other))];
+        files = new(folder, dockerfile, outside);
         extras = more is null ? [] : ModelJson.Write(more);
         Headers.ContentType = new MediaTypeHeaderValue("application/x-tar");
         if (extras.Length > 0)
@@ -68,7 +69,7 @@ internal sealed class BuildContext : HttpContent
         var tar = new TarComposer(buffered);
         Write(tar, files, others.Count == 0 ? "" : "0/", stop);
         for (var i = 0; i < others.Count; i++)
-            Write(tar, new(others[i]), $"{i + 1}/", stop);
+            Write(tar, others[i], $"{i + 1}/", stop);
         tar.Finish();
         buffered.Flush();
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -86,8 +87,9 @@ internal sealed class BuildExtrasFlags
         var path = Path.GetFullPath(file ?? id, shell.Folder);
         if (!File.Exists(path))
             throw new CommandException($"--secret {text}: there is no file {path}");
-        return new FileInfo(path).Length <= BuildInputs.MostSecretBytes
-            ? File.ReadAllBytes(path)
+        using var content = File.OpenRead(path);
+        return InputFile.ReadUpTo(content, (int)BuildInputs.MostSecretBytes + 1) is { LongLength: <= BuildInputs.MostSecretBytes } bytes
+            ? bytes
             : throw new CommandException($"--secret {text}: {path} is larger than {BuildInputs.MostSecretBytes} bytes");
     }
 

@@ -1,6 +1,9 @@
 using System.Net.Http.Headers;
 using Orchestrator.Cli.Compose;
+using Orchestrator.Files;
+using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -41,54 +44,67 @@ internal sealed record BuildSource
                 : await FromInputAsync(call, source, stop);
 
         var context = Path.GetFullPath(build.Context, call.Shell.Folder);
-        var (name, text) = build.DockerfileText is { } inline
-            ? (source.Dockerfile, inline)
-            : await DockerfileAsync(call, context, build.Dockerfile, stop);
+        var (name, text, outside) = build.DockerfileText is { } inline
+            ? (source.Dockerfile, inline, null)
+            : FindDockerfile(call, context, build.Dockerfile);
         var extras = text is null && secrets.Count == 0 && folders.Count == 0
             ? null
             : new BuildExtras { Dockerfile = text, Secrets = secrets, Folders = [.. folders.Keys] };
-        var body = new BuildContext(context, name, extras, [.. folders.Values]) { Compresses = compresses };
+        var body = new BuildContext(context, name, extras, folders.Values, outside) { Compresses = compresses };
         return source with { Dockerfile = name, Body = body, Glance = body.Glance(call.Now, stop) };
     }
 
-    /// <summary>The path within the context, and the text if the file is somewhere else.</summary>
-    private static async Task<(string Name, string? Text)> DockerfileAsync(
-        Invocation call, string context, string? given, CancellationToken stop)
+    /// <summary>The path within the context. If the file is somewhere else, also its text and its path on this host.</summary>
+    private static (string Name, string? Text, string? Outside) FindDockerfile(Invocation call, string context, string? given)
     {
         if (given is null)
-            return ("Dockerfile", null);
+            return ("Dockerfile", null, null);
         if (given == "-")
-            return ("Dockerfile", await new StreamReader(call.Shell.OpenInput()).ReadToEndAsync(stop));
+            return ("Dockerfile", ReadDockerfile(call.Shell.OpenInput(), "stdin"), null);
         var path = Path.GetFullPath(given, context);
         var name = Path.GetRelativePath(context, path);
         if (!name.StartsWith("../", StringComparison.Ordinal) && !Path.IsPathRooted(name))
-            return (name, null);
+            return (name, null, null);
         return File.Exists(path)
-            ? (Path.GetFileName(path), await File.ReadAllTextAsync(path, stop))
+            ? (Path.GetFileName(path), ReadDockerfile(File.OpenRead(path), path), path)
             : throw new CommandException($"unable to prepare context: there is no {path}");
     }
 
-    /// <summary>Standard input is an archive with the context, or a Dockerfile alone.</summary>
-    private static async Task<BuildSource> FromInputAsync(Invocation call, BuildSource source, CancellationToken stop)
+    /// <summary>Reads the stream and closes it.</summary>
+    private static string ReadDockerfile(Stream source, string name)
     {
-        var input = new MemoryStream();
-        await using (var given = call.Shell.OpenInput())
-            await given.CopyToAsync(input, stop);
-        var bytes = input.ToArray();
-        var isText = bytes.AsSpan(0, Math.Min(bytes.Length, 512)).IndexOf((byte)0) < 0
-            && !bytes.AsSpan().StartsWith((ReadOnlySpan<byte>)[0x1f, 0x8b]) && !bytes.AsSpan().StartsWith("BZh"u8);
-        if (isText)
+        using var file = source;
+        try
         {
-            var extras = ModelJson.Write(new BuildExtras { Dockerfile = System.Text.Encoding.UTF8.GetString(bytes) });
-            bytes = [.. extras, .. new byte[1024]]; // an empty archive
-            return source with { Body = Sent(bytes, extras.Length) };
+            return BuildFile.Read(file, name);
         }
-        return source with { Body = Sent(bytes, 0) };
+        catch (ImageException e)
+        {
+            throw new CommandException(e.Message);
+        }
     }
 
-    private static ByteArrayContent Sent(byte[] bytes, int extras)
+    /// <summary>Standard input is an archive with the context, which is sent while it is read, or a Dockerfile alone.</summary>
+    private static async Task<BuildSource> FromInputAsync(Invocation call, BuildSource source, CancellationToken stop)
     {
-        var content = new ByteArrayContent(bytes);
+        var input = call.Shell.OpenInput();
+        var head = new byte[TarHeader.BlockSize];
+        head = head[..await input.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, stop)];
+        var all = new PrefixedStream(head, input);
+        if (head is not ([0x1f, 0x8b, ..] or [(byte)'B', (byte)'Z', (byte)'h', ..]) && (!head.Contains((byte)0) || TextFile.IsWide(head)))
+        {
+            var extras = ModelJson.Write(new BuildExtras { Dockerfile = ReadDockerfile(all, "stdin") });
+            return source with { Body = Sent(new ByteArrayContent([.. extras, .. new byte[1024]]), extras.Length) }; // an empty archive
+        }
+
+        if (head.AsSpan().ContainsAnyExcept((byte)0))
+            return source with { Body = Sent(new StreamContent(all), 0) };
+        await all.DisposeAsync(); // an archive ends at its first block of zeros
+        return source with { Body = Sent(new ByteArrayContent(head), 0) };
+    }
+
+    private static HttpContent Sent(HttpContent content, int extras)
+    {
         content.Headers.ContentType = new MediaTypeHeaderValue("application/x-tar");
         if (extras > 0)
             content.Headers.Add(BuildExtras.Header, $"{extras}");

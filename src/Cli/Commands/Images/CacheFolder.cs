@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -71,7 +72,7 @@ internal sealed record CacheFolder(string Root, string Tag)
     {
         try
         {
-            return File.Exists(path) && JsonNode.Parse(File.ReadAllBytes(path)) is JsonObject document
+            return File.Exists(path) && JsonNode.Parse(InputFile.Read(path)) is JsonObject document
                 ? [.. ((document["manifests"] ?? document["layers"]) as JsonArray ?? []).Append(document["config"]).OfType<JsonObject>()]
                 : [];
         }

@@ -15,9 +15,10 @@ internal sealed class ContextFolder
     private readonly DockerIgnore ignore;
 
     /// <param name="dockerfile">Its path within the folder. It is sent even if it is ignored, because the daemon needs it. Empty: none.</param>
+    /// <param name="outside">The Dockerfile's path on this host, if it is outside the folder.</param>
     /// <exception cref="CommandException">The rules for ignored files cannot be read.</exception>
-    internal ContextFolder(string top, string dockerfile = "") =>
-        (Top, Dockerfile, ignore) = (top, dockerfile, Ignored(top, dockerfile));
+    internal ContextFolder(string top, string dockerfile = "", string? outside = null) =>
+        (Top, Dockerfile, ignore) = (top, dockerfile, Ignored(top, dockerfile, outside));
 
     /// <summary>The path on this host.</summary>
     internal string Top { get; }
@@ -52,17 +53,19 @@ internal sealed class ContextFolder
         Dockerfile.Length > 0 && (name == Dockerfile || name == ".dockerignore" || name == Dockerfile + ".dockerignore");
 
     /// <summary>The rules of <c>DOCKERFILE.dockerignore</c>, or else of <c>.dockerignore</c>.</summary>
-    private static DockerIgnore Ignored(string folder, string dockerfile)
+    private static DockerIgnore Ignored(string folder, string dockerfile, string? outside)
     {
-        var own = Path.Combine(folder, dockerfile + ".dockerignore");
-        var path = dockerfile.Length > 0 && File.Exists(own) ? own : Path.Combine(folder, ".dockerignore");
+        string?[] own = [outside, dockerfile.Length > 0 ? Path.Combine(folder, dockerfile) : null];
+        var paths = own.OfType<string>().Select(file => file + ".dockerignore").Append(Path.Combine(folder, ".dockerignore"));
         try
         {
-            return File.Exists(path) ? DockerIgnore.Parse(File.ReadAllText(path)) : DockerIgnore.Nothing;
+            return paths.FirstOrDefault(File.Exists) is { } path
+                ? DockerIgnore.Parse(BuildFile.Read(path, path), path)
+                : DockerIgnore.Nothing;
         }
         catch (ImageException e)
         {
-            throw new CommandException($"{path}: {e.Message}");
+            throw new CommandException(e.Message);
         }
     }
 }

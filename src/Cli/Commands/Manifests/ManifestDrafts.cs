@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Manifests;
 
@@ -10,7 +11,7 @@ internal sealed class ManifestDrafts(ClientConfig config)
     private string Folder => Path.Combine(config.Folder, "orch-manifests");
 
     internal ManifestList? Find(string name) =>
-        File.Exists(PathOf(name)) ? ModelJson.Read<ManifestList>(File.ReadAllBytes(PathOf(name))) : null;
+        File.Exists(PathOf(name)) ? ModelJson.Read<ManifestList>(InputFile.Read(PathOf(name))) : null;
 
     internal void Save(ManifestList list)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Payloads;
 
@@ -93,16 +94,14 @@ internal static class PayloadCommands
             throw new CommandException($"the {noun} needs its data: give a file, or '-' to read stdin");
         if (file == "-")
         {
-            using var buffer = new MemoryStream();
             await using var input = call.Shell.OpenInput();
-            await input.CopyToAsync(buffer, stop);
-            return buffer.ToArray();
+            return await InputFile.ReadAsync(input, $"the {noun} on stdin", InputFile.MaxBytes, stop);
         }
         var path = Path.Combine(call.Shell.Folder, file);
         if (Directory.Exists(path))
             throw new CommandException($"{file} is a folder, not a file");
         return File.Exists(path)
-            ? await File.ReadAllBytesAsync(path, stop)
+            ? InputFile.Read(path)
             : throw new CommandException($"open {file}: no such file or directory");
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Registries;
 
@@ -59,8 +60,8 @@ internal static class LoginCommands
         }
         if (fromInput)
         {
-            using var input = new StreamReader(call.Shell.OpenInput());
-            password = (await input.ReadToEndAsync(stop)).TrimEnd('\r', '\n');
+            await using var input = call.Shell.OpenInput();
+            password = (await InputFile.ReadTextAsync(input, "the password on stdin", stop)).TrimEnd('\r', '\n');
         }
         else if (!call.Shell.InputIsTerminal && (string.IsNullOrEmpty(user) || password is null))
         {

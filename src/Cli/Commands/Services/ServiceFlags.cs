@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -166,7 +167,7 @@ internal sealed class ServiceFlags(string add)
             var parsed = SecurityOptions.Add(
                 privileges, option,
                 path => File.Exists(Path.Combine(call.Shell.Folder, path))
-                    ? File.ReadAllText(Path.Combine(call.Shell.Folder, path))
+                    ? InputFile.ReadText(Path.Combine(call.Shell.Folder, path))
                     : null);
             privileges = parsed.Error is null ? parsed.Value : throw new CommandException($"--security-opt: {parsed.Error}");
         }
@@ -202,12 +203,14 @@ internal sealed class ServiceFlags(string add)
 
     private EndpointSpec? Endpoint(Invocation call, EndpointSpec? old)
     {
-        var ports = (call.Get(publish) ?? []).SelectMany(PublishFlag.Parse).ToList();
+        var ports = (call.Get(publish) ?? []).SelectMany(PublishFlag.Parse).Take(PortSet.MaxPorts + 1).ToList();
+        if (ports.Count > PortSet.MaxPorts)
+            throw new CommandException($"--publish: a service can have {PortSet.MaxPorts} ports at most");
         if (ports.Count == 0 && !call.Has(endpointMode))
             return old;
-        var kept = (old?.Ports ?? []).Where(p => !ports.Exists(n =>
-            n.TargetPort == p.TargetPort && n.Protocol == p.Protocol && n.PublishMode == p.PublishMode
-                && (n.HostIp is null || p.HostIp is null || n.HostIp == p.HostIp)));
+        var given = ports.ToLookup(n => (n.TargetPort, n.Protocol, n.PublishMode));
+        var kept = (old?.Ports ?? []).Where(
+            p => !given[(p.TargetPort, p.Protocol, p.PublishMode)].Any(n => n.HostIp is null || p.HostIp is null || n.HostIp == p.HostIp));
         return (old ?? new EndpointSpec()) with
         {
             Mode = FlagValues.OneOf(call, endpointMode, "vip", "dnsrr") ?? old?.Mode, Ports = [.. kept, .. ports],

@@ -51,7 +51,7 @@ internal static class StackFiles
         if (path == "-")
         {
             using var input = shell.OpenInput();
-            return new ComposeText("stdin", Bytes(input), null);
+            return new ComposeText("stdin", FileText.Bytes(input), null);
         }
 
         var full = Path.GetFullPath(path, shell.Folder);
@@ -70,22 +70,11 @@ internal static class StackFiles
         try
         {
             using var file = File.OpenRead(path);
-            return Bytes(file);
+            return FileText.Bytes(file);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             return null; // File.Exists is also true for a link without a target
         }
-    }
-
-    /// <summary>Reads the whole stream, but stops after the maximum size of a file: the length of a pipe is not known in advance.</summary>
-    private static byte[] Bytes(Stream stream)
-    {
-        using var read = new MemoryStream();
-        var part = new byte[64 * 1024];
-        int count;
-        while (read.Length <= FileText.MostBytes && (count = stream.Read(part)) > 0)
-            read.Write(part, 0, count);
-        return read.ToArray();
     }
 }

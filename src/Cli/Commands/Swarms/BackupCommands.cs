@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -22,7 +23,7 @@ internal static class BackupCommands
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
-            var (passphrase, key) = await secret.ReadAsync(call, repeated: true, stop);
+            var (passphrase, key) = await secret.ReadAsync(call, repeated: true);
             var backup = await call.Client.AskAsync(
                 HttpMethod.Post, "/orch/swarm/backup", ModelJson.Write(new SwarmBackupRequest { Passphrase = passphrase, Key = key }),
                 static body => body, stop);
@@ -46,7 +47,7 @@ internal static class BackupCommands
             .Does(shell, [.. secret.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
             var backup = await ReadAsync(call, call.Get(file)!, stop);
-            var (passphrase, key) = await secret.ReadAsync(call, repeated: false, stop);
+            var (passphrase, key) = await secret.ReadAsync(call, repeated: false);
             var reply = await call.Client.SendAsync<SwarmRestoreRequest, SwarmRestoreReply>(HttpMethod.Post, "/orch/swarm/restore", new()
             {
                 Backup = backup,
@@ -77,12 +78,8 @@ internal static class BackupCommands
 
     private static async Task<byte[]> ReadAsync(Invocation call, string path, CancellationToken stop)
     {
-        if (path != Standard)
-            return await File.ReadAllBytesAsync(Path.GetFullPath(path, call.Shell.Folder), stop);
-        using var read = new MemoryStream();
-        await using var input = call.Shell.OpenInput();
-        await input.CopyToAsync(read, stop);
-        return read.ToArray();
+        await using var input = path == Standard ? call.Shell.OpenInput() : File.OpenRead(Path.GetFullPath(path, call.Shell.Folder));
+        return await InputFile.ReadAsync(input, path == Standard ? "the backup on stdin" : path, SwarmRestoreRequest.MaxBackupBytes, stop);
     }
 
     /// <summary>What is there, and what the operator does next.</summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Terminals;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -18,14 +19,14 @@ internal sealed class BackupSecretFlags(string keyHelp)
     internal Symbol[] All => [file, key];
 
     /// <param name="repeated">Asks twice, because a mistyped passphrase would make the backup useless.</param>
-    internal async Task<(string? Passphrase, string? Key)> ReadAsync(Invocation call, bool repeated, CancellationToken stop)
+    internal async Task<(string? Passphrase, string? Key)> ReadAsync(Invocation call, bool repeated)
     {
         if (call.Has(file) && call.Has(key))
             throw new CommandException("--passphrase-file and --key cannot be used together: a backup is sealed by one of them");
         if (call.Get(key) is { } pem)
-            return (null, await ReadAsync(call, pem, stop));
+            return (null, Read(call, pem));
         if (call.Get(file) is { } path)
-            return ((await ReadAsync(call, path, stop)).TrimEnd('\r', '\n') is { Length: > 0 } read
+            return (Read(call, path).TrimEnd('\r', '\n') is { Length: > 0 } read
                 ? read
                 : throw new CommandException($"--passphrase-file: {path} is empty"), null);
         if (call.Shell.Environment.GetValueOrDefault(Variable) is { Length: > 0 } set)
@@ -38,8 +39,7 @@ internal sealed class BackupSecretFlags(string keyHelp)
         return (typed, null);
     }
 
-    private static Task<string> ReadAsync(Invocation call, string path, CancellationToken stop) =>
-        File.ReadAllTextAsync(Path.GetFullPath(path, call.Shell.Folder), stop);
+    private static string Read(Invocation call, string path) => InputFile.ReadText(Path.GetFullPath(path, call.Shell.Folder));
 
     private static async Task<string> AskAsync(Invocation call, string question)
     {

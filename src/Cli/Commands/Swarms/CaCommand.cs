@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -41,8 +42,8 @@ internal static class CaCommand
             ca = call.Get(certificate) is { } file
                 ? ca with
                 {
-                    SigningCaCert = await File.ReadAllTextAsync(file, stop),
-                    SigningCaKey = await File.ReadAllTextAsync(call.Get(key)!, stop),
+                    SigningCaCert = InputFile.ReadText(file),
+                    SigningCaKey = InputFile.ReadText(call.Get(key)!),
                 }
                 : ca with { SigningCaCert = null, SigningCaKey = null, ForceRotate = ca.ForceRotate + 1 };
             if (FlagValues.Parse(call, expiry, Compose.Values.Durations.Parse) is { } validity)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -65,7 +66,7 @@ internal static class UnlockCommands
             return (await Terminals.HiddenLine.ReadAsync(call.Shell)).Trim();
         }
 
-        using var input = new StreamReader(call.Shell.OpenInput());
-        return (await input.ReadLineAsync(stop))?.Trim() ?? "";
+        await using var input = call.Shell.OpenInput();
+        return (await InputFile.ReadLineAsync(input, "the unlock key on stdin", stop)).Trim();
     }
 }

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -92,7 +93,7 @@ internal static partial class CertificatesCommand
         {
             try
             {
-                return CertificateAuthority.FromPem(File.ReadAllText(RootPath(folder)), File.ReadAllText(KeyPath(folder)));
+                return CertificateAuthority.FromPem(InputFile.ReadText(RootPath(folder)), InputFile.ReadText(KeyPath(folder)));
             }
             catch (CryptographicException unusable)
             {

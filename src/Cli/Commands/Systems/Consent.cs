@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Streams;
+
 namespace Orchestrator.Cli.Commands.Systems;
 
 /// <summary>Asks the user before something is done that cannot be undone.</summary>
@@ -12,7 +14,7 @@ internal static class Consent
     {
         await call.Shell.Out.WriteAsync($"{question} [y/N] ");
         await call.Shell.Out.FlushAsync(stop);
-        using var input = new StreamReader(call.Shell.OpenInput());
-        return (await input.ReadLineAsync(stop))?.Trim().ToUpperInvariant() is "Y" or "YES";
+        await using var input = call.Shell.OpenInput();
+        return (await InputFile.ReadLineAsync(input, "the answer on stdin", stop)).Trim().ToUpperInvariant() is "Y" or "YES";
     }
 }

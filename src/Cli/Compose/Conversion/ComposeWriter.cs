@@ -16,7 +16,7 @@ internal static class ComposeWriter
     internal static string WriteTemplate(MappingNode source)
     {
         var text = new StringBuilder();
-        Mapping(source, 0, text);
+        Mapping(source, 0, text, firstIndent: 0);
         return text.ToString();
     }
 
@@ -31,11 +31,12 @@ internal static class ComposeWriter
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 
-    private static void Mapping(MappingNode mapping, int indent, StringBuilder text)
+    /// <param name="firstIndent">The indentation of the first key, which may follow a dash.</param>
+    private static void Mapping(MappingNode mapping, int indent, StringBuilder text, int firstIndent)
     {
-        foreach (var entry in mapping.Entries)
+        foreach (var (i, entry) in mapping.Entries.Index())
         {
-            text.Append(' ', indent).Append(Quoted(entry.Key, plain: true)).Append(':');
+            text.Append(' ', i == 0 ? firstIndent : indent).Append(Quoted(entry.Key, plain: true)).Append(':');
             Value(entry.Value, indent + 2, text);
         }
     }
@@ -61,7 +62,7 @@ internal static class ComposeWriter
                 break;
             case MappingNode mapping:
                 text.Append('\n');
-                Mapping(mapping, indent, text);
+                Mapping(mapping, indent, text, indent);
                 break;
             case SequenceNode sequence:
                 text.Append('\n');
@@ -79,9 +80,7 @@ internal static class ComposeWriter
             Value(item, indent + 2, text);
             return;
         }
-        var inner = new StringBuilder();
-        Mapping(mapping, indent + 2, inner);
-        text.Append(' ').Append(inner, indent + 2, inner.Length - indent - 2);
+        Mapping(mapping, indent + 2, text, firstIndent: 1);
     }
 
     /// <summary>Whether YAML's literal block form keeps the text unchanged.</summary>
@@ -108,16 +107,21 @@ internal static class ComposeWriter
         var scalar = new ScalarNode(default, text, ScalarForm.Plain);
         if (safe && (plain || !(scalar.IsNull || scalar.IsBoolean || scalar.IsNumber || MightBeOther(text))))
             return text;
-        return "\"" + string.Concat(text.Select(c => c switch
+        var quoted = new StringBuilder("\"");
+        foreach (var c in text)
         {
-            '\\' => "\\\\",
-            '"' => "\\\"",
-            '\n' => "\\n",
-            '\t' => "\\t",
-            '\r' => "\\r",
-            _ when MustBeEscaped(c) => string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:X4}"),
-            _ => c.ToString(),
-        })) + "\"";
+            _ = c switch
+            {
+                '\\' or '"' => quoted.Append('\\').Append(c),
+                '\n' => quoted.Append("\\n"),
+                '\t' => quoted.Append("\\t"),
+                '\r' => quoted.Append("\\r"),
+                _ when MustBeEscaped(c) => quoted.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:X4}"),
+                _ => quoted.Append(c),
+            };
+        }
+
+        return quoted.Append('"').ToString();
     }
 
     /// <summary>Whether a parser might read a boolean of YAML 1.1, or a number in another base.</summary>

@@ -12,11 +12,11 @@ internal static class SpecChecks
 
     internal static void Check(ComposeFile file, ProblemList problems)
     {
-        var sound = file with { Services = [.. file.Services.Select(s => WithDeclared(s, file))] };
+        var sound = WithDeclared(file);
         var spec = StackConversion.Convert(sound, Stack, prune: false);
         var places = new SpecPlaces(sound, Stack);
         List<(SpecPlace Place, string Message)> found = [];
-        foreach (var problem in Problems(spec))
+        foreach (var problem in Problems(spec).Take(ProblemList.MaxProblems + 1))
         {
             if (places.Find(problem) is not { } place || (place.Entry is null && problem.Where.EndsWith(".Name", StringComparison.Ordinal)))
                 continue;
@@ -30,20 +30,28 @@ internal static class SpecChecks
     }
 
     private static IEnumerable<Problem> Problems(StackSpec spec) =>
-    [
-        .. spec.Services.SelectMany(s => ServiceSpecValidation.Check(s).Select(p => p with { Where = $"services.{s.Name}.{p.Where}" })),
-        .. spec.Networks.SelectMany(n => NetworkValidation.Check(n).Select(p => p with { Where = $"networks.{n.Name}.{p.Where}" })),
-        .. spec.Secrets.SelectMany(
-            s => PayloadValidation.Check(s, dataNeeded: false).Select(p => p with { Where = $"secrets.{s.Name}.{p.Where}" })),
-        .. spec.Configs.SelectMany(
-            c => PayloadValidation.Check(c, dataNeeded: false).Select(p => p with { Where = $"configs.{c.Name}.{p.Where}" })),
-    ];
+        spec.Services.SelectMany(s => Below("services", s.Name, ServiceSpecValidation.Check(s)))
+            .Concat(spec.Networks.SelectMany(n => Below("networks", n.Name, NetworkValidation.Check(n))))
+            .Concat(spec.Secrets.SelectMany(s => Below("secrets", s.Name, PayloadValidation.Check(s, dataNeeded: false))))
+            .Concat(spec.Configs.SelectMany(c => Below("configs", c.Name, PayloadValidation.Check(c, dataNeeded: false))));
 
-    /// <summary>The service without networks, secrets and configs that the file does not declare. Those are already reported.</summary>
-    private static ComposeService WithDeclared(ComposeService service, ComposeFile file) => service with
+    private static IEnumerable<Problem> Below(string section, string name, IEnumerable<Problem> problems) =>
+        problems.Select(p => p with { Where = $"{section}.{name}.{p.Where}" });
+
+    /// <summary>The file without uses of networks, secrets and configs that it does not declare. Those are already reported.</summary>
+    private static ComposeFile WithDeclared(ComposeFile file)
     {
-        Networks = [.. service.Networks.Where(n => n.Network == "default" || file.Networks.Any(d => d.Key == n.Network))],
-        Secrets = [.. service.Secrets.Where(s => file.Secrets.Any(d => d.Key == s.Source))],
-        Configs = [.. service.Configs.Where(c => file.Configs.Any(d => d.Key == c.Source))],
-    };
+        var networks = file.Networks.Select(n => n.Key).Append("default").ToHashSet(StringComparer.Ordinal);
+        var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
+        var configs = file.Configs.Select(c => c.Key).ToHashSet(StringComparer.Ordinal);
+        return file with
+        {
+            Services = [.. file.Services.Select(service => service with
+            {
+                Networks = [.. service.Networks.Where(n => networks.Contains(n.Network))],
+                Secrets = [.. service.Secrets.Where(s => secrets.Contains(s.Source))],
+                Configs = [.. service.Configs.Where(c => configs.Contains(c.Source))],
+            })],
+        };
+    }
 }

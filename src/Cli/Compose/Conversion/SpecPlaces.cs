@@ -80,6 +80,16 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
         ("Templating", ["template_driver"]),
     ];
 
+    /// <summary>The keys of the file's objects, by <c>SECTION.NAME</c> as problems begin.</summary>
+    private readonly ILookup<string, string> keys = file.Services.Select(s => ($"services.{StackConversion.NameOf(s, stack)}", Key: s.Name))
+        .Concat(file.Networks.Select(n => ($"networks.{StackConversion.Name(n, stack)}", n.Key)))
+        .Concat(file.Secrets.Select(s => ($"secrets.{StackConversion.Name(s, stack)}", s.Key)))
+        .Concat(file.Configs.Select(c => ($"configs.{StackConversion.Name(c, stack)}", c.Key)))
+        .ToLookup(o => o.Item1, o => o.Key, StringComparer.Ordinal);
+
+    private readonly Dictionary<string, string> networks =
+        file.Networks.ToDictionary(n => n.Key, n => StackConversion.Name(n, stack), StringComparer.Ordinal);
+
     /// <summary>
     /// Adds the place and the key of the file to the problem. Returns the problem unchanged if the file says nothing about its subject.
     /// </summary>
@@ -90,22 +100,19 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
 
     internal SpecPlace? Find(Problem problem)
     {
-        var (section, names, members) = problem.Where.Split('.')[0] switch
+        var where = problem.Where;
+        var section = where.Split('.', 2)[0];
+        var members = section switch { "services" => OfServices, "networks" => OfNetworks, _ => OfPayloads };
+        // A name may have dots, so the longest one counts.
+        for (var end = where.Length; end > section.Length; end = where.LastIndexOf('.', end - 1))
         {
-            "services" => ("services", file.Services.Select(s => (s.Name, StackConversion.NameOf(s, stack))), OfServices),
-            "networks" => ("networks", file.Networks.Select(n => (n.Key, StackConversion.Name(n, stack))), OfNetworks),
-            "secrets" => ("secrets", file.Secrets.Select(s => (s.Key, StackConversion.Name(s, stack))), OfPayloads),
-            "configs" => ("configs", file.Configs.Select(c => (c.Key, StackConversion.Name(c, stack))), OfPayloads),
-            _ => ("", [], []),
-        };
-        foreach (var (key, name) in names.OrderByDescending(n => n.Item2.Length))
-        {
-            if (Below($"{section}.{name}", problem.Where) is { } below
-                && (file.Source.Find(section)?.Value as MappingNode)?.Find(key) is { } entry)
+            foreach (var key in keys[where[..end]])
             {
-                var member = below.Length > 0 ? below : problem.Member ?? "";
-                var keys = members.FirstOrDefault(m => Below(m.Member, member) is not null).Keys;
-                return Within(entry, $"{section}.{key}", keys ?? [], problem.Message);
+                if ((file.Source.Find(section)?.Value as MappingNode)?.Find(key) is not { } entry)
+                    continue;
+                var member = end + 1 < where.Length ? where[(end + 1)..] : problem.Member ?? "";
+                var paths = members.FirstOrDefault(m => Below(m.Member, member) is not null).Keys;
+                return Within(entry, $"{section}.{key}", paths ?? [], problem.Message);
             }
         }
 
@@ -116,9 +123,9 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
     private static string? Below(string path, string whole) =>
         whole == path ? "" : whole.StartsWith(path + ".", StringComparison.Ordinal) ? whole[(path.Length + 1)..] : null;
 
-    private SpecPlace Within(MappingEntry entry, string subject, string[] keys, string message)
+    private SpecPlace Within(MappingEntry entry, string subject, string[] paths, string message)
     {
-        foreach (var path in keys)
+        foreach (var path in paths)
         {
             var found = entry;
             foreach (var key in path.Split('.'))
@@ -139,14 +146,9 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
     };
 
     private bool IsNamed(string text, string message) =>
-        text.Length > 0
-        && (message.Contains($"'{text}'", StringComparison.Ordinal)
-            || message.Contains($"\"{text}\"", StringComparison.Ordinal)
-            || message.StartsWith($"network {NetworkName(text)} ", StringComparison.Ordinal));
-
-    /// <summary>The full name that the manager uses for a network, found by its key in the file.</summary>
-    private string? NetworkName(string key) =>
-        file.Networks.FirstOrDefault(n => n.Key == key) is { } network ? StackConversion.Name(network, stack) : null;
+        (text.Length > 0 && message.Contains(text, StringComparison.Ordinal)
+            && (message.Contains($"'{text}'", StringComparison.Ordinal) || message.Contains($"\"{text}\"", StringComparison.Ordinal)))
+        || (networks.TryGetValue(text, out var network) && message.StartsWith($"network {network} ", StringComparison.Ordinal));
 }
 
 /// <summary>A place in a stack file.</summary>

@@ -15,6 +15,9 @@ internal static class StackConversion
         if (!networks.ContainsKey("default") && file.Services.SelectMany(Attached).Any(a => a.Network == "default"))
             networks["default"] = new ComposeNetwork { Key = "default", At = default };
         var used = file.Services.SelectMany(Attached).Select(a => a.Network).ToHashSet(StringComparer.Ordinal);
+        var payloads = new PayloadNames(
+            file.Secrets.ToDictionary(p => p.Key, p => Name(p, stack), StringComparer.Ordinal),
+            file.Configs.ToDictionary(p => p.Key, p => Name(p, stack), StringComparer.Ordinal));
         return new StackSpec
         {
             Networks = [.. networks.Values
@@ -30,7 +33,7 @@ internal static class StackConversion
                 Name = Name(p, stack), Labels = Labelled(p.Labels, stack), Data = p.Data, Templating = Templating(p),
             })],
             Services = [.. file.Services.OrderBy(s => s.Name, StringComparer.Ordinal)
-                .Select(s => Service(s, stack, networks, volumes, file))],
+                .Select(s => Service(s, stack, networks, volumes, payloads))],
             Prune = prune,
         };
     }
@@ -70,18 +73,18 @@ internal static class StackConversion
     /// <summary>
     /// Refers to secrets and configs by name. The manager fills in the ids, also of those that it creates in the same request.
     /// </summary>
-    private static ContainerSpec WithPayloads(ContainerSpec container, ComposeService service, ComposeFile file, string stack) =>
+    private static ContainerSpec WithPayloads(ContainerSpec container, ComposeService service, PayloadNames names) =>
         container with
     {
         Secrets = [.. service.Secrets.OrderBy(r => r.File.Name, StringComparer.Ordinal)
-            .Select(r => new SecretReference { SecretName = Name(file.Secrets.First(p => p.Key == r.Source), stack), File = r.File })],
+            .Select(r => new SecretReference { SecretName = names.Secrets[r.Source], File = r.File })],
         Configs = [.. service.Configs.OrderBy(r => r.File.Name, StringComparer.Ordinal)
-            .Select(r => new ConfigReference { ConfigName = Name(file.Configs.First(p => p.Key == r.Source), stack), File = r.File })],
+            .Select(r => new ConfigReference { ConfigName = names.Configs[r.Source], File = r.File })],
     };
 
     private static ServiceSpec Service(
         ComposeService service, string stack, Dictionary<string, ComposeNetwork> networks, Dictionary<string, ComposeVolume> volumes,
-        ComposeFile file)
+        PayloadNames payloads)
     {
         var image = ImageOf(service, stack);
         return new ServiceSpec
@@ -90,7 +93,7 @@ internal static class StackConversion
             Labels = Labelled(service.ServiceLabels, stack, (StackSpec.ImageLabel, image)),
             TaskTemplate = new TaskSpec
             {
-                ContainerSpec = WithPayloads(service.Container, service, file, stack) with
+                ContainerSpec = WithPayloads(service.Container, service, payloads) with
                 {
                     Image = image,
                     Labels = Labelled(service.Labels, stack),
@@ -164,4 +167,7 @@ internal static class StackConversion
             all[key] = value;
         return all;
     }
+
+    /// <summary>The full names of the secrets and configs, by their keys.</summary>
+    private sealed record PayloadNames(Dictionary<string, string> Secrets, Dictionary<string, string> Configs);
 }

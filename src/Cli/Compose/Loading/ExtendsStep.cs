@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Reading;
 using Orchestrator.Cli.Compose.Syntax;
@@ -12,43 +11,91 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
 
     private readonly HashSet<Step> circling = [];
 
+    /// <summary>Each service is merged once, however many others extend it.</summary>
+    private readonly Dictionary<(StackText Text, string Service), ComposeNode> extended = [];
+
+    private readonly Dictionary<string, StackText> opened = new(StringComparer.Ordinal);
+
     private readonly record struct Step(string? File, string Service);
 
+    /// <summary>The service that another one extends.</summary>
+    /// <param name="Extends">The key that names it.</param>
+    /// <param name="HasFile">Whether that key names a file.</param>
+    private sealed record Parent(StackText Text, MappingEntry Service, MappingEntry Extends, bool HasFile);
+
     internal MappingNode Apply(StackText text) => text.Source.Find("services")?.Value is MappingNode services
-        ? text.Source.With(
-            "services", services with { Entries = [.. services.Entries.Select(s => s with { Value = Extended(text, s, []) })] })
+        ? text.Source.With("services", services with { Entries = [.. services.Entries.Select(s => s with { Value = Extended(text, s) })] })
         : text.Source;
 
-    private ComposeNode Extended(StackText text, MappingEntry service, ImmutableArray<Step> trail)
+    /// <summary>Follows the chain to its end, and merges on the way back. Not recursive, because users decide how long it is.</summary>
+    private ComposeNode Extended(StackText text, MappingEntry service)
+    {
+        var chain = new Stack<(StackText Text, MappingEntry Service, Parent Parent)>();
+        var trail = new OrderedDictionary<Step, bool>();
+        ComposeNode? result;
+        while (!extended.TryGetValue((text, service.Key), out result))
+        {
+            trail.Add(new Step(text.Path, service.Key), true);
+            if (FindParent(text, service) is not { } parent || ClosesCircle(parent, trail))
+            {
+                // Unchanged, with its 'extends': what the service lacks because of this is not another problem.
+                result = extended[(text, service.Key)] = service.Value;
+                break;
+            }
+
+            chain.Push((text, service, parent));
+            (text, service) = (parent.Text, parent.Service);
+        }
+
+        while (chain.TryPop(out var link))
+            result = extended[(link.Text, link.Service.Key)] = Merge(link.Service, link.Parent, result);
+        return result;
+    }
+
+    private ComposeNode Merge(MappingEntry service, Parent parent, ComposeNode inherited)
+    {
+        if (inherited is not MappingNode below || service.Value is not MappingNode body)
+            return service.Value;
+        files.Budget.At = parent.Extends.At;
+        files.Budget.Count(below);
+        return ComposeMerge.Service(service.Key, parent.HasFile ? parent.Text.Folder.Paths.OfService(below) : below, body.Without(Key));
+    }
+
+    /// <summary>Null if the service extends none, or one that does not exist.</summary>
+    private Parent? FindParent(StackText text, MappingEntry service)
     {
         if (service.Value is not MappingNode body || body.Find(Key) is not { } extends)
-            return service.Value;
-        var own = body with { Entries = body.Entries.Remove(extends) };
+            return null;
         var subject = $"services.{service.Key}.{Key}";
-        trail = trail.Add(new Step(text.Path, service.Key));
         if (Named(extends, subject) is not var (name, file)
-            || (file is null ? text : files.Open(text.Folder, file, text.Variable, extends.At, subject)) is not { } from)
-            return body; // unchanged, with its 'extends': what the service lacks because of this is not another problem
-        var known = (from.Source.Find("services")?.Value as MappingNode)?.Entries ?? [];
-        if (known.FirstOrDefault(s => s.Key == name) is not { } under)
-        {
-            var hint = Spelling.Nearest(name, known.Select(s => s.Key)) is { } near ? $", did you mean '{near}'?" : "";
-            problems.Add(extends.At, $"{subject}: {from.Name} has no service '{name}'{hint}");
-            return body;
-        }
+            || (file is null ? text : Open(text, file, extends.At, subject)) is not { } from)
+            return null;
+        var known = from.Source.Find("services")?.Value as MappingNode;
+        if (known?.Find(name) is { } under)
+            return new Parent(from, under, extends, file is not null);
+        var hint = problems.Suggest(name, (known?.Entries ?? []).Select(s => s.Key));
+        problems.Add(extends.At, $"{subject}: {from.Name} has no service '{name}'{hint}");
+        return null;
+    }
 
-        if (trail.IndexOf(new Step(from.Path, name)) is >= 0 and var first)
-        {
-            // Report a circle once, not once for each of its services.
-            if (circling.Add(trail[first]))
-                problems.Add(extends.At, $"services extend each other in a circle: {string.Join(" → ", trail.Skip(first).Append(trail[first]).Select(s => s.Service))}");
-            circling.UnionWith(trail.Skip(first));
-            return body;
-        }
+    private StackText? Open(StackText text, string file, Place at, string subject)
+    {
+        var path = text.Folder.File(file).Path;
+        if (!opened.ContainsKey(path) && files.Open(text.Folder, file, text.Variable, at, subject) is { } other)
+            opened[path] = other;
+        return opened.GetValueOrDefault(path);
+    }
 
-        if (Extended(from, under, trail) is not MappingNode below)
-            return body;
-        return ComposeMerge.Service(service.Key, file is null ? below : from.Folder.Paths.OfService(below), own);
+    private bool ClosesCircle(Parent parent, OrderedDictionary<Step, bool> trail)
+    {
+        if (trail.IndexOf(new Step(parent.Text.Path, parent.Service.Key)) is not (>= 0 and var first))
+            return false;
+        // Report a circle once, not once for each of its services.
+        var circle = trail.Keys.Skip(first).ToList();
+        if (circling.Add(circle[0]))
+            problems.Add(parent.Extends.At, $"services extend each other in a circle: {string.Join(" → ", circle.Append(circle[0]).Select(s => s.Service))}");
+        circling.UnionWith(circle);
+        return true;
     }
 
     private (string Service, string? File)? Named(MappingEntry extends, string subject)

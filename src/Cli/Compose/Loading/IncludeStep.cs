@@ -11,6 +11,9 @@ namespace Orchestrator.Cli.Compose.Loading;
 /// <param name="including">The absolute paths of the files that are being included, outermost first.</param>
 internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, ProblemList problems, ImmutableArray<string> including)
 {
+    /// <summary>The limit for files that include each other in a chain. They are loaded by recursion.</summary>
+    internal const int MaxLevels = 100;
+
     private const string Key = "include";
     private static readonly string[] Sections = ["services", "networks", "volumes", "secrets", "configs"];
 
@@ -21,14 +24,9 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
         if (text.Source.Find(Key) is not { } include)
             return text.Source;
         var whole = text.Source with { Entries = text.Source.Entries.Remove(include) };
-        var top = new MapReader(text.Source, "", problems);
-        foreach (var item in top.Items(Key))
-        {
-            if (Read(item) is { Paths.Count: > 0 } one && Load(text, one) is { } included)
-                whole = Beside(whole, included);
-        }
-
-        return whole;
+        var included = new MapReader(text.Source, "", problems).Items(Key)
+            .Select(item => Read(item) is { Paths.Count: > 0 } one ? Load(text, one) : null).OfType<MappingNode>().Distinct().ToList();
+        return Sections.Aggregate(whole, (file, section) => Beside(file, section, included));
     }
 
     private Included? Read(ComposeNode item)
@@ -55,7 +53,9 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
 
     private MappingNode? Load(StackText text, Included one)
     {
-        var texts = new List<ComposeText>();
+        if (including.Length > MaxLevels)
+            throw new StackLimitException(one.At, $"files include each other more than {MaxLevels} levels deep");
+        var paths = new List<string>();
         foreach (var path in one.Paths)
         {
             var absolute = text.Folder.File(path.Text).Path;
@@ -66,18 +66,33 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
                 return null;
             }
 
-            if (files.Read(text.Folder, path.Text, path.At, Key) is not { } found)
-                return null;
-            texts.Add(found);
+            paths.Add(absolute);
         }
 
         var folder = one.Folder is { } given
             ? new StackFolder(text.Folder.File(given).Path, text.Folder.File(given).Shown)
             : text.Folder.Of(one.Paths[0].Text);
+        files.Budget.At = one.At;
         var own = Variables(text, one, folder);
-        return files.Load(texts, folder, Variable, including) is { } loaded ? folder.Paths.OfFile(FillIn(loaded, Variable)) : null;
+        var variable = own.Keys.All(name => text.Variable(name) is not null)
+            ? text.Variable
+            : name => text.Variable(name) ?? own.GetValueOrDefault(name);
+        var key = (string.Join('\0', paths), folder.Path, variable);
+        if (files.Included.TryGetValue(key, out var known))
+            return known;
 
-        string? Variable(string name) => text.Variable(name) ?? own.GetValueOrDefault(name);
+        var texts = new List<ComposeText>();
+        foreach (var path in one.Paths)
+        {
+            if (files.Read(text.Folder, path.Text, path.At, Key) is not { } found)
+                return null;
+            texts.Add(found);
+        }
+
+        var loaded = files.Load(texts, folder, variable, including);
+        return files.Included[key] = loaded is null ? null : folder.Paths.OfFile(FillIn(loaded, Counted));
+
+        string? Counted(string name) => files.Budget.Count(variable(name));
     }
 
     /// <summary>The default values of the included stack's variables. A value from the including stack takes precedence.</summary>
@@ -87,10 +102,10 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
         var paths = one.EnvFiles?.Select(f => (text.Folder.File(f.Text), (Place?)f.At)) ?? [(folder.File(".env"), null)];
         foreach (var ((path, shown), at) in paths)
         {
-            if (inputs.ReadText(path, shown, problems) is { } lines)
+            if (inputs.ReadText(path, shown, problems, files.Budget) is { } lines)
             {
                 foreach (var (name, value) in EnvFile.Parse(
-                    shown, lines, name => text.Variable(name) ?? found.GetValueOrDefault(name), problems))
+                    shown, lines, name => text.Variable(name) ?? found.GetValueOrDefault(name), problems, files.Budget))
                     found[name] = value ?? found.GetValueOrDefault(name, "");
             }
             else if (at is { } named)
@@ -126,25 +141,20 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
         _ => environment,
     }));
 
-    private MappingNode Beside(MappingNode file, MappingNode included)
+    private MappingNode Beside(MappingNode file, string section, List<MappingNode> included)
     {
-        foreach (var section in Sections)
+        var more = included.Select(stack => stack.Find(section)?.Value).OfType<MappingNode>().ToList();
+        if (more.Count == 0)
+            return file;
+        var have = file.Find(section)?.Value as MappingNode ?? new MappingNode(more[0].At, []);
+        var all = new OrderedDictionary<string, MappingEntry>(StringComparer.Ordinal);
+        foreach (var entry in more.Prepend(have).SelectMany(map => map.Entries))
         {
-            if (included.Find(section)?.Value is not MappingNode more)
-                continue;
-            var have = file.Find(section)?.Value as MappingNode ?? new MappingNode(more.At, []);
-            var added = have.Entries.ToBuilder();
-            foreach (var entry in more.Entries)
-            {
-                if (have.Find(entry.Key) is not { } other)
-                    added.Add(entry);
-                else if (!other.Value.IsSame(entry.Value))
-                    problems.Add(other.At, $"{section}.{entry.Key} is defined differently in the included file, at {entry.At}: give one of them another name, or merge the files with -c");
-            }
-
-            file = file.With(section, have with { Entries = added.ToImmutable() });
+            files.Budget.Count(1, 0);
+            if (!all.TryAdd(entry.Key, entry) && all[entry.Key] is var other && !other.Value.IsSame(entry.Value))
+                problems.Add(other.At, $"{section}.{entry.Key} is defined differently in the included file, at {entry.At}: give one of them another name, or merge the files with -c");
         }
 
-        return file;
+        return file.With(section, have with { Entries = [.. all.Values] });
     }
 }

@@ -8,8 +8,18 @@ namespace Orchestrator.Cli.Compose.Loading;
 /// Loads files into one mapping: interpolates each, resolves its <c>extends</c> and <c>include</c>, and merges later files over earlier
 /// ones.
 /// </summary>
-internal sealed class StackLoading(ComposeInputs inputs, ProblemList problems)
+internal sealed class StackLoading(ComposeInputs inputs, ProblemList problems, StackBudget budget)
 {
+    /// <summary>The limit for the stack files that are parsed. A file counts again when it is included with other variables.</summary>
+    internal const int MaxFiles = 10_000;
+
+    private int parsedFiles;
+
+    internal StackBudget Budget => budget;
+
+    /// <summary>The included stacks. Files that include the same one share it, so that it is loaded once.</summary>
+    internal Dictionary<(string Paths, string Folder, Func<string, string?> Variable), MappingNode?> Included { get; } = [];
+
     /// <summary>Loads files whose relative paths start in one folder.</summary>
     internal MappingNode? Load(
         IEnumerable<ComposeText> files, StackFolder folder, Func<string, string?> variable, ImmutableArray<string> including)
@@ -21,6 +31,7 @@ internal sealed class StackLoading(ComposeInputs inputs, ProblemList problems)
                 continue;
             var whole = new IncludeStep(this, inputs, problems, including.Add(file.Path ?? file.Name))
                 .Apply(text with { Source = new ExtendsStep(this, problems).Apply(text) });
+            budget.Count(merged?.Entries.Sum(e => (e.Value as MappingNode)?.Entries.Length ?? 0) ?? 0, 0); // a merge copies each section
             merged = merged is null ? whole : ComposeMerge.Merge(merged, whole);
         }
 
@@ -38,15 +49,23 @@ internal sealed class StackLoading(ComposeInputs inputs, ProblemList problems)
     internal ComposeText? Read(StackFolder from, string path, Place at, string subject)
     {
         var (absolute, shown) = from.File(path);
-        if (inputs.ReadFile(absolute) is { } bytes)
+        budget.At = at;
+        if (inputs.Read(absolute, budget) is { } bytes)
             return new ComposeText(shown, bytes, absolute);
         problems.Add(at, $"{subject}: there is no file {absolute}");
         return null;
     }
 
-    private StackText? Parse(ComposeText file, StackFolder folder, Func<string, string?> variable) =>
-        FileText.Read(file.Name, file.Bytes.Span, problems) is { } text && ComposeYaml.Parse(file.Name, text, problems) is { } parsed
-            ? new StackText(
-                file.Path, folder, inputs.KeepsVariables ? parsed : new Interpolation(variable, problems).Apply(parsed), variable)
-            : null;
+    private StackText? Parse(ComposeText file, StackFolder folder, Func<string, string?> variable)
+    {
+        if (++parsedFiles > MaxFiles)
+            throw new StackLimitException(budget.At, $"the stack is made of more than {MaxFiles} stack files");
+        if (FileText.Read(file.Name, file.Bytes.Span, problems) is not { } text
+            || ComposeYaml.Parse(file.Name, text, problems) is not { } parsed)
+            return null;
+        budget.At = parsed.At;
+        budget.Count(parsed);
+        var source = inputs.KeepsVariables ? parsed : new Interpolation(variable, problems, budget).Apply(parsed);
+        return new StackText(file.Path, folder, source, variable);
+    }
 }

@@ -17,8 +17,11 @@ internal sealed record StackText(string? Path, StackFolder Folder, MappingNode S
 /// <param name="Shown">The path in messages: relative to the user's working folder if the files were given that way.</param>
 internal sealed record StackFolder(string Path, string Shown)
 {
+    /// <summary>Makes a path absolute. No path has a NUL, so it becomes its symbol, and the message for a missing file shows it.</summary>
+    internal static string FullPath(string path, string folder) => System.IO.Path.GetFullPath(path.Replace('\0', '\u2400'), folder);
+
     /// <summary>A file's absolute path, and its name in messages.</summary>
-    internal (string Path, string Shown) File(string path) => (System.IO.Path.GetFullPath(path, Path),
+    internal (string Path, string Shown) File(string path) => (FullPath(path, Path),
         System.IO.Path.Combine(Shown, path.StartsWith("./", StringComparison.Ordinal) ? path[2..] : path));
 
     /// <summary>Makes paths absolute, except those that begin with <c>~</c>: they do not depend on the folder.</summary>

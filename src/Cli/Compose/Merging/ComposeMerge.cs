@@ -21,25 +21,29 @@ internal static class ComposeMerge
 
     private static MappingNode Mapping(MappingNode under, MappingNode over, ImmutableArray<string> path)
     {
-        var entries = under.Entries.ToList();
+        List<MappingEntry?> entries = [.. under.Entries];
+        var places = new Dictionary<string, int>(StringComparer.Ordinal);
+        for (var i = 0; i < under.Entries.Length; i++)
+            places.TryAdd(under.Entries[i].Key, i);
         foreach (var entry in over.Entries)
         {
-            var i = entries.FindIndex(e => e.Key == entry.Key);
             if (entry.Value.Order == MergeOrder.Remove)
             {
-                if (i >= 0)
-                    entries.RemoveAt(i);
+                if (places.Remove(entry.Key, out var removed))
+                    entries[removed] = null;
             }
-            else if (i < 0)
+            else if (places.TryAdd(entry.Key, entries.Count))
             {
                 entries.Add(entry);
             }
             else
             {
-                entries[i] = entry with { Value = Value(entries[i].Value, entry.Value, path.Add(entry.Key)) };
+                var i = places[entry.Key];
+                entries[i] = entry with { Value = Value(entries[i]!.Value, entry.Value, path.Add(entry.Key)) };
             }
         }
-        return over with { Entries = [.. entries] };
+
+        return over with { Entries = [.. entries.OfType<MappingEntry>()] };
     }
 
     private static ComposeNode Value(ComposeNode under, ComposeNode over, ImmutableArray<string> path)

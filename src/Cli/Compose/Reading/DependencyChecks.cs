@@ -13,6 +13,9 @@ namespace Orchestrator.Cli.Compose.Reading;
 /// <param name="problems">Receives the problems and warnings.</param>
 internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList problems)
 {
+    /// <summary>The limit for the circles that are opened with a warning. The search begins again after each.</summary>
+    internal const int MaxCircles = 1000;
+
     /// <returns>The services with their valid dependencies.</returns>
     internal IReadOnlyList<ComposeService> Check(IReadOnlyList<ComposeService> services)
     {
@@ -45,7 +48,7 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
             return true;
         }
 
-        var hint = Spelling.Nearest(need.Service, names) is { } near ? $", did you mean '{near}'?" : "";
+        var hint = problems.Suggest(need.Service, names);
         if (!need.IsNameAlone)
         {
             problems.Add(need.At, $"services.{service.Name} depends on '{need.Service}', which the file does not declare{hint}");
@@ -67,11 +70,12 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
 
     private void OpenCircles(List<ComposeService> services)
     {
-        while (DependencyCircle.Find(services.ToDictionary(s => s.Name,
-            IReadOnlyList<string> (s) => [.. s.DependsOn.Select(d => d.Service)], StringComparer.Ordinal)) is { } circle)
+        var places = services.Index().ToDictionary(s => s.Item.Name, s => s.Index, StringComparer.Ordinal);
+        var needs = services.ToDictionary(s => s.Name, Needs, StringComparer.Ordinal);
+        for (var opened = 0; DependencyCircle.Find(needs) is { } circle; opened++)
         {
             var order = string.Join(" → ", circle);
-            var links = circle.Zip(circle.Skip(1), (from, to) => (Index: services.FindIndex(s => s.Name == from), To: to))
+            var links = circle.Zip(circle.Skip(1), (from, to) => (Index: places[from], To: to))
                 .Select(l => (l.Index, Need: services[l.Index].DependsOn.First(d => d.Service == l.To))).ToList();
             if (links.Exists(l => !l.Need.IsNameAlone))
             {
@@ -79,11 +83,16 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
                 return;
             }
 
+            if (opened == MaxCircles)
+                throw new StackLimitException(links[0].Need.At, $"services wait for each other in more than {MaxCircles} circles");
             var open = links[^1];
             var service = services[open.Index];
             problems.Warn($"{open.Need.At}: services wait for each other in a circle ({order}), so services.{service.Name} does not wait for '{open.Need.Service}'");
             services[open.Index] = service with { DependsOn = [.. service.DependsOn.Where(d => d != open.Need)] };
+            needs[service.Name] = Needs(services[open.Index]);
         }
+
+        static IReadOnlyList<string> Needs(ComposeService service) => [.. service.DependsOn.Select(d => d.Service)];
     }
 
     private void CheckCondition(ComposeService service, ComposeDependency need, ComposeService other)

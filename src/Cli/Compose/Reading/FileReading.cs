@@ -11,6 +11,8 @@ internal sealed class FileReading(ReadingContext context)
     /// <summary>Services whose profiles are not enabled. They are checked but not deployed.</summary>
     private readonly HashSet<string> leftOut = new(StringComparer.Ordinal);
 
+    private HashSet<string>? enabledProfiles;
+
     internal ComposeFile Read(MappingNode source)
     {
         var top = new MapReader(source, "", problems, context.Types);
@@ -28,6 +30,7 @@ internal sealed class FileReading(ReadingContext context)
         {
             services = ReadServices(all, declared);
             CheckNetworks(services, networks);
+            CountUses(services, volumes, networks, [.. secrets, .. configs]);
             services = new DependencyChecks(leftOut, problems).Check(services);
             payloads.Check("secrets", "secret", services, s => s.Secrets, secrets);
             payloads.Check("configs", "config", services, s => s.Configs, configs);
@@ -90,8 +93,8 @@ internal sealed class FileReading(ReadingContext context)
     /// </summary>
     private bool IsEnabled(IReadOnlyList<string> profiles)
     {
-        var wanted = (context.Variable("COMPOSE_PROFILES") ?? "")
-            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var wanted = enabledProfiles ??= (context.Variable("COMPOSE_PROFILES") ?? "")
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
         return profiles.Count == 0 || wanted.Contains("*") || profiles.Any(wanted.Contains);
     }
 
@@ -138,6 +141,27 @@ internal sealed class FileReading(ReadingContext context)
         return volumes;
     }
 
+    /// <summary>Counts the names of the objects that services use, and the labels and options that each mount repeats.</summary>
+    private void CountUses(
+        IReadOnlyList<ComposeService> services, List<ComposeVolume> volumes, List<ComposeNetwork> networks, List<ComposePayload> payloads)
+    {
+        var names = networks.Select(n => (n.Key, n.Name)).Concat(payloads.Select(p => (p.Key, p.Name))).ToLookup(n => n.Key, n => n.Name);
+        var byKey = volumes.ToLookup(v => v.Key);
+        foreach (var service in services)
+        {
+            context.Budget.At = service.At;
+            var used = service.Networks.Select(n => n.Network).Concat(service.Secrets.Concat(service.Configs).Select(r => r.Source));
+            foreach (var name in used.SelectMany(key => names[key]))
+                context.Budget.Count(name);
+            foreach (var volume in service.Container.Mounts.SelectMany(m => byKey[m.Source ?? ""]))
+            {
+                context.Budget.Count(volume.Name + volume.Driver);
+                foreach (var (key, value) in volume.Labels.Concat(volume.DriverOpts))
+                    context.Budget.Count(1, key.Length + value.Length);
+            }
+        }
+    }
+
     private void CheckNetworks(IReadOnlyList<ComposeService> services, IReadOnlyList<ComposeNetwork> networks)
     {
         var known = networks.Select(n => n.Key).Append("default").ToHashSet(StringComparer.Ordinal);
@@ -145,7 +169,7 @@ internal sealed class FileReading(ReadingContext context)
         {
             foreach (var attachment in service.Networks.Where(a => !known.Contains(a.Network)))
             {
-                var hint = Spelling.Nearest(attachment.Network, known) is { } near ? $", did you mean '{near}'?" : "";
+                var hint = problems.Suggest(attachment.Network, known);
                 problems.Add(attachment.At,
                     $"services.{service.Name} joins the network '{attachment.Network}', which the file does not declare{hint}");
             }

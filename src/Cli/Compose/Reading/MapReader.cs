@@ -248,7 +248,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         {
             if (known.Contains(entry.Key) || entry.Key.StartsWith("x-", StringComparison.Ordinal))
                 continue;
-            var hint = Spelling.Nearest(entry.Key, known) is { } near ? $", did you mean '{near}'?" : "";
+            var hint = problems.Suggest(entry.Key, known);
             var where = subject.Length == 0 ? "" : $" in {subject}";
             problems.Add(entry.At, $"unknown key '{entry.Key}'{where}{hint}");
         }

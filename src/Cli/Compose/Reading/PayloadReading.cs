@@ -16,6 +16,7 @@ internal sealed class PayloadReading(ReadingContext context)
         foreach (var entry in map.Entries.Where(e => !e.Key.StartsWith("x-", StringComparison.Ordinal)))
         {
             var noun = section[..^1];
+            context.Budget.At = entry.At;
             if (!FileReading.IsName(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid {noun} name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
@@ -39,7 +40,7 @@ internal sealed class PayloadReading(ReadingContext context)
         {
             foreach (var reference in used(service).Where(r => !known.Contains(r.Source)))
             {
-                var hint = Spelling.Nearest(reference.Source, known) is { } near ? $", did you mean '{near}'?" : "";
+                var hint = problems.Suggest(reference.Source, known);
                 problems.Add(reference.At, $"services.{service.Name} uses the {noun} '{reference.Source}', which the file does not declare under '{section}'{hint}");
             }
         }
@@ -91,7 +92,7 @@ internal sealed class PayloadReading(ReadingContext context)
         }
         if (file is null)
             return null;
-        if (context.Inputs.ReadFile(context.Absolute(file)) is not { } bytes)
+        if (context.Inputs.Read(context.Absolute(file), context.Budget) is not { } bytes)
             problems.Add(body.Take("file")!.At, $"{body.Subject}.file: there is no file {context.Absolute(file)}");
         else if (bytes.Length > FileText.MostBytes)
             problems.Add(body.Take("file")!.At,

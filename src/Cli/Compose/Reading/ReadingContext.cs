@@ -1,11 +1,17 @@
+using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
 /// <summary>The inputs, variables and problems that all readers share.</summary>
-internal sealed record ReadingContext(ComposeInputs Inputs, Func<string, string?> Variable, ProblemList Problems)
+internal sealed record ReadingContext(ComposeInputs Inputs, Func<string, string?> Lookup, ProblemList Problems)
 {
     internal ScalarTypes Types { get; } = new();
+
+    internal StackBudget Budget { get; init; } = new();
+
+    /// <summary>The value of a variable that becomes part of the stack; null if it is not set.</summary>
+    internal string? Variable(string name) => Budget.Count(Lookup(name));
 
     /// <summary>
     /// Pairs of a key. A name without a value gets its value from the environment. If the environment lacks it, the name is left out.
@@ -23,7 +29,7 @@ internal sealed record ReadingContext(ComposeInputs Inputs, Func<string, string?
     }
 
     /// <summary>The text of a file, by its path as written; null when the file is missing.</summary>
-    internal string? ReadText(string path) => Inputs.ReadText(Absolute(path), path, Problems);
+    internal string? ReadText(string path) => Inputs.ReadText(Absolute(path), path, Problems, Budget);
 
     /// <summary>
     /// Makes a path absolute. It is relative to the first file's folder, or to the home folder if it begins with <c>~</c>.
@@ -33,7 +39,7 @@ internal sealed record ReadingContext(ComposeInputs Inputs, Func<string, string?
         var full = path == "~" ? Inputs.Home
             : path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(Inputs.Home, path[2..])
             : Path.Combine(Inputs.Folder, path);
-        var clean = Path.GetFullPath(full);
+        var clean = StackFolder.FullPath(full, "/");
         return clean.Length > 1 ? clean.TrimEnd('/') : clean;
     }
 }

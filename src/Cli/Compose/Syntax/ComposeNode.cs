@@ -16,9 +16,6 @@ internal readonly record struct Place(string File, int Line, int Column) : IComp
 
     public override string ToString() => $"{File}:{Line}:{Column}";
 
-    /// <summary>The place after a text at the beginning of the file.</summary>
-    internal static Place After(string file, ReadOnlySpan<char> text) => new Place(file, 1, 1).Past(text);
-
     /// <summary>The place after a text that begins here.</summary>
     internal Place Past(ReadOnlySpan<char> text)
     {
@@ -53,7 +50,7 @@ internal abstract record ComposeNode(Place At)
     internal abstract string Kind { get; }
 
     /// <summary>Whether the two values are equal, regardless of their places.</summary>
-    internal bool IsSame(ComposeNode other) => (this, other) switch
+    internal bool IsSame(ComposeNode other) => ReferenceEquals(this, other) || (this, other) switch
     {
         (ScalarNode a, ScalarNode b) => a.Text == b.Text,
         (SequenceNode a, SequenceNode b) =>
@@ -101,9 +98,26 @@ internal sealed record SequenceNode(Place At, ImmutableArray<ComposeNode> Items)
 
 internal sealed record MappingNode(Place At, ImmutableArray<MappingEntry> Entries) : ComposeNode(At)
 {
+    /// <summary>A search through so few entries is as fast as an index.</summary>
+    private const int MaxSearched = 16;
+
+    /// <summary>The entries by key. <c>with</c> copies this field, so it is valid only for the entries that it names.</summary>
+    private (ImmutableArray<MappingEntry> Entries, Dictionary<string, MappingEntry> ByKey) index;
+
     internal override string Kind => "a mapping";
 
-    internal MappingEntry? Find(string key) => Entries.FirstOrDefault(entry => entry.Key == key);
+    public bool Equals(MappingNode? other) => other is not null && base.Equals(other) && Entries == other.Entries;
+
+    public override int GetHashCode() => HashCode.Combine(At, Entries);
+
+    internal MappingEntry? Find(string key)
+    {
+        if (Entries.Length <= MaxSearched)
+            return Entries.FirstOrDefault(entry => entry.Key == key);
+        if (index.Entries != Entries)
+            index = (Entries, Entries.DistinctBy(e => e.Key, StringComparer.Ordinal).ToDictionary(e => e.Key, StringComparer.Ordinal));
+        return index.ByKey.GetValueOrDefault(key);
+    }
 
     /// <summary>The mapping with another value for the key. A new key is added at the end.</summary>
     internal MappingNode With(string key, ComposeNode value) => Find(key) is { } entry

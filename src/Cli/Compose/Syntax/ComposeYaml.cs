@@ -18,6 +18,9 @@ internal sealed class ComposeYaml
     /// <summary>The most mappings and lists nested inside each other.</summary>
     internal const int MostLevels = 100;
 
+    /// <summary>YAML's own limit for a key without <c>?</c> before it.</summary>
+    private const int MaxKeyLength = 1024;
+
     private readonly string file;
     private readonly ContinuedLines lines;
     private readonly ProblemList problems;
@@ -25,6 +28,9 @@ internal sealed class ComposeYaml
     private readonly Parser parser;
     private readonly Dictionary<string, Anchor> anchors = new(StringComparer.Ordinal);
     private int level;
+
+    /// <summary>The deepest level in the value that is being read, with the levels of its aliases.</summary>
+    private int deepest;
 
     /// <summary>The number of values so far. A value counts again for each alias that refers to it.</summary>
     private long values;
@@ -36,13 +42,7 @@ internal sealed class ComposeYaml
         parser = new Parser(scanner);
     }
 
-    private readonly record struct Anchor(ComposeNode Node, long Values);
-
-    /// <summary>Thrown to stop reading a file that is valid YAML but too large.</summary>
-    private sealed class LimitException(Place at, string message) : Exception(message)
-    {
-        internal Place At => at;
-    }
+    private readonly record struct Anchor(ComposeNode Node, long Values, int Levels);
 
     /// <summary>Null when the text is not YAML or not a mapping; the problem is in the list.</summary>
     internal static MappingNode? Parse(string file, string text, ProblemList problems) => Parse(file, new(text), text, problems);
@@ -58,7 +58,7 @@ internal sealed class ComposeYaml
         {
             return Parse(file, indented, text, problems); // the list takes the same problem only once
         }
-        catch (LimitException e)
+        catch (StackLimitException e)
         {
             problems.Add(e.At, e.Message);
             return null;
@@ -117,14 +117,16 @@ internal sealed class ComposeYaml
                 return null;
             }
             Count(alias, target.Values);
+            Descend(alias, level + target.Levels);
             return target.Node;
         }
         var start = parser.Consume<NodeEvent>();
-        var before = values;
+        var (before, around) = (values, deepest);
+        deepest = level;
         Count(start, 1 + ((start as Scalar)?.Value.Length ?? 0) / 256);
         var order = Order(start);
-        if (start is not Scalar && ++level > MostLevels)
-            throw new LimitException(Here(start), $"mappings and lists are nested more than {MostLevels} levels deep");
+        if (start is not Scalar)
+            Descend(start, ++level);
         ComposeNode node = start switch
         {
             Scalar scalar => Text(scalar) with { Order = order },
@@ -135,15 +137,22 @@ internal sealed class ComposeYaml
         if (start is not Scalar)
             level--;
         if (!start.Anchor.IsEmpty)
-            anchors[start.Anchor.Value] = new Anchor(node, values - before);
+            anchors[start.Anchor.Value] = new Anchor(node, values - before, deepest - level);
+        deepest = Math.Max(deepest, around);
         return node;
+    }
+
+    private void Descend(ParsingEvent at, int to)
+    {
+        if ((deepest = Math.Max(deepest, to)) > MostLevels)
+            throw new StackLimitException(Here(at), $"mappings and lists are nested more than {MostLevels} levels deep");
     }
 
     private void Count(ParsingEvent at, long values)
     {
         this.values += values;
         if (this.values > MostValues)
-            throw new LimitException(Here(at),
+            throw new StackLimitException(Here(at),
                 $"the file has more than {MostValues} values up to here{(anchors.Count > 0 ? ", counting every use of its aliases" : "")}");
     }
 
@@ -211,6 +220,8 @@ internal sealed class ComposeYaml
             }
             Suspect(key);
             var at = Here(key);
+            if (key.Value.Length > MaxKeyLength)
+                throw new StackLimitException(at, $"the key is longer than {MaxKeyLength} characters");
             var isMerge = key.Value == "<<" && key.Style == ScalarStyle.Plain;
             var value = Value();
             if (value is null)
@@ -220,7 +231,8 @@ internal sealed class ComposeYaml
             else if (!own.TryAdd(key.Value, new MappingEntry(key.Value, at, value)))
             {
                 problems.Add(at, $"key '{key.Value}' is given twice; the first is at line {own[key.Value].At.Line}");
-                own[key.Value] = Joined(own[key.Value], value);
+                if (!problems.IsFull)
+                    own[key.Value] = Joined(own[key.Value], value);
             }
         }
         var taken = own.Keys.ToHashSet(StringComparer.Ordinal);

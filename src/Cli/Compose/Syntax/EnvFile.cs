@@ -11,12 +11,12 @@ internal static class EnvFile
 {
     /// <summary>A null value means that the line is only a name, whose value comes from the environment.</summary>
     internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
-        string file, string text, Func<string, string?> variable, ProblemList problems)
+        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget)
     {
         var found = new List<KeyValuePair<string, string?>>();
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         var lines = text.Split(text.Contains('\n') ? '\n' : '\r'); // files of old Macintoshes have only \r
-        var interpolation = new Interpolation(name => values.GetValueOrDefault(name) ?? variable(name), problems);
+        var interpolation = new Interpolation(name => values.GetValueOrDefault(name) ?? variable(name), problems, budget);
         var reading = new Reading(interpolation, problems);
         for (var i = 0; i < lines.Length; i++)
         {
@@ -25,7 +25,8 @@ internal static class EnvFile
                 continue;
             if (line.StartsWith("export ", StringComparison.Ordinal) || line.StartsWith("export\t", StringComparison.Ordinal))
                 line = line[7..].TrimStart(' ', '\t');
-            var at = new Place(file, i + 1, 1);
+            var at = budget.At = new Place(file, i + 1, 1);
+            budget.Count(1, 0);
             var end = End(line);
             var name = (end < 0 ? line : line[..end]).TrimEnd(' ', '\t');
             if (Wrong(name, lines[i], at) is { } wrong)

@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 
@@ -11,9 +12,14 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// a variable is kept, as in <c>^/api$</c>. A string with such dollar signs and with variables that are not set is probably not a template
 /// but a password hash (<c>$2y$05$oZcj…</c>) or a script. Replacing the names with nothing would damage it.
 /// </remarks>
-internal sealed class Interpolation(Func<string, string?> variable, ProblemList problems)
+internal sealed class Interpolation(Func<string, string?> variable, ProblemList problems, StackBudget budget)
 {
     private const int MostLevels = 20;
+
+    /// <summary>Ends the reading early when variables double each other.</summary>
+    private const int MaxCharacters = FileText.MostBytes;
+
+    private Interpolation? skipping;
 
     /// <summary>The result for a string, or for the default value inside one.</summary>
     private sealed class Filled
@@ -65,6 +71,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     private Filled? Fill(string text, Place at)
     {
         var i = 0;
+        budget.At = at;
         var filled = Expand(text, ref i, at, level: 0);
         if (filled is null)
             problems.AddWithoutValue(at, $"invalid interpolation in '{text}'; write $$ for a dollar sign");
@@ -121,8 +128,10 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     private bool Braced(string text, ref int i, Filled into, Place at, int level)
     {
         var name = Name(text, ref i);
-        if (name.Length == 0 || i >= text.Length || level >= MostLevels)
+        if (name.Length == 0 || i >= text.Length)
             return false;
+        if (level >= MostLevels)
+            throw new StackLimitException(at, $"variables are nested more than {MostLevels} levels deep");
         if (text[i] == '}')
         {
             i++;
@@ -140,7 +149,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
 
         // The branch not taken is read only to find its end. Its variables need not be set.
         var taken = op == '+' ? present : !present;
-        var reader = taken ? this : new Interpolation(static _ => "", new ProblemList());
+        var reader = taken ? this : skipping ??= new Interpolation(static _ => "", new ProblemList(), budget);
         var start = i;
         if (reader.Expand(text, ref i, at, level + 1) is not { } word)
             return false;
@@ -151,16 +160,23 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         if (op == '?' && !present)
             problems.AddWithoutValue(at, $"required variable {name} is missing a value{(instead.Length > 0 ? ": " + instead : "")}");
         else
-            into.Text.Append(op == '+' || !present ? (taken ? instead : "") : value);
+            Insert(op == '+' || !present ? (taken ? instead : "") : value!, into);
         return true;
     }
 
     private void Plain(string name, Filled into)
     {
         if (variable(name) is { } value)
-            into.Text.Append(value);
+            Insert(value, into);
         else
             into.Unset.Add(name);
+    }
+
+    private void Insert(string value, Filled into)
+    {
+        if (into.Text.Length + value.Length > MaxCharacters)
+            throw new StackLimitException(budget.At, InputFile.TooLong("the value with its variables", MaxCharacters));
+        into.Text.Append(budget.Count(value));
     }
 
     private static string Name(string text, ref int i)

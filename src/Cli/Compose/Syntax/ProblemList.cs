@@ -5,18 +5,29 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// <summary>Collects all problems and warnings of a stack's files, so that they are reported together.</summary>
 internal sealed class ProblemList
 {
+    internal const int MaxProblems = 1000;
+
     private readonly List<(Place At, string Message)> found = [];
+    private readonly HashSet<Place> places = [];
     private readonly HashSet<(Place At, string Message)> known = [];
     private readonly Dictionary<Place, string> causes = [];
     private readonly HashSet<Place> valueless = [];
     private readonly List<string> warnings = [];
+    private readonly HashSet<string> warned = new(StringComparer.Ordinal);
+    private int suggestions;
 
     /// <summary>A message may quote a whole file. Longer ones keep their beginning and their end, which says what to do.</summary>
     private const int MostCharacters = 1000;
 
+    /// <summary>Each suggestion compares a word with all names of its kind.</summary>
+    private const int MaxSuggestions = 100;
+
     internal bool Any => found.Count > 0;
 
-    internal bool Has(Place at) => found.Exists(p => p.At == at);
+    /// <summary>Whether the messages of further problems are dropped.</summary>
+    internal bool IsFull => found.Count > MaxProblems;
+
+    internal bool Has(Place at) => places.Contains(at);
 
     /// <summary>Whether there is a problem with the value or anything inside it.</summary>
     internal bool Has(ComposeNode value) => Has(value.At) || value switch
@@ -42,19 +53,27 @@ internal sealed class ProblemList
     {
         if (valueless.Contains(at))
             return;
-        if (message.Length > MostCharacters)
-            message = $"{message[..(MostCharacters / 2)]} … {message[^(MostCharacters / 2)..]}";
-        if (known.Add((at, message)))
-            found.Add((at, message));
+        places.Add(at);
+        message = Shortened(message);
+        if (!IsFull && known.Add((at, message)))
+            found.Add((at, found.Count < MaxProblems ? message : $"more than {MaxProblems} problems: the others are not shown"));
     }
+
+    /// <summary>Adds the problem that ended the reading, also to a full list.</summary>
+    internal void Add(StackLimitException limit) => found.Add((limit.At, limit.Message));
+
+    /// <summary><c>, did you mean 'NAME'?</c>, or null if no name is near.</summary>
+    internal string? Suggest(string word, IEnumerable<string> names) =>
+        suggestions++ < MaxSuggestions && Spelling.Nearest(word, names) is { } near ? $", did you mean '{near}'?" : null;
 
     /// <summary>Notes the probable cause of a problem. It is shown only if there is a problem at this place.</summary>
     internal void Suspect(Place at, string cause) => causes[at] = cause;
 
     internal void Warn(string message)
     {
-        if (!warnings.Contains(message))
-            warnings.Add(message);
+        message = Shortened(message);
+        if (warnings.Count <= MaxProblems && warned.Add(message))
+            warnings.Add(warnings.Count < MaxProblems ? message : $"more than {MaxProblems} warnings: the others are not shown");
     }
 
     /// <summary>Notes a key of a service that is ignored because of its value. Keys that are always ignored need no note.</summary>
@@ -73,4 +92,7 @@ internal sealed class ProblemList
             .ThenBy(p => p.At)
             .Select(p => new Problem(p.At.ToString(), causes.TryGetValue(p.At, out var cause) ? $"{p.Message}; {cause}" : p.Message))];
     }
+
+    private static string Shortened(string message) =>
+        message.Length > MostCharacters ? $"{message[..(MostCharacters / 2)]} … {message[^(MostCharacters / 2)..]}" : message;
 }

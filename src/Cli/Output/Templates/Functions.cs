@@ -8,24 +8,29 @@ namespace Orchestrator.Cli.Output.Templates;
 /// <summary>The functions of Go's templates and of docker's (docker/cli, templates/templates.go).</summary>
 internal static class Functions
 {
-    internal static object? Call(string name, IReadOnlyList<object?> given, int column)
+    /// <summary>The limit for a width, a precision and a padding. Go's printf has the same.</summary>
+    internal const int MaxWidth = 1_000_000;
+
+    internal static object? Call(string name, IReadOnlyList<object?> given, int column, RenderBudget budget)
     {
+        budget.Column = column;
+        budget.Step(given.OfType<IReadOnlyList<object?>>().Sum(list => list.Count));
         object?[] a = [.. given.Select(Values.Plain)];
         return name switch
         {
-            "json" => Json(At(given, 0)),
-            "join" => string.Join(Text(1), Values.Items(At(a, 0)).Select(i => Values.Print(i.Item))),
+            "json" => budget.Count(Json(At(given, 0))),
+            "join" => Join(Text(1)),
             "lower" => Text(0).ToLowerInvariant(),
             "upper" => Text(0).ToUpperInvariant(),
             "title" => CultureInfo.InvariantCulture.TextInfo.ToTitleCase(Text(0)),
-            "split" => Text(0).Split(Text(1)).ToList<object?>(),
+            "split" => Split(Text(0), Text(1)),
             "truncate" =>
                 Text(0) is var text && Whole(1) is var length && text.Length > length ? text[..(int)Math.Max(0, length)] : Text(0),
-            "pad" => Text(0).Length == 0 ? "" : new string(' ', (int)Whole(1)) + Text(0) + new string(' ', (int)Whole(2)),
+            "pad" => Text(0).Length == 0 ? "" : Spaces(Whole(1)) + Text(0) + Spaces(Whole(2)),
             "len" => Length(At(a, 0)),
             "slice" => Slice(),
-            "html" => System.Net.WebUtility.HtmlEncode(string.Concat(a.Select(Values.Print))),
-            "urlquery" => Uri.EscapeDataString(string.Concat(a.Select(Values.Print))),
+            "html" => System.Net.WebUtility.HtmlEncode(string.Concat(a.Select(Print))),
+            "urlquery" => Uri.EscapeDataString(string.Concat(a.Select(Print))),
             "index" => Index(a),
             "and" => a.FirstOrDefault(v => !Values.IsTrue(v), At(a, a.Length - 1)),
             "or" => a.FirstOrDefault(Values.IsTrue, At(a, a.Length - 1)),
@@ -36,9 +41,9 @@ internal static class Functions
             "le" => Compare(At(a, 0), At(a, 1)) <= 0,
             "gt" => Compare(At(a, 0), At(a, 1)) > 0,
             "ge" => Compare(At(a, 0), At(a, 1)) >= 0,
-            "print" => string.Concat(a.Select(Values.Print)),
-            "println" => string.Join(' ', a.Select(Values.Print)) + "\n",
-            "printf" => Printf(Text(0), a[1..], column),
+            "print" => string.Concat(a.Select(Print)),
+            "println" => string.Join(' ', a.Select(Print)) + "\n",
+            "printf" => Printf(Text(0), a[1..], column, budget),
             "table" => "",
             _ => throw new TemplateException(column, $"unknown function '{name}'"),
         };
@@ -47,8 +52,21 @@ internal static class Functions
             ? from[i]
             : throw new TemplateException(column, $"'{name}' needs {Math.Max(1, i + 1)} arguments, not {from.Count}");
 
+        string Print(object? value) => budget.Count(Values.Print(value));
+
+        string Spaces(long count) => budget.Count(new string(' ', Width(count, column)));
+
+        string Join(string separator) => string.Concat(
+            Values.Items(At(a, 0)).Select((item, i) => (i == 0 ? "" : budget.Count(separator)) + Print(item.Item)));
+
+        List<object?> Split(string whole, string separator)
+        {
+            budget.Step(separator.Length == 0 ? 0 : whole.AsSpan().Count(separator));
+            return [.. whole.Split(separator)];
+        }
+
         string Text(int i) => i < a.Length
-            ? Values.Print(a[i])
+            ? Print(a[i])
             : throw new TemplateException(column, $"'{name}' needs {i + 1} arguments, not {a.Length}");
 
         long Whole(int i) => i < a.Length && a[i] is long number
@@ -123,7 +141,7 @@ internal static class Functions
             case long number:
                 writer.WriteNumberValue(number);
                 break;
-            case double number:
+            case double number when double.IsFinite(number):
                 writer.WriteNumberValue(number);
                 break;
             case IReadOnlyList<object?> list:
@@ -138,7 +156,7 @@ internal static class Functions
         }
     }
 
-    private static string Printf(string format, object?[] arguments, int column)
+    private static string Printf(string format, object?[] arguments, int column, RenderBudget budget)
     {
         var text = new StringBuilder();
         var next = 0;
@@ -161,7 +179,7 @@ internal static class Functions
             }
             if (next >= arguments.Length)
                 throw new TemplateException(column, $"printf has no value for %{format[i]}");
-            text.Append(Verb(format[i], format[start..i], arguments[next++], column));
+            text.Append(budget.Count(Verb(format[i], format[start..i], arguments[next++], column)));
         }
         return text.ToString();
     }
@@ -176,13 +194,20 @@ internal static class Functions
             'd' when value is long number => number.ToString(CultureInfo.InvariantCulture),
             'd' when long.TryParse(value as string, out var parsed) => parsed.ToString(CultureInfo.InvariantCulture),
             'f' when value is double or long => Convert.ToDouble(value, CultureInfo.InvariantCulture)
-                .ToString("F" + (width is [_, var digits] ? digits : "6"), CultureInfo.InvariantCulture),
+                .ToString($"F{(width is [_, var digits] ? Width(digits, column) : 6)}", CultureInfo.InvariantCulture),
             't' when value is bool => Values.Print(value),
             'x' when value is long number => number.ToString("x", CultureInfo.InvariantCulture),
             _ => throw new TemplateException(column, $"%{verb} cannot print '{Values.Print(value)}'"),
         };
-        return !int.TryParse(width[0], CultureInfo.InvariantCulture, out var wide) ? body
-            : flags.StartsWith('-') ? body.PadRight(wide)
-            : body.PadLeft(wide, flags.StartsWith('0') ? '0' : ' ');
+        var wide = Width(width[0], column);
+        return flags.StartsWith('-') ? body.PadRight(wide) : body.PadLeft(wide, flags.StartsWith('0') ? '0' : ' ');
     }
+
+    /// <summary>A width or a precision of printf. No digits are 0.</summary>
+    private static int Width(string digits, int column) => digits.Length == 0 || !digits.All(char.IsAsciiDigit)
+        ? 0
+        : Width(long.TryParse(digits, CultureInfo.InvariantCulture, out var width) ? width : long.MaxValue, column);
+
+    private static int Width(long width, int column) =>
+        width is >= 0 and <= MaxWidth ? (int)width : throw new TemplateException(column, $"a width must be from 0 to {MaxWidth}");
 }

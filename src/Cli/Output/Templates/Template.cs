@@ -31,6 +31,7 @@ internal sealed class Template
     private sealed class Run(object root)
     {
         private readonly List<(string Name, object? Value)> variables = [("$", root)];
+        private readonly RenderBudget budget = new();
 
         internal StringBuilder Text { get; } = new();
 
@@ -42,12 +43,12 @@ internal sealed class Template
                 switch (part)
                 {
                     case TextPart text:
-                        Text.Append(text.Text);
+                        Text.Append(budget.Count(text.Text));
                         break;
                     case OutputPart output:
                         var value = Value(output.Value, dot);
                         if (output.Value.Into is null)
-                            Text.Append(Values.Print(value));
+                            Text.Append(budget.Count(Values.Print(value)));
                         break;
                     case IfPart choice:
                         Write(Values.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot);
@@ -73,6 +74,7 @@ internal sealed class Template
             foreach (var (key, item) in Values.Items(Value(range.Over, dot)))
             {
                 any = true;
+                budget.Step();
                 var scope = variables.Count;
                 if (range.Key is not null)
                     variables.Add((range.Key, key));
@@ -97,12 +99,13 @@ internal sealed class Template
 
         private object? Value(Call call, object? dot, bool piped, object? previous)
         {
+            budget.Step();
             var first = call.Words[0];
             var arguments = call.Words.Skip(1).Select(w => Value(w, dot)).ToList();
             if (piped)
                 arguments.Add(previous);
             if (first is FunctionOperand function)
-                return Functions.Call(function.Name, arguments, function.Column);
+                return Functions.Call(function.Name, arguments, function.Column, budget);
             if (arguments.Count == 0)
                 return Value(first, dot);
             if (first is DotOperand { Members: [("Label", _)] } && arguments is [string label])
@@ -112,13 +115,15 @@ internal sealed class Template
 
         private object? Value(Operand operand, object? dot)
         {
+            budget.Column = operand.Column;
+            budget.Step(1 + operand.Members.Count);
             var value = operand switch
             {
                 DotOperand => dot,
                 LiteralOperand literal => literal.Value,
                 VariableOperand variable => Variable(variable),
                 GroupOperand group => Value(group.Inside, dot),
-                FunctionOperand function => Functions.Call(function.Name, [], function.Column),
+                FunctionOperand function => Functions.Call(function.Name, [], function.Column, budget),
                 _ => throw new System.Diagnostics.UnreachableException(),
             };
             foreach (var (name, column) in operand.Members)

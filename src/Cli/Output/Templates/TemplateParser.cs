@@ -5,7 +5,11 @@ namespace Orchestrator.Cli.Output.Templates;
 /// <summary>Parses tokens into parts, by recursive descent.</summary>
 internal sealed class TemplateParser(List<Token> tokens)
 {
+    /// <summary>The limit for blocks and parentheses inside each other. Each <c>else if</c> is a level.</summary>
+    internal const int MaxLevels = 1000;
+
     private int at;
+    private int level;
 
     internal static IReadOnlyList<Part> Parse(string template)
     {
@@ -35,10 +39,19 @@ internal sealed class TemplateParser(List<Token> tokens)
                 ending = first;
                 return parts;
             }
-            parts.Add(first is { Kind: TokenKind.Word, Text: "if" or "range" or "with" } ? Block(tokens[at++]) : Output());
+            parts.Add(first is { Kind: TokenKind.Word, Text: "if" or "range" or "with" } ? Nested(tokens[at++], Block) : Output());
         }
         ending = null;
         return parts;
+    }
+
+    private T Nested<T>(Token first, Func<Token, T> parse)
+    {
+        if (++level > MaxLevels)
+            throw new TemplateException(first.Column, $"the template is nested more than {MaxLevels} levels deep");
+        var inner = parse(first);
+        level--;
+        return inner;
     }
 
     private OutputPart Output()
@@ -60,7 +73,7 @@ internal sealed class TemplateParser(List<Token> tokens)
             if (Peek() is { Kind: TokenKind.Word, Text: "if" or "with" } chained)
             {
                 at++;
-                otherwise = [Block(chained)];
+                otherwise = [Nested(chained, Block)];
                 ending = new Token(TokenKind.Word, "end", chained.Column);
                 return Make(word, variables, value, body, otherwise);
             }
@@ -102,7 +115,7 @@ internal sealed class TemplateParser(List<Token> tokens)
     private Pipeline Pipeline()
     {
         string? into = null;
-        if (Peek() is { Kind: TokenKind.Variable } variable && Peek(1) is { Text: ":=" or "=" })
+        if (Peek() is { Kind: TokenKind.Variable } variable && Peek(1) is { Kind: TokenKind.Symbol, Text: ":=" or "=" })
         {
             into = variable.Text;
             at += 2;
@@ -119,7 +132,7 @@ internal sealed class TemplateParser(List<Token> tokens)
     private Call Call()
     {
         var words = new List<Operand>();
-        while (Peek() is { } token && token.Kind != TokenKind.Close && token.Text is not ("|" or ")"))
+        while (Peek() is { } and not ({ Kind: TokenKind.Close } or { Kind: TokenKind.Symbol, Text: "|" or ")" }))
             words.Add(Operand());
         return words.Count > 0 ? new Call(words) : throw new TemplateException(Peek()?.Column ?? 1, "a value is missing");
     }
@@ -137,20 +150,21 @@ internal sealed class TemplateParser(List<Token> tokens)
             TokenKind.Word when token.Text is "true" or "false" => new LiteralOperand(token.Text == "true", token.Column),
             TokenKind.Word when token.Text == "nil" => new LiteralOperand(null, token.Column),
             TokenKind.Word => new FunctionOperand(token.Text, token.Column),
-            TokenKind.Symbol when token.Text == "(" => Group(token),
+            TokenKind.Symbol when token.Text == "(" => Nested(token, Group),
             _ => throw new TemplateException(token.Column, $"unexpected '{token.Text}'"),
         };
 
         // Fields follow without a space: '.A.B' is one value, '.A .B' are two.
         var end = token.Kind == TokenKind.Symbol ? tokens[at - 1].Column + 1 : token.Column + token.Text.Length;
+        var members = operand.Members.ToList();
         while (token.Kind is TokenKind.Field or TokenKind.Variable or TokenKind.Symbol
             && Peek() is { Kind: TokenKind.Field } member && member.Column == end && member.Text.Length > 1)
         {
             at++;
             end = member.Column + member.Text.Length;
-            operand = operand with { Members = [.. operand.Members, (member.Text[1..], member.Column)] };
+            members.Add((member.Text[1..], member.Column));
         }
-        return operand;
+        return operand with { Members = members };
     }
 
     private GroupOperand Group(Token open)

@@ -39,8 +39,8 @@ internal static class Values
         if (Plain(row) is not JsonElement { ValueKind: JsonValueKind.Object } map || !map.TryGetProperty("Labels", out var labels))
             return "";
         if (labels.ValueKind == JsonValueKind.Object)
-            return labels.TryGetProperty(label, out var value) ? value.GetString() : "";
-        var pair = (labels.GetString() ?? "").Split(',').FirstOrDefault(p => p.StartsWith(label + "=", StringComparison.Ordinal));
+            return labels.TryGetProperty(label, out var value) ? value : "";
+        var pair = (Plain(labels) as string ?? "").Split(',').FirstOrDefault(p => p.StartsWith(label + "=", StringComparison.Ordinal));
         return pair is null ? "" : pair[(label.Length + 1)..];
     }
 

@@ -83,19 +83,18 @@ internal static class ServiceSteps
 
     private static EndpointSpec? KeepAddresses(EndpointSpec? endpoint, IReadOnlyList<PortConfig> old)
     {
-        var bound = old.Where(p => p.HostIp is not null).ToList();
+        var bound = old.Where(p => p.HostIp is not null).GroupBy(p => (p.PublishedPort, p.TargetPort, p.Protocol, p.PublishMode))
+            .ToDictionary(g => g.Key, g => new Queue<PortConfig>(g));
         if (endpoint is null || bound.Count == 0)
             return endpoint;
         var ports = new List<PortConfig>();
         foreach (var port in endpoint.Ports)
         {
             // The same port can be published on several addresses: each entry gets one of them back.
-            var before = port.HostIp is not null ? null : bound.Find(o =>
-                o.PublishedPort == port.PublishedPort && o.TargetPort == port.TargetPort && o.Protocol == port.Protocol
-                    && o.PublishMode == port.PublishMode);
-            if (before is not null)
-                bound.Remove(before);
-            ports.Add(before is null ? port : port with { HostIp = before.HostIp });
+            var left = port.HostIp is null
+                ? bound.GetValueOrDefault((port.PublishedPort, port.TargetPort, port.Protocol, port.PublishMode))
+                : null;
+            ports.Add(left is { Count: > 0 } ? port with { HostIp = left.Dequeue().HostIp } : port);
         }
 
         return endpoint with { Ports = ports };
@@ -207,20 +206,22 @@ internal static class ServiceSteps
     /// <summary>A port of the routing mesh belongs to one service on every node, so it also conflicts with host-mode ports.</summary>
     internal static void RefuseTakenPorts(Draft draft, ServiceId id, ServiceSpec spec, string where)
     {
-        foreach (var port in spec.EndpointSpec?.Ports ?? [])
+        var ports = (spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishedPort != 0).ToList();
+        if (ports.Count == 0)
+            return;
+        var numbers = ports.Select(p => p.PublishedPort).ToHashSet();
+        var held = draft.Services.Values.Where(s => s.Id != id && !s.PendingDelete)
+            .SelectMany(s => HeldPorts(s).Where(p => numbers.Contains(p.PublishedPort)), (other, taken) => (Other: other, Taken: taken))
+            .ToLookup(h => h.Taken.PublishedPort);
+        foreach (var port in ports)
         {
-            if (port.PublishedPort == 0)
-                continue;
             if (draft.Registry?.Spec?.Port == port.PublishedPort && port.Protocol == "tcp")
                 draft.Refuse(RefusalKind.Conflict, $"port '{port.PublishedPort}' is already in use by the cluster's registry", where,
                     "EndpointSpec.Ports");
-            foreach (var other in draft.Services.Values.Where(s => s.Id != id && !s.PendingDelete))
+            foreach (var (other, taken) in held[port.PublishedPort]
+                .Where(h => h.Taken.Meets(port) && (h.Taken.PublishMode == "ingress" || port.PublishMode == "ingress"))
+                .DistinctBy(h => h.Other.Id))
             {
-                var taken = HeldPorts(other).FirstOrDefault(p =>
-                    p.Meets(port)
-                    && (p.PublishMode == "ingress" || port.PublishMode == "ingress"));
-                if (taken is null)
-                    continue;
                 var role = taken.PublishMode == "ingress" ? "an ingress port" : "a host-published port";
                 draft.Refuse(
                     RefusalKind.Conflict,
@@ -236,9 +237,8 @@ internal static class ServiceSteps
     private static IEnumerable<PortConfig> HeldPorts(Service service)
     {
         var wanted = service.Spec.EndpointSpec?.Ports ?? [];
-        return wanted.Concat(service.Endpoint.Ports.Where(chosen => wanted.Any(w =>
-            w.PublishedPort == 0 && w.TargetPort == chosen.TargetPort && w.Protocol == chosen.Protocol
-                && w.PublishMode == chosen.PublishMode)));
+        var open = wanted.Where(w => w.PublishedPort == 0).Select(w => (w.TargetPort, w.Protocol, w.PublishMode)).ToHashSet();
+        return wanted.Concat(service.Endpoint.Ports.Where(p => open.Contains((p.TargetPort, p.Protocol, p.PublishMode))));
     }
 
     private static Service? Current(Draft draft, ServiceId id, ulong specVersion) =>

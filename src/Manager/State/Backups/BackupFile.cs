@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Backups;
 
@@ -18,7 +19,7 @@ namespace Orchestrator.Manager.State.Backups;
 public static class BackupFile
 {
     /// <summary>The largest backup in bytes. It is made and opened in memory.</summary>
-    public const int MostBytes = 256 << 20;
+    public const int MostBytes = SwarmRestoreRequest.MaxBackupBytes;
 
     private const string Mark = "orch-backup ";
     private const int Format = 1;

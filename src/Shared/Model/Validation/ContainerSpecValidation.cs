@@ -83,7 +83,8 @@ internal static class ContainerSpecValidation
         void Check(string? text, string field)
         {
             foreach (var what in TaskPlaceholders.Unknown(text))
-                found.Add(Root + field, $"the template '{text}' has an unknown placeholder '{what}'");
+                found.Add(Root + field,
+                    $"the template {TaskPlaceholders.Quote(text!)} has an unknown placeholder {TaskPlaceholders.Quote(what)}");
         }
 
         Check(spec.Hostname, ".Hostname");

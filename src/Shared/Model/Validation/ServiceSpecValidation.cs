@@ -149,9 +149,18 @@ public static class ServiceSpecValidation
     }
 
     /// <summary>The published ports that a list has more than once for the same address.</summary>
-    public static IEnumerable<string> Twice(IReadOnlyList<PortConfig> ports) =>
-        ports.Where((port, i) => port.PublishedPort != 0 && ports.Take(i).Any(port.Meets)).Select(p => $"{p.PublishedPort}/{p.Protocol}")
-            .Distinct(StringComparer.Ordinal);
+    public static IEnumerable<string> Twice(IReadOnlyList<PortConfig> ports)
+    {
+        var (earlier, twice) = (new PortSet(), new List<string>());
+        foreach (var port in ports.Where(p => p.PublishedPort != 0))
+        {
+            if (earlier.Meets(port))
+                twice.Add($"{port.PublishedPort}/{port.Protocol}");
+            earlier.Add(port);
+        }
+
+        return twice.Distinct(StringComparer.Ordinal);
+    }
 
     private static void Endpoint(Findings found, ServiceSpec spec)
     {
@@ -163,6 +172,12 @@ public static class ServiceSpecValidation
         found.When(
             endpoint.Mode == "dnsrr" && endpoint.Ports.Any(p => p.PublishMode == "ingress"), "EndpointSpec.Mode",
             "port published with ingress mode can't be used with dnsrr mode");
+        if (endpoint.Ports.Count > PortSet.MaxPorts)
+        {
+            found.Add(where, $"{endpoint.Ports.Count} ports are more than the {PortSet.MaxPorts} that a service can have");
+            return;
+        }
+
         foreach (var port in endpoint.Ports)
         {
             var name = $"{port.PublishedPort}:{port.TargetPort}/{port.Protocol}";

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Containers.Forwarding;
 
@@ -34,9 +35,10 @@ internal sealed record LogTls
     {
         var (authorities, own) = (new X509Certificate2Collection(), new X509Certificate2Collection());
         if (Authority.Length > 0 && !SkipVerify)
-            Read("syslog-tls-ca-cert", Authority, () => authorities.ImportFromPemFile(Authority));
+            Read("syslog-tls-ca-cert", Authority, () => authorities.ImportFromPem(InputFile.ReadText(Authority)));
         if (Certificate.Length > 0)
-            Read("syslog-tls-cert", Certificate, () => own.Add(X509Certificate2.CreateFromPemFile(Certificate, Key)));
+            Read("syslog-tls-cert", Certificate,
+                () => own.Add(X509Certificate2.CreateFromPem(InputFile.ReadText(Certificate), InputFile.ReadText(Key))));
         var options = new OutsideTls(authorities, own).Options(verified: !SkipVerify);
         options.TargetHost = host;
         return options;

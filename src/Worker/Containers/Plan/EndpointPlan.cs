@@ -99,17 +99,14 @@ internal sealed record EndpointPlan
     /// <summary>Asks for the ports that the host chose for the container's last run, so that others find it there again.</summary>
     internal static ImmutableArray<PortRequest> Again(ImmutableArray<PortRequest> wanted, IReadOnlyList<StoredPort> had)
     {
-        var left = had.ToList();
+        var left = had.GroupBy(p => (p.ContainerPort, p.HostIp, p.Protocol), p => p.HostPort)
+            .ToDictionary(g => g.Key, g => new Queue<int>(g));
         return [.. wanted.Select(port =>
         {
-            var last = port.HostPort > 0 ? -1 : left.FindIndex(p =>
-                p.ContainerPort == port.ContainerPort && p.HostIp == port.HostIp?.ToString()
-                    && p.Protocol == (port.Protocol == PortProtocol.Udp ? "udp" : "tcp"));
-            if (last < 0)
-                return port;
-            var former = left[last].HostPort;
-            left.RemoveAt(last);
-            return port with { Former = former };
+            var key = (port.ContainerPort, port.HostIp?.ToString(), port.Protocol == PortProtocol.Udp ? "udp" : "tcp");
+            return port.HostPort <= 0 && left.TryGetValue(key, out var ports) && ports.TryDequeue(out var former)
+                ? port with { Former = former }
+                : port;
         })];
     }
 
@@ -259,6 +256,8 @@ internal sealed record EndpointPlan
             }
         }
 
+        if (ports.Count > PortSet.MaxPorts)
+            problems.Add(new Problem("HostConfig.PortBindings", $"{ports.Count} ports are more than the {PortSet.MaxPorts} that a container can have"));
         return ports.ToImmutable();
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Build;
@@ -33,8 +34,13 @@ internal static class Accounts
     private static uint? Number(string text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private static IEnumerable<string[]> Lines(LayeredView image, string file) =>
-        image.Find(file) is { Status.Kind: FileKind.Regular } node ? File.ReadLines(node.HostPath).Select(line => line.Split(':')) : [];
+    private static IEnumerable<string[]> Lines(LayeredView image, string file) => image.Find(file) switch
+    {
+        not { Status.Kind: FileKind.Regular } => [],
+        { Status.Size: > InputFile.MaxBytes } =>
+            throw ImageException.Invalid(InputFile.TooLong($"the image's /{file}", InputFile.MaxBytes)),
+        var node => File.ReadLines(node.HostPath).Select(line => line.Split(':', 5)),
+    };
 
     private static uint Id(LayeredView image, string file, string name, string what) =>
         Number(name) ?? Lines(image, file).Where(f => f.Length >= 3 && f[0] == name).Select(f => Number(f[2])).FirstOrDefault()

@@ -17,9 +17,10 @@ internal static class BuildArguments
 
     /// <summary>The values that FROM can use, and an ARG without a value in a stage.</summary>
     /// <param name="target">The platform to build for.</param>
+    /// <param name="build">Counts the text that the variables insert.</param>
     /// <exception cref="FormatException">A substitution is invalid.</exception>
     internal static ImmutableDictionary<string, string?> Globals(
-        BuildRequest request, OciPlatform target, IEnumerable<Instruction> declared)
+        BuildRequest request, OciPlatform target, IEnumerable<Instruction> declared, BuildVariables build)
     {
         var values = ImmutableDictionary.CreateBuilder<string, string?>(StringComparer.Ordinal);
         foreach (var (side, platform) in ((string, OciPlatform)[])[("BUILD", Platforms.Host), ("TARGET", target)])
@@ -34,19 +35,19 @@ internal static class BuildArguments
             values[name] = request.BuildArgs[name] ?? values[name];
         foreach (var instruction in declared)
         {
-            foreach (var (name, value) in Declared(instruction, n => values.GetValueOrDefault(n)))
+            foreach (var (name, value) in Declared(instruction, build.With(n => values.GetValueOrDefault(n))))
                 values[name] = request.BuildArgs.GetValueOrDefault(name) ?? value ?? values.GetValueOrDefault(name);
         }
         return values.ToImmutable();
     }
 
     /// <summary>The names and default values of an ARG.</summary>
-    internal static IEnumerable<(string Name, string? Value)> Declared(Instruction instruction, Func<string, string?> lookup)
+    internal static IEnumerable<(string Name, string? Value)> Declared(Instruction instruction, BuildVariables variables)
     {
         foreach (var word in Words.SplitQuoted(instruction.Rest, instruction.Escape))
         {
             var equals = word.IndexOf('=', StringComparison.Ordinal);
-            yield return equals < 0 ? (word, null) : (word[..equals], Words.Expand(word[(equals + 1)..], instruction.Escape, lookup));
+            yield return equals < 0 ? (word, null) : (word[..equals], Words.Expand(word[(equals + 1)..], instruction.Escape, variables));
         }
     }
 

@@ -31,12 +31,13 @@ internal sealed record BuildContext
     /// <summary>Reads the Dockerfile and the ignore file, and removes what the latter excludes.</summary>
     /// <param name="main">The folder with the unpacked context.</param>
     /// <param name="dockerfile">The text, if the context does not have the file.</param>
-    /// <exception cref="ImageException">There is no Dockerfile.</exception>
-    internal static BuildContext Of(string main, string path, string? dockerfile, IEnumerable<KeyValuePair<string, string>> named)
+    /// <exception cref="ImageException">There is no Dockerfile, or one of the two files cannot be read.</exception>
+    internal static BuildContext Of(
+        string main, string path, string? dockerfile, IEnumerable<KeyValuePair<string, string>> named, CancellationToken stop)
     {
         var view = new LayeredView([main]);
         var text = dockerfile ?? Read(view, path) ?? throw ImageException.Invalid($"Cannot locate specified Dockerfile: {path}");
-        IgnoredFiles.Remove(main, DockerIgnore.Parse(Read(view, path + ".dockerignore") ?? Read(view, ".dockerignore") ?? ""));
+        IgnoredFiles.Remove(main, DockerIgnore.Parse(Read(view, path + ".dockerignore") ?? Read(view, ".dockerignore") ?? ""), stop);
         return new() { Files = new([main], null), Dockerfile = text, Named = FoldersOf(named) };
     }
 
@@ -59,7 +60,7 @@ internal sealed record BuildContext
     }
 
     internal static string? Read(LayeredView view, string path) =>
-        view.Find(path) is { Status.Kind: FileKind.Regular } node ? File.ReadAllText(node.HostPath) : null;
+        view.Find(path) is { Status.Kind: FileKind.Regular } node ? BuildFile.Read(node.HostPath, path) : null;
 
     internal static async Task UnpackAsync(Stream archive, string folder, BlobStore blobs, CancellationToken stop)
     {

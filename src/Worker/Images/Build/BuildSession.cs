@@ -35,6 +35,11 @@ internal sealed record BuildSession
     /// <summary>ARGs before the first FROM, and those that every Dockerfile has. Some depend on <see cref="Target"/>.</summary>
     public ImmutableDictionary<string, string?> Globals { get; init; } = ImmutableDictionary<string, string?>.Empty;
 
+    /// <summary>No variables, and the count that those of all stages and platforms share.</summary>
+    internal BuildVariables Variables { get; } = new(_ => null);
+
+    internal BuildVariables GlobalVariables => Variables.With(name => Globals.GetValueOrDefault(name));
+
     /// <summary>
     /// The latest time in the image, so that the same files always give the same image (<c>SOURCE_DATE_EPOCH</c>); null: times are not
     /// limited.

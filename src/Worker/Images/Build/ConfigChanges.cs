@@ -20,20 +20,30 @@ internal static partial class ConfigChanges
     {
         var dockerfile = DockerfileParser.Parse("FROM scratch\n" + string.Join('\n', changes));
         var problems = dockerfile.Problems.Select(p => p.Message).ToList();
-        var hasOwnCmd = false;
+        var (hasOwnCmd, all) = (false, new BuildVariables(_ => null));
         foreach (var instruction in dockerfile.Instructions.Skip(1))
         {
             if (instruction.Keyword is "FROM" or "RUN" or "COPY" or "ADD" or "ARG" or "SHELL" or "MAINTAINER")
                 problems.Add($"{instruction.Keyword} is not a valid change command");
             else if (problems.Count == 0)
-                config = Apply(config, instruction, name => EnvOf(config, name), hasOwnCmd);
+                config = Change(instruction);
             hasOwnCmd |= instruction.Keyword == "CMD";
         }
         return problems.Count == 0 ? config : throw ImageException.Invalid(string.Join('\n', problems));
-    }
 
-    internal static string? EnvOf(ImageConfig config, string name) =>
-        config.Env?.LastOrDefault(e => e.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
+        ImageConfig Change(Instruction instruction)
+        {
+            var env = EnvironmentList.ByName(config.Env ?? []);
+            try
+            {
+                return Apply(config, instruction, all.With(name => env.GetValueOrDefault(name)), hasOwnCmd);
+            }
+            catch (FormatException e)
+            {
+                throw ImageException.Invalid($"{instruction.Text}: {e.Message}", e);
+            }
+        }
+    }
 
     internal static ImmutableArray<string> ShellOf(ImageConfig config) => config.Shell is { Length: > 0 } shell ? shell : defaultShell;
 
@@ -44,15 +54,14 @@ internal static partial class ConfigChanges
     /// <summary>The config after one instruction.</summary>
     /// <param name="hasOwnCmd">The config's command is not inherited from a base image.</param>
     /// <exception cref="FormatException">A substitution is invalid.</exception>
-    internal static ImageConfig Apply(ImageConfig config, Instruction instruction, Func<string, string?> lookup, bool hasOwnCmd = false)
+    internal static ImageConfig Apply(ImageConfig config, Instruction instruction, BuildVariables variables, bool hasOwnCmd = false)
     {
         var escape = instruction.Escape;
-        string One() => Words.Expand(instruction.Rest, escape, lookup);
+        string One() => Words.Expand(instruction.Rest, escape, variables);
         return instruction.Keyword switch
         {
-            "ENV" => KeyValues.Read(instruction, lookup)
-                .Aggregate(config, (c, pair) => c with { Env = SetEnv(c.Env ?? [], pair.Key, pair.Value) }),
-            "LABEL" => config with { Labels = (config.Labels ?? Empty<string>()).SetItems(KeyValues.Read(instruction, lookup)) },
+            "ENV" => config with { Env = SetEnv(config.Env ?? [], KeyValues.Read(instruction, variables)) },
+            "LABEL" => config with { Labels = (config.Labels ?? Empty<string>()).SetItems(KeyValues.Read(instruction, variables)) },
             "WORKDIR" => config with { WorkingDir = Join(config.WorkingDir, One()) },
             "USER" => config with { User = One() },
             "STOPSIGNAL" => config with { StopSignal = One() },
@@ -61,8 +70,8 @@ internal static partial class ConfigChanges
             // A new entry point makes the inherited arguments meaningless.
             "ENTRYPOINT" => config with { Entrypoint = Command(config, instruction), Cmd = hasOwnCmd ? config.Cmd : null },
             "EXPOSE" =>
-                config with { ExposedPorts = (config.ExposedPorts ?? Empty<EmptyObject>()).SetItems(Exposed(instruction, escape, lookup)) },
-            "VOLUME" => config with { Volumes = (config.Volumes ?? Empty<EmptyObject>()).SetItems(Volumes(instruction, escape, lookup)) },
+                config with { ExposedPorts = (config.ExposedPorts ?? Empty<EmptyObject>()).SetItems(Exposed(instruction, variables)) },
+            "VOLUME" => config with { Volumes = (config.Volumes ?? Empty<EmptyObject>()).SetItems(Volumes(instruction, variables)) },
             "HEALTHCHECK" => config with { Healthcheck = Healthcheck(instruction) },
             "ONBUILD" =>
                 config with
@@ -73,8 +82,8 @@ internal static partial class ConfigChanges
         };
     }
 
-    /// <summary>Ports of one EXPOSE argument as <c>80/tcp</c>; null if the argument is invalid.</summary>
-    internal static ImmutableArray<string>? Ports(string argument)
+    /// <summary>The range of ports of one EXPOSE argument; null if the argument is invalid.</summary>
+    internal static (string Protocol, int First, int Last)? Ports(string argument)
     {
         // Docker passes over an address and a port of the host.
         if (PortForm().Match(argument[(argument.LastIndexOf(':') + 1)..]) is not { Success: true } match)
@@ -82,9 +91,7 @@ internal static partial class ConfigChanges
         var first = int.Parse(match.Groups["first"].Value, CultureInfo.InvariantCulture);
         var last = match.Groups["last"].Success ? int.Parse(match.Groups["last"].Value, CultureInfo.InvariantCulture) : first;
         var protocol = match.Groups["protocol"].Success ? match.Groups["protocol"].Value.ToLowerInvariant() : "tcp";
-        return first is < 1 or > 65535 || last < first || last > 65535
-            ? null
-            : [.. Enumerable.Range(first, last - first + 1).Select(p => $"{p}/{protocol}")];
+        return first is < 1 or > 65535 || last < first || last > 65535 ? null : (protocol, first, last);
     }
 
     internal static string? HealthcheckProblem(Instruction instruction)
@@ -116,10 +123,24 @@ internal static partial class ConfigChanges
         };
     }
 
-    internal static ImmutableArray<string> SetEnv(ImmutableArray<string> env, string name, string value)
+    /// <summary>A variable that exists keeps its place.</summary>
+    private static ImmutableArray<string> SetEnv(ImmutableArray<string> env, IEnumerable<KeyValuePair<string, string>> pairs)
     {
-        var at = env.IndexOf(env.FirstOrDefault(e => e.StartsWith(name + "=", StringComparison.Ordinal))!);
-        return at < 0 ? env.Add($"{name}={value}") : env.SetItem(at, $"{name}={value}");
+        var (entries, places) = (env.ToBuilder(), new Dictionary<string, int>(StringComparer.Ordinal));
+        for (var i = 0; i < env.Length; i++)
+        {
+            if (env[i].IndexOf('=', StringComparison.Ordinal) is >= 0 and var equals)
+                places.TryAdd(env[i][..equals], i);
+        }
+
+        foreach (var (name, value) in pairs)
+        {
+            if (places.TryAdd(name, entries.Count))
+                entries.Add("");
+            entries[places[name]] = $"{name}={value}";
+        }
+
+        return entries.ToImmutable();
     }
 
     /// <summary>An absolute, clean path; relative ones are below <paramref name="from"/>.</summary>
@@ -136,16 +157,25 @@ internal static partial class ConfigChanges
         return "/" + string.Join('/', parts);
     }
 
-    private static IEnumerable<KeyValuePair<string, EmptyObject>> Exposed(
-        Instruction instruction, char escape, Func<string, string?> lookup) =>
-        Words.Split(Words.Expand(instruction.Rest, escape, lookup))
-            .SelectMany(p => Ports(p) ?? throw new FormatException($"invalid port: {p}"))
-            .Select(p => KeyValuePair.Create(p, EmptyObject.Value));
+    /// <summary>Each port once, however many ranges contain it.</summary>
+    private static IEnumerable<KeyValuePair<string, EmptyObject>> Exposed(Instruction instruction, BuildVariables variables)
+    {
+        var ranges = Words.Split(Words.Expand(instruction.Rest, instruction.Escape, variables))
+            .Select(p => Ports(p) ?? throw new FormatException($"invalid port: {p}"));
+        foreach (var protocol in ranges.GroupBy(range => range.Protocol, StringComparer.Ordinal))
+        {
+            var port = 0;
+            foreach (var (_, first, last) in protocol.OrderBy(range => range.First))
+            {
+                for (port = Math.Max(port, first); port <= last; port++)
+                    yield return KeyValuePair.Create($"{port}/{protocol.Key}", EmptyObject.Value);
+            }
+        }
+    }
 
-    private static IEnumerable<KeyValuePair<string, EmptyObject>> Volumes(
-        Instruction instruction, char escape, Func<string, string?> lookup) =>
-        (instruction.Exec ?? [.. Words.SplitQuoted(instruction.Rest, escape)])
-            .Select(v => KeyValuePair.Create(Words.Expand(v, escape, lookup), EmptyObject.Value));
+    private static IEnumerable<KeyValuePair<string, EmptyObject>> Volumes(Instruction instruction, BuildVariables variables) =>
+        (instruction.Exec ?? [.. Words.SplitQuoted(instruction.Rest, instruction.Escape)])
+            .Select(v => KeyValuePair.Create(Words.Expand(v, instruction.Escape, variables), EmptyObject.Value));
 
     private static ImmutableSortedDictionary<string, T> Empty<T>() => ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);
 

@@ -7,8 +7,8 @@ namespace Orchestrator.Worker.Images.Build;
 /// <param name="Hash">See <see cref="CopySelection.Hash"/>.</param>
 internal readonly record struct CopySummary(string Hash, int Count, bool HasArchive)
 {
-    internal static CopySummary Of(ImmutableArray<CopyItem> items) =>
-        new(CopySelection.Hash(items), items.Length, items.Any(item => item.Archive is not null));
+    internal static CopySummary Of(ImmutableArray<CopyItem> items, CancellationToken stop) =>
+        new(CopySelection.Hash(items, stop), items.Length, items.Any(item => item.Archive is not null));
 }
 
 /// <summary>

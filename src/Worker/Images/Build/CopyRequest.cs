@@ -49,6 +49,9 @@ internal sealed record CopyRequest
 
     /// <summary>A directory may replace another kind of file, and the other way round (<c>--link</c>).</summary>
     public bool Replaces { get; init; }
+
+    /// <summary>Ends the search for the files.</summary>
+    public CancellationToken Stop { get; init; }
 }
 
 /// <summary>One entry of the layer that COPY or ADD makes.</summary>

@@ -55,11 +55,12 @@ internal sealed class CopySelection
     }
 
     /// <summary>A hash of names, attributes and content, but not of times. It decides whether a cached result can be used.</summary>
-    internal static string Hash(ImmutableArray<CopyItem> items)
+    internal static string Hash(ImmutableArray<CopyItem> items, CancellationToken stop)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var (entry, host, archive) in items)
         {
+            stop.ThrowIfCancellationRequested();
             var line = string.Create(CultureInfo.InvariantCulture,
                 $"{entry.Name}\0{entry.Kind}\0{entry.Mode}\0{entry.Uid}\0{entry.Gid}\0{entry.Size}\0{entry.LinkName}\0{archive is not null}\0");
             hash.AppendData(FileNames.Bytes(line));
@@ -180,6 +181,7 @@ internal sealed class CopySelection
 
     private void Put(ViewNode source, string name)
     {
+        request.Stop.ThrowIfCancellationRequested();
         if (HostEntries.Describe(source.HostPath, name, source.Status) is not { } entry)
             return;
         Folder(EntryPath.Split(name).Parent);

@@ -16,8 +16,14 @@ internal static class CopySources
     /// <summary>A link is followed, but keeps its own name. A pattern may match nothing, as in <c>COPY .npmrc* ./</c>.</summary>
     /// <exception cref="ImageException">A source that is not a pattern does not exist.</exception>
     internal static List<FoundSource> Find(CopyRequest request) =>
-        [.. request.Sources.SelectMany(s => request.KeepsParents ? WithParents(s, request) : Named(s, request))
+        [.. request.Sources.SelectMany(s => Find(s, request))
             .Where(f => Keeps(f, request))];
+
+    private static IEnumerable<FoundSource> Find(CopySource source, CopyRequest request)
+    {
+        request.Stop.ThrowIfCancellationRequested();
+        return request.KeepsParents ? WithParents(source, request) : Named(source, request);
+    }
 
     internal static ImageException Failed(CopyRequest request, string why) => ImageException.Invalid($"{request.Keyword} failed: {why}");
 

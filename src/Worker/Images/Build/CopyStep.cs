@@ -10,14 +10,14 @@ namespace Orchestrator.Worker.Images.Build;
 /// <summary>Copies files of the context, a stage, an image, the Dockerfile itself or another host into the stage.</summary>
 internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages stages)
 {
-    internal async Task<PreparedStep> PrepareAsync(Instruction step, StageState state, Func<string, string?> lookup, CancellationToken stop)
+    internal async Task<PreparedStep> PrepareAsync(Instruction step, StageState state, BuildVariables variables, CancellationToken stop)
     {
         var arguments = InstructionChecks.CopyArguments(step);
-        string Expanded(string text) => Words.Expand(text, step.Escape, lookup);
+        string Expanded(string text) => Words.Expand(text, step.Escape, variables);
         var sources = ImmutableArray.CreateBuilder<CopySource>();
         var from = step.Flag("from") is { } name ? await stages.FilesOfAsync(name, stage, step) : session.Context;
         foreach (var argument in arguments[..^1])
-            sources.Add(await SourceAsync(step, argument, Expanded, from.View, lookup, stop));
+            sources.Add(await SourceAsync(step, argument, Expanded, from.View, variables, stop));
         var image = session.View(state);
         var mode = step.Flag("chmod") is { } written ? Expanded(written) : null;
         var destination = Expanded(arguments[^1]);
@@ -37,9 +37,10 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             Excluded = DockerIgnore.Parse(excluded, "--exclude"),
             KeepsParents = step.Switch("parents") ?? false,
             Replaces = step.Switch("link") ?? false,
+            Stop = stop,
         };
         var items = new Lazy<ImmutableArray<CopyItem>>(() => CopySelection.Of(image, request));
-        CopySummary Read() => CopySummary.Of(items.Value);
+        CopySummary Read() => CopySummary.Of(items.Value, stop);
         var memory = request.Sources.All(s => ReferenceEquals(s.From, session.Context.View)) ? session.Context.Copies : null;
         var key = Key(request, session.FilesOf(state).Key!, mode ?? "", excluded);
         var (hash, count, hasArchive) = await Task.Run(() => memory?.Find(key, Read) ?? Read(), stop);
@@ -69,7 +70,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         step.Switch("unpack") is { } asked ? asked ? CompressionKind.Compress : null : usual;
 
     private async Task<CopySource> SourceAsync(
-        Instruction step, string argument, Func<string, string> expanded, LayeredView from, Func<string, string?> lookup,
+        Instruction step, string argument, Func<string, string> expanded, LayeredView from, BuildVariables variables,
         CancellationToken stop)
     {
         if (step.Documents.FirstOrDefault(d => d.Word == argument) is { } document)
@@ -77,7 +78,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             var folder = session.NewFolder("document");
             await File.WriteAllTextAsync(
                 Path.Combine(folder, document.Name), document.Expands
-                    ? Words.ExpandText(document.Content, step.Escape, lookup)
+                    ? Words.ExpandText(document.Content, step.Escape, variables)
                     : document.Content, stop);
             File.SetUnixFileMode(Path.Combine(folder, document.Name), (UnixFileMode)0x1a4);
             return new(new([folder]), document.Name) { IsLiteral = true };

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
@@ -7,12 +8,20 @@ namespace Orchestrator.Worker.Images.Build;
 /// <summary>Parses a Dockerfile into instructions and finds every error that the text alone shows.</summary>
 internal sealed class DockerfileParser
 {
+    /// <summary>Each step of a build writes the whole history of the image again.</summary>
+    internal const int MaxInstructions = 10_000;
+
+    /// <summary>The limit for the here-documents of one instruction.</summary>
+    internal const int MaxDocuments = 1000;
+
     private static readonly ImmutableArray<string> keywords =
     [
         "ADD", "ARG", "CMD", "COPY", "ENTRYPOINT", "ENV", "EXPOSE", "FROM", "HEALTHCHECK", "LABEL", "MAINTAINER", "ONBUILD",
         "RUN", "SHELL", "STOPSIGNAL",
         "USER", "VOLUME", "WORKDIR",
     ];
+
+    private static readonly SearchValues<char> otherLineEnds = SearchValues.Create("\r\u0085\u2028\u2029");
 
     private readonly string[] lines;
     private readonly char escape;
@@ -44,6 +53,8 @@ internal sealed class DockerfileParser
             var found = new DockerfileProblems(all);
             instructions.AddRange(
                 new DockerfileParser(all, '\\', found).Instructions().Select(i => i with { Line = line, LastLine = line }));
+            if (instructions.Count > MaxInstructions)
+                throw new FormatException($"the base image has more than {MaxInstructions} ONBUILD instructions");
             if (!found.IsEmpty)
                 throw new FormatException($"the base image's ONBUILD {trigger}: {string.Join("; ", found.InOrder.Select(p => p.Message))}");
         }
@@ -66,14 +77,42 @@ internal sealed class DockerfileParser
         }
     }
 
-    private static string[] Lines(string text) => text.TrimStart('\ufeff').Replace("\r\n", "\n", StringComparison.Ordinal).Split('\n');
+    /// <summary>A CR ends a line only in a file without LF between its lines. In other files it may be part of a command.</summary>
+    private static string[] Lines(string text)
+    {
+        var all = text.TrimStart('\ufeff').Replace("\r\n", "\n", StringComparison.Ordinal);
+        return all.AsSpan().TrimEnd().Contains('\n') ? all.Split('\n') : all.Split('\r', '\n');
+    }
+
+    /// <summary>Refuses a line in which another kind of line end hides an instruction.</summary>
+    private void CheckLineEnds(int index)
+    {
+        var line = lines[index].AsSpan().Trim();
+        if (!line.ContainsAny(otherLineEnds))
+            return;
+        foreach (var range in line.SplitAny(otherLineEnds))
+        {
+            var part = line[range].TrimStart();
+            if (range.Start.Value > 0 && part.IndexOfAny(' ', '\t') is > 0 and var end
+                && part[..end].ToString().ToUpperInvariant() is var word && keywords.Contains(word))
+            {
+                var character = line[range.Start.Value - 1];
+                problems.Add(
+                    index + 1,
+                    $"the line end {(character == '\r' ? "CR" : $"U+{(int)character:X4}")} stands before {word}: save the file with LF or CRLF after every line",
+                    line[(range.Start.Value - 1)..range.End].ToString());
+                return;
+            }
+        }
+    }
 
     /// <summary>Joins continued lines; comments and empty lines inside a continuation are left out.</summary>
     private IEnumerable<Instruction> Instructions()
     {
-        var (start, text) = (0, new StringBuilder());
-        for (var i = 0; i < lines.Length; i++)
+        var (start, text, count) = (0, new StringBuilder(), 0);
+        for (var i = 0; i < lines.Length && !problems.IsFull; i++)
         {
+            CheckLineEnds(i);
             var trimmed = lines[i].Trim();
             if (trimmed.StartsWith('#') || trimmed.Length == 0)
                 continue;
@@ -88,6 +127,12 @@ internal sealed class DockerfileParser
                     text.Append(' ');
                 continue;
             }
+            if (++count > MaxInstructions)
+            {
+                problems.Add(start, $"the Dockerfile has more than {MaxInstructions} instructions");
+                yield break;
+            }
+
             text.Append(body);
             if (Read(start, text.ToString().Trim(), ref i) is { } instruction)
                 yield return instruction;
@@ -125,6 +170,13 @@ internal sealed class DockerfileParser
     private ImmutableArray<HereDocument> Documents(Instruction instruction, ref int index)
     {
         var documents = HereDocument.Find(instruction.Rest, escape);
+        if (documents.Length > MaxDocuments)
+        {
+            problems.Add(instruction, $"the instruction has more than {MaxDocuments} here-documents");
+            index = lines.Length; // their lines are no instructions
+            return [];
+        }
+
         for (var i = 0; i < documents.Length; i++)
         {
             var (document, body) = (documents[i], new StringBuilder());
@@ -137,6 +189,9 @@ internal sealed class DockerfileParser
                 }
                 if ((document.Chomps ? lines[index].TrimStart('\t') : lines[index]) == document.Name)
                     break;
+                // The decoder accepts other encodings in lines that look like comments, but here such a line is content.
+                if (lines[index].Contains('\uFFFD') && lines[index].AsSpan().TrimStart() is ['#', ..])
+                    problems.Add(index + 1, "this line of a here-document is not UTF-8: save the file as UTF-8", "\uFFFD");
                 body.Append(lines[index]).Append('\n');
             }
             documents = documents.SetItem(i, document with { Lines = body.ToString() });

@@ -6,9 +6,14 @@ namespace Orchestrator.Worker.Images.Build;
 /// <param name="lines">The lines of the file.</param>
 internal sealed class DockerfileProblems(string[] lines)
 {
+    internal const int MaxProblems = 1000;
+
     private readonly List<DockerfileProblem> found = [];
 
     internal bool IsEmpty => found.Count == 0;
+
+    /// <summary>Whether further problems are dropped.</summary>
+    internal bool IsFull => found.Count > MaxProblems;
 
     internal ImmutableArray<DockerfileProblem> InOrder => [.. found.OrderBy(p => p.Line).ThenBy(p => p.Column)];
 
@@ -20,6 +25,10 @@ internal sealed class DockerfileProblems(string[] lines)
 
     private void Add(int first, int last, string message, string? part)
     {
+        if (IsFull)
+            return;
+        if (found.Count == MaxProblems)
+            (message, part) = ($"more than {MaxProblems} problems: the others are not shown", null);
         for (var line = first; part is { Length: > 0 } && line <= Math.Min(last, lines.Length); line++)
         {
             if (lines[line - 1].IndexOf(part, StringComparison.Ordinal) is >= 0 and var at)

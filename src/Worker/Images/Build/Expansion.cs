@@ -6,11 +6,15 @@ namespace Orchestrator.Worker.Images.Build;
 /// Replaces <c>$NAME</c> and <c>${NAME}</c>, with the modifiers <c>:- - :+ + :? ? # ## % %% / //</c>, in one word or text.
 /// </summary>
 /// <param name="quotes">Quotes protect what is in them and are removed. If not, they are ordinary characters.</param>
-internal sealed class Expansion(string text, char escape, Func<string, string?> lookup, bool quotes)
+internal sealed class Expansion(string text, char escape, BuildVariables variables, bool quotes)
 {
+    /// <summary>The limit for substitutions inside each other. They are read by recursion, and a stack overflow ends the daemon.</summary>
+    internal const int MaxLevels = 100;
+
     private const string SpecialNames = "@*#?-$!0";
 
     private int at;
+    private int level;
 
     internal string All() => Until('\0', keepEscapes: false);
 
@@ -41,8 +45,10 @@ internal sealed class Expansion(string text, char escape, Func<string, string?> 
             }
             else if (c == '$')
             {
+                if (++level > MaxLevels)
+                    throw new FormatException($"substitutions are nested more than {MaxLevels} levels deep");
                 result.Append(Variable());
-                at--;
+                (at, level) = (at - 1, level - 1);
             }
             else if (quotes && (c == '"' || (c == '\'' && quote == '\0')))
             {
@@ -77,13 +83,13 @@ internal sealed class Expansion(string text, char escape, Func<string, string?> 
         if (at >= text.Length || text[at] != '{')
         {
             var plain = Name();
-            return plain.Length == 0 ? "$" : lookup(plain) ?? "";
+            return plain.Length == 0 ? "$" : variables.Find(plain) ?? "";
         }
         at++;
         var name = Name();
         if (name.Length == 0 || at >= text.Length)
             throw new FormatException($"syntax error: bad substitution in {text}");
-        var value = lookup(name);
+        var value = variables.Find(name);
         var modifier = text[at++];
         return modifier switch
         {
@@ -113,10 +119,8 @@ internal sealed class Expansion(string text, char escape, Func<string, string?> 
         var longest = at < text.Length && text[at] == side;
         if (longest)
             at++;
-        var pattern = Until('}', keepEscapes: true);
-        return side == '#'
-            ? ShellPattern.WithoutStart(value, pattern, longest, escape)
-            : ShellPattern.WithoutEnd(value, pattern, longest, escape);
+        var pattern = Pattern('}', value);
+        return side == '#' ? pattern.WithoutStart(value, longest) : pattern.WithoutEnd(value, longest);
     }
 
     private string Replaced(string value)
@@ -124,8 +128,26 @@ internal sealed class Expansion(string text, char escape, Func<string, string?> 
         var all = at < text.Length && text[at] == '/';
         if (all)
             at++;
-        var pattern = Until('/', keepEscapes: true);
-        return ShellPattern.Replaced(value, pattern, Until('}', keepEscapes: false), all, escape);
+        var pattern = Pattern('/', value);
+        var by = Until('}', keepEscapes: false);
+        var (result, done) = (new StringBuilder(), 0);
+        foreach (var (start, end) in pattern.Find(value).Take(all ? int.MaxValue : 1))
+        {
+            variables.Count(by.Length);
+            result.Append(value, done, start - done).Append(by);
+            done = end;
+        }
+
+        return result.Append(value.AsSpan(done)).ToString();
+    }
+
+    /// <summary>Reads a pattern. A search may compare all of it at every place of the value, which counts as inserted text.</summary>
+    private ShellPattern Pattern(char end, string value)
+    {
+        const int comparisonsPerCharacter = 64;
+        var pattern = Until(end, keepEscapes: true);
+        variables.Count((long)value.Length * pattern.Length / comparisonsPerCharacter);
+        return ShellPattern.Parse(pattern, escape);
     }
 
     private string Name()

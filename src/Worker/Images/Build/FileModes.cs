@@ -39,7 +39,7 @@ internal static partial class FileModes
         {
             var (sign, letters) = (action.Value[0], action.Value[1..]);
             var (set, clear) = (0u, 0u);
-            foreach (var (shift, special) in who.Select(w => w switch { 'u' => (6, 0x800u), 'g' => (3, 0x400u), _ => (0, 0u) }))
+            foreach (var (shift, special) in who.Distinct().Select(w => w switch { 'u' => (6, 0x800u), 'g' => (3, 0x400u), _ => (0, 0u) }))
             {
                 var bits = letters.Aggregate(0u, (sum, letter) => sum | letter switch
                 {

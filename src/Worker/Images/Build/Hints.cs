@@ -15,18 +15,22 @@ internal static class Hints
     internal static ImmutableArray<DockerfileProblem> Of(ImmutableArray<Instruction> instructions, string[] lines, Directives directives)
     {
         var found = new DockerfileProblems(lines);
+        var skipped = directives.SkippedHints.ToHashSet(StringComparer.OrdinalIgnoreCase);
         void Say(Instruction at, string rule, string message, string? part = null)
         {
-            if (!directives.SkippedHints.Any(s => s.Equals(rule, StringComparison.OrdinalIgnoreCase) || s == "all"))
+            if (!skipped.Contains(rule) && !skipped.Contains("all"))
                 found.Add(at, $"{rule}: {message}", part);
         }
 
         var (globals, stages) = StageChecks.Divide(instructions);
+        var declared = BuildArguments.Globals(new() { Context = Stream.Null }, Platforms.Host, [], new(_ => null)).Keys
+            .Concat(globals.SelectMany(g => Words.SplitQuoted(g.Rest, g.Escape)).Select(w => w.Split('=')[0]))
+            .ToHashSet(StringComparer.Ordinal);
         Casing(instructions, lines, Say);
-        foreach (var stage in stages)
+        foreach (var stage in stages.TakeWhile(_ => !found.IsFull))
         {
             Names(stage, stages, Say);
-            Base(stage, globals, Say);
+            Base(stage, declared, Say);
             if (stage.Steps.FirstOrDefault(s => s.Keyword == "WORKDIR") is { Rest: [not ('/' or '$' or '"' or '\''), ..] } relative
                 && StagePlan.Earlier(stages, stage, Words.Split(stage.From.Rest)[0]) is null)
             {
@@ -73,20 +77,25 @@ internal static class Hints
             say(stage.From, "DuplicateStageName", $"Duplicate stage name \"{name}\", stage names should be unique", written);
     }
 
-    private static void Base(Stage stage, ImmutableArray<Instruction> globals, Action<Instruction, string, string, string?> say)
+    private static void Base(Stage stage, HashSet<string> declared, Action<Instruction, string, string, string?> say)
     {
-        var declared = BuildArguments.Globals(new() { Context = Stream.Null }, Platforms.Host, []).Keys
-            .Concat(globals.SelectMany(g => Words.SplitQuoted(g.Rest, g.Escape)).Select(w => w.Split('=')[0]))
-            .ToHashSet(StringComparer.Ordinal);
         var image = Words.Split(stage.From.Rest)[0];
         var unknown = new List<string>();
-        Words.Expand(image, stage.From.Escape, name =>
+        try
         {
-            if (!declared.Contains(name))
-                unknown.Add(name);
-            return "x";
-        });
-        foreach (var name in unknown)
+            Words.Expand(image, stage.From.Escape, new(name =>
+            {
+                if (!declared.Contains(name))
+                    unknown.Add(name);
+                return "x";
+            }));
+        }
+        catch (FormatException)
+        {
+            return; // a quote or brace is closed only in a later word: the build refuses that if it needs the stage
+        }
+
+        foreach (var name in unknown.Distinct(StringComparer.Ordinal).Take(DockerfileProblems.MaxProblems))
             say(stage.From, "UndefinedArgInFrom", $"FROM argument '{name}' is not declared{Spelling.Suggest(name, declared)}", image);
         if (stage.From.Flag("platform") is "$TARGETPLATFORM" or "${TARGETPLATFORM}")
             say(stage.From, "RedundantTargetPlatform",

@@ -7,9 +7,14 @@ namespace Orchestrator.Worker.Images.Build;
 internal static class IgnoredFiles
 {
     /// <summary>An excluded directory stays if something in it is included again.</summary>
-    internal static void Remove(string folder, DockerIgnore ignore)
+    internal static void Remove(string folder, DockerIgnore ignore, CancellationToken stop)
     {
-        if (!ignore.IsEmpty)
-            FileTree.DeleteWhere(folder, ignore.Excludes);
+        if (ignore.IsEmpty)
+            return;
+        FileTree.DeleteWhere(folder, path =>
+        {
+            stop.ThrowIfCancellationRequested();
+            return ignore.Excludes(path);
+        });
     }
 }

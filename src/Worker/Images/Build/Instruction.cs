@@ -73,5 +73,5 @@ internal sealed record Stage(int Index, string? Name, Instruction From, Immutabl
     /// <summary>Whether <c>--target</c>, <c>FROM</c> or <c>--from</c> means this stage.</summary>
     internal bool Is(string reference) =>
         reference.Equals(Name, StringComparison.OrdinalIgnoreCase)
-            || reference == Index.ToString(System.Globalization.CultureInfo.InvariantCulture);
+            || (reference is [>= '0' and <= '9', ..] && reference == Index.ToString(System.Globalization.CultureInfo.InvariantCulture));
 }

@@ -54,8 +54,15 @@ internal static class InstructionChecks
                 break;
         }
 
+        // The name of such a document becomes the name of a file on the daemon's host.
+        foreach (var document in instruction.Documents.Where(d => d.Name.Contains('/') && IsFile(instruction, d)))
+            Say($"the here-document {document.Word} becomes a file, so its name must not contain a slash", document.Word);
         CheckWords(instruction, Say);
     }
+
+    private static bool IsFile(Instruction instruction, HereDocument document) =>
+        instruction.Keyword is "COPY" or "ADD"
+        || (instruction.Rest == document.Word && document.Content.StartsWith("#!", StringComparison.Ordinal));
 
     private static string Unquoted(string word) => word.Trim('"', '\'');
 
@@ -73,7 +80,7 @@ internal static class InstructionChecks
         {
             try
             {
-                Words.Expand(word, instruction.Escape, _ => "x");
+                Words.Expand(word, instruction.Escape, new(_ => "x"));
             }
             catch (FormatException e)
             {

@@ -22,15 +22,16 @@ internal static class InstructionFlags
     internal static (ImmutableArray<KeyValuePair<string, string>> Flags, string Arguments) Take(string text, char escape)
     {
         var flags = ImmutableArray.CreateBuilder<KeyValuePair<string, string>>();
-        while (text.StartsWith("--", StringComparison.Ordinal))
+        var rest = text.AsSpan();
+        while (rest.StartsWith("--"))
         {
-            var flag = Word(text, escape, out text);
+            var flag = Word(rest, escape, out rest);
             if (flag == "--")
                 break;
             var equals = flag.IndexOf('=', StringComparison.Ordinal);
             flags.Add(equals < 0 ? new(flag[2..], "") : new(flag[2..equals], flag[(equals + 1)..]));
         }
-        return (flags.ToImmutable(), text);
+        return (flags.ToImmutable(), rest.ToString());
     }
 
     internal static void Check(Instruction instruction, Action<string, string?> say)
@@ -49,7 +50,7 @@ internal static class InstructionFlags
             say($"{instruction.Keyword} --{twice.Key} is given twice", $"--{twice.Key}");
     }
 
-    private static string Word(string text, char escape, out string rest)
+    private static string Word(ReadOnlySpan<char> text, char escape, out ReadOnlySpan<char> rest)
     {
         var word = new StringBuilder();
         var quote = '\0';

@@ -43,17 +43,12 @@ internal sealed class PlatformBuilds(BuildSession session, ImmutableArray<Stage>
     private (BuildSession Own, ImmutableArray<Stage> Needed) Plan(OciPlatform? target)
     {
         var request = session.Request;
-        var own = session with { Target = target, Globals = Globals(target ?? Platforms.Host), Materials = new(session.Source) };
-        return (own, StagePlan.Of(
-            stages, request.Target, n => own.Globals.GetValueOrDefault(n),
-            n => session.Folders.ContainsKey(n) || request.Contexts.ContainsKey(n)));
-    }
-
-    private ImmutableDictionary<string, string?> Globals(OciPlatform target)
-    {
         try
         {
-            return BuildArguments.Globals(session.Request, target, globals);
+            var values = BuildArguments.Globals(request, target ?? Platforms.Host, globals, session.Variables);
+            var own = session with { Target = target, Globals = values, Materials = new(session.Source) };
+            return (own, StagePlan.Of(
+                stages, request.Target, own.GlobalVariables, n => session.Folders.ContainsKey(n) || request.Contexts.ContainsKey(n)));
         }
         catch (FormatException e)
         {

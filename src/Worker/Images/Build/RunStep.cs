@@ -10,7 +10,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
 {
     private const string ScriptFolder = "/dev/pipes";
 
-    internal async Task<PreparedStep> PrepareAsync(Instruction step, StageState state, CancellationToken stop)
+    internal async Task<PreparedStep> PrepareAsync(Instruction step, StageState state, BuildVariables variables, CancellationToken stop)
     {
         var (argv, script) = Command(step, state.Config);
         var host = Host(step);
@@ -18,14 +18,14 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
         var mounts = new List<(RunMount Mount, BuildFiles? Files)>();
         foreach (var text in step.FlagValues("mount"))
         {
-            var mount = RunMount.Parse(Words.Expand(text, step.Escape, state.Lookup)).In(Cwd(state.Config));
+            var mount = RunMount.Parse(Words.Expand(text, step.Escape, variables)).In(Cwd(state.Config));
             session.Materials.Add(mount);
             mounts.Add((mount, mount.From.Length > 0
                 ? await stages.FilesOfAsync(mount.From, stage, step)
                 : mount.Kind == RunMountKind.Bind ? session.Context : null));
         }
         var prefix = visible.IsEmpty ? "" : $"|{visible.Length} {string.Join(' ', visible)} ";
-        var mountKeys = await Task.Run(() => mounts.ConvertAll(m => StepMounts.Key(m.Mount, m.Files)), stop);
+        var mountKeys = await Task.Run(() => mounts.ConvertAll(m => StepMounts.Key(m.Mount, m.Files, stop)), stop);
         return new(state.Config, prefix + string.Join(' ', argv))
         {
             Reads =

@@ -47,7 +47,8 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
             .Select((name, i) => KeyValuePair.Create(name, Directory.CreateDirectory(Path.Combine(top, $"{i + 1}")).FullName)).ToList();
         Caches = new SentCaches(named);
         named.AddRange(await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop));
-        return await Task.Run(() => BuildContext.Of(main, request.DockerfilePath, extras.Dockerfile, named) with { Source = source }, stop);
+        return await Task.Run(
+            () => BuildContext.Of(main, request.DockerfilePath, extras.Dockerfile, named, stop) with { Source = source }, stop);
     }
 
     /// <summary>
@@ -74,7 +75,7 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
                 try
                 {
                     BuildContext.Unpack(archive, kept.Folder, stop);
-                    var text = BuildContext.Of(kept.Folder, request.DockerfilePath, dockerfile, []).Dockerfile;
+                    var text = BuildContext.Of(kept.Folder, request.DockerfilePath, dockerfile, [], stop).Dockerfile;
                     var sent = new SentArchive(digest, text, request.ContextMark);
                     (kept.Sent, kept.Size) = (sent, new FileInfo(archive.Path).Length);
                     return Of(kept, sent) with { Kept = kept };

@@ -1,58 +1,80 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// The patterns of <c>${V#p}</c>, <c>${V%p}</c> and <c>${V/p/r}</c>: <c>*</c> is any text, <c>?</c> one character, and the escape character
-/// takes the next one as it is.
+/// A pattern of <c>${V#p}</c>, <c>${V%p}</c> and <c>${V/p/r}</c>: <c>*</c> is any text, <c>?</c> one character, and the escape character
+/// takes the next one as it is. The earliest place is right for every segment between two stars, so a match never backtracks.
 /// </summary>
-internal static class ShellPattern
+/// <param name="segments">The texts before, between and after the stars. Null stands for any character.</param>
+internal sealed class ShellPattern(char?[][] segments)
 {
-    /// <summary>Removes the shortest or longest beginning that fits.</summary>
-    internal static string WithoutStart(string value, string pattern, bool longest, char escape)
+    internal static ShellPattern Parse(string pattern, char escape)
     {
-        var whole = Compile(pattern, escape, whole: true);
-        var lengths = Enumerable.Range(0, value.Length + 1);
-        foreach (var length in longest ? lengths.Reverse() : lengths)
-        {
-            if (whole.IsMatch(value.AsSpan(0, length)))
-                return value[length..];
-        }
-        return value;
-    }
-
-    /// <summary>Removes the shortest or longest end that fits.</summary>
-    internal static string WithoutEnd(string value, string pattern, bool longest, char escape)
-    {
-        var whole = Compile(pattern, escape, whole: true);
-        var starts = Enumerable.Range(0, value.Length + 1);
-        foreach (var start in longest ? starts : starts.Reverse())
-        {
-            if (whole.IsMatch(value.AsSpan(start)))
-                return value[..start];
-        }
-        return value;
-    }
-
-    /// <summary>Replaces the first or every part that fits.</summary>
-    internal static string Replaced(string value, string pattern, string by, bool all, char escape) =>
-        pattern.Length == 0 ? value : Compile(pattern, escape, whole: false).Replace(value, _ => by, all ? -1 : 1);
-
-    private static Regex Compile(string pattern, char escape, bool whole)
-    {
-        var text = new StringBuilder();
+        List<List<char?>> segments = [[]];
         for (var i = 0; i < pattern.Length; i++)
         {
-            text.Append(pattern[i] switch
-            {
-                '*' => ".*",
-                '?' => ".",
-                var c when c == escape && i + 1 < pattern.Length => Regex.Escape(pattern[++i].ToString()),
-                var c => Regex.Escape(c.ToString()),
-            });
+            if (pattern[i] == '*')
+                segments.Add([]);
+            else
+                segments[^1].Add(pattern[i] == '?' ? null : pattern[i] == escape && i + 1 < pattern.Length ? pattern[++i] : pattern[i]);
         }
-        return new(whole ? $"\\A{text}\\z" : text.ToString(),
-            RegexOptions.Singleline | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
+
+        return new([.. segments.Select(segment => segment.ToArray())]);
+    }
+
+    /// <summary>Removes the shortest or longest beginning that fits.</summary>
+    internal string WithoutStart(string value, bool longest) => value[(End(value, 0, longest) ?? 0)..];
+
+    /// <summary>Removes the shortest or longest end that fits.</summary>
+    internal string WithoutEnd(string value, bool longest)
+    {
+        var mirrored = new ShellPattern([.. Enumerable.Reverse(segments).Select(segment => Enumerable.Reverse(segment).ToArray())]);
+        return value[..^(mirrored.End(new string([.. value.Reverse()]), 0, longest) ?? 0)];
+    }
+
+    /// <summary>The parts that fit, from the left, each as long as possible. An empty pattern fits nowhere.</summary>
+    internal IEnumerable<(int Start, int End)> Find(string value)
+    {
+        // If the other segments do not follow the first place of the first segment, they follow no later place either.
+        for (var from = 0; segments is not [[]] && First(value, segments[0], from) is { } start && End(value, start, true) is { } end;)
+        {
+            yield return (start, end);
+            from = Math.Max(end, start + 1);
+        }
+    }
+
+    /// <summary>The end of the shortest or longest match that begins at this place; null if there is none.</summary>
+    private int? End(string value, int start, bool longest)
+    {
+        int? at = Fits(value, segments[0], start) ? start + segments[0].Length : null;
+        for (var i = 1; i < segments.Length && at is { } from; i++)
+        {
+            var found = longest && i == segments.Length - 1 ? Last(value, segments[i], from) : First(value, segments[i], from);
+            at = found + segments[i].Length;
+        }
+
+        return at;
+    }
+
+    private static int? First(string value, char?[] segment, int from)
+    {
+        while (from <= value.Length && !Fits(value, segment, from))
+            from++;
+        return from <= value.Length ? from : null;
+    }
+
+    private static int? Last(string value, char?[] segment, int from)
+    {
+        var at = value.Length;
+        while (at >= from && !Fits(value, segment, at))
+            at--;
+        return at >= from ? at : null;
+    }
+
+    private static bool Fits(string value, char?[] segment, int at)
+    {
+        var i = 0;
+        while (i < segment.Length && at + i < value.Length && (segment[i] ?? value[at + i]) == value[at + i])
+            i++;
+        return i == segment.Length;
     }
 }

@@ -4,7 +4,9 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Images.Build;
 
@@ -28,9 +30,11 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
 
     private async Task AtAsync(Instruction instruction, Func<Task> act)
     {
+        string id;
         try
         {
             await act();
+            id = instruction.Keyword == "FROM" && state.Layers.IsEmpty && state.History.IsEmpty ? "" : IdNow();
         }
         catch (FormatException e)
         {
@@ -54,7 +58,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             throw;
         }
         log.End();
-        log.Say($" ---> {(instruction.Keyword == "FROM" && state.Layers.IsEmpty && state.History.IsEmpty ? "" : IdNow())}\n");
+        log.Say($" ---> {id}\n");
     }
 
     private ImageException Failed(Instruction instruction, ImageException failure)
@@ -65,12 +69,13 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
 
     private async Task FromAsync(CancellationToken stop)
     {
+        stop.ThrowIfCancellationRequested();
         var written = Words.Split(stage.From.Rest)[0];
-        var name = Words.Expand(written, stage.From.Escape, Global);
+        var name = Words.Expand(written, stage.From.Escape, session.GlobalVariables);
         if (name.Length == 0)
             throw new FormatException($"base name ({written}) should not be blank");
         var platform = stage.From.Flag("platform") is { } flag
-            ? Platforms.ParseLinux(Words.Expand(flag, stage.From.Escape, Global))
+            ? Platforms.ParseLinux(Words.Expand(flag, stage.From.Escape, session.GlobalVariables))
             : session.Target;
         if (session.Folders.ContainsKey(name))
         {
@@ -86,7 +91,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             state = state with { Args = state.Args.Clear() };
         var triggers = state.Config.OnBuild ?? [];
         // As with BuildKit, every image has the variable PATH.
-        var env = ConfigChanges.EnvOf(state.Config, "PATH") is null
+        var env = !EnvironmentList.ByName(state.Config.Env ?? []).ContainsKey("PATH")
             ? [$"PATH={SearchPath.Default}", .. state.Config.Env ?? []]
             : state.Config.Env;
         state = state with { Config = state.Config with { OnBuild = null, Env = env } };
@@ -99,46 +104,51 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
 
     private async Task StepAsync(Instruction step, CancellationToken stop)
     {
+        stop.ThrowIfCancellationRequested();
+        var variables = session.Variables.With(state.CreateLookup());
         var prepared = step.Keyword switch
         {
-            "RUN" => await new RunStep(session, stage, stages, log).PrepareAsync(step, state, stop),
-            "COPY" or "ADD" => await new CopyStep(session, stage, stages).PrepareAsync(step, state, Lookup, stop),
-            "WORKDIR" => Workdir(step, stop),
-            "VOLUME" when session.Request.IsClassic => Volume(step, stop),
+            "RUN" => await new RunStep(session, stage, stages, log).PrepareAsync(step, state, variables, stop),
+            "COPY" or "ADD" => await new CopyStep(session, stage, stages).PrepareAsync(step, state, variables, stop),
+            "WORKDIR" => Workdir(step, variables, stop),
+            "VOLUME" when session.Request.IsClassic => Volume(step, variables, stop),
             "ARG" => Declare(step),
             "MAINTAINER" => new(state.Config, NoOp(step)) { Author = step.Rest, Reads = [step.Rest] },
-            _ => new(ConfigChanges.Apply(state.Config, step, Lookup, hasOwnCmd), NoOp(step)),
+            _ => new(ConfigChanges.Apply(state.Config, step, variables, hasOwnCmd), NoOp(step)),
         };
         hasOwnCmd |= step.Keyword == "CMD";
-        if (step.Keyword == "ENV")
-            state = state with { Args = state.Args.RemoveRange(KeyValues.Read(step, Lookup).Select(pair => pair.Key)) };
+        if (step.Keyword == "ENV" && !state.Args.IsEmpty)
+            state = state with { Args = state.Args.RemoveRange(KeyValues.Read(step, variables).Select(pair => pair.Key)) };
         await FinishAsync(step, prepared, stop);
     }
 
     private PreparedStep Declare(Instruction step)
     {
-        foreach (var (name, value) in BuildArguments.Declared(step, Lookup))
+        // A later word of the instruction sees the earlier ones.
+        var env = EnvironmentList.ByName(state.Config.Env ?? []);
+        var variables = session.Variables.With(name => state.Args.GetValueOrDefault(name) ?? env.GetValueOrDefault(name));
+        foreach (var (name, value) in BuildArguments.Declared(step, variables))
         {
-            if (session.Request.IsClassic && ConfigChanges.EnvOf(state.Config, name) is not null)
+            if (session.Request.IsClassic && env.ContainsKey(name))
                 continue;
-            if ((session.Request.BuildArgs.GetValueOrDefault(name) ?? value ?? Global(name)) is { } given)
+            if ((session.Request.BuildArgs.GetValueOrDefault(name) ?? value ?? session.Globals.GetValueOrDefault(name)) is { } given)
                 state = state with { Args = state.Args.SetItem(name, given) };
         }
         return new(state.Config, NoOp(step));
     }
 
     /// <summary>Creates the directory for the user that later steps run as.</summary>
-    private PreparedStep Workdir(Instruction step, CancellationToken stop)
+    private PreparedStep Workdir(Instruction step, BuildVariables variables, CancellationToken stop)
     {
-        var config = ConfigChanges.Apply(state.Config, step, Lookup);
+        var config = ConfigChanges.Apply(state.Config, step, variables);
         var owner = string.IsNullOrEmpty(config.User) ? (0, 0) : Accounts.User(session.View(state), config.User);
         return Folders(step, config, [config.WorkingDir!], owner, stop);
     }
 
     /// <summary>Creates the directories, because later RUN steps may write to them.</summary>
-    private PreparedStep Volume(Instruction step, CancellationToken stop)
+    private PreparedStep Volume(Instruction step, BuildVariables variables, CancellationToken stop)
     {
-        var config = ConfigChanges.Apply(state.Config, step, Lookup);
+        var config = ConfigChanges.Apply(state.Config, step, variables);
         var view = session.View(state);
         return Folders(step, config, [.. (config.Volumes?.Keys ?? []).Where(path => view.Find(path) is null)], (0, 0), stop);
     }
@@ -229,12 +239,14 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         return session.Content.Blobs.Has(step.Blob!) && session.Content.Layers.Has(step.DiffId) ? step : null;
     }
 
-    private string? Lookup(string name) => state.Lookup(name);
-
-    private string? Global(string name) => session.Globals.GetValueOrDefault(name);
-
-    private string IdNow() => ImageIds.Short(
-        Digests.Of(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(state.ToDocument(), ImageJson.Default.ImageDocument))));
+    /// <exception cref="FormatException">The config is longer than a pull accepts.</exception>
+    private string IdNow()
+    {
+        var config = JsonSerializer.SerializeToUtf8Bytes(state.ToDocument(), ImageJson.Default.ImageDocument);
+        return config.Length <= RegistryAnswers.LongestDocument
+            ? ImageIds.Short(Digests.Of(SHA256.HashData(config)))
+            : throw new FormatException(InputFile.TooLong("the image's config with its history", RegistryAnswers.LongestDocument));
+    }
 
     private string NoOp(Instruction step) => $"{string.Join(' ', ConfigChanges.ShellOf(state.Config))} #(nop) {step.Text}";
 }

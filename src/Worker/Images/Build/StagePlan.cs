@@ -11,7 +11,7 @@ internal static class StagePlan
     /// <param name="replaced">Whether a named build context takes the place of what has this name.</param>
     /// <exception cref="ImageException">There is no such target.</exception>
     internal static ImmutableArray<Stage> Of(
-        ImmutableArray<Stage> stages, string? target, Func<string, string?> global, Func<string, bool> replaced)
+        ImmutableArray<Stage> stages, string? target, BuildVariables global, Func<string, bool> replaced)
     {
         var last = string.IsNullOrEmpty(target) ? stages[^1] : stages.LastOrDefault(s => s.Is(target))
             ?? throw ImageException.Invalid($"failed to reach build target {target}: {(stages.Any(s => s.Name is not null) ? $"the stages are {string.Join(", ", stages.Select(s => s.Name ?? $"{s.Index}"))}" : "no stage has a name")}");
@@ -21,7 +21,7 @@ internal static class StagePlan
         {
             if (!needed.TryAdd(stage.Index, stage))
                 continue;
-            foreach (var name in NamesIn(stage, global).Where(name => !replaced(name)))
+            foreach (var name in NamesIn(stage, global).Distinct(StringComparer.Ordinal).Where(name => !replaced(name)))
             {
                 if (Earlier(stages, stage, name) is { } used)
                     next.Push(used);
@@ -31,10 +31,15 @@ internal static class StagePlan
     }
 
     /// <summary>The stage before <paramref name="stage"/> that a name or number means; the last one, if several have the name.</summary>
-    internal static Stage? Earlier(ImmutableArray<Stage> stages, Stage stage, string name) =>
-        stages.Take(stage.Index).LastOrDefault(s => s.Is(name));
+    internal static Stage? Earlier(ImmutableArray<Stage> stages, Stage stage, string name)
+    {
+        var index = stage.Index - 1;
+        while (index >= 0 && !stages[index].Is(name))
+            index--;
+        return index < 0 ? null : stages[index];
+    }
 
-    private static IEnumerable<string> NamesIn(Stage stage, Func<string, string?> global)
+    private static IEnumerable<string> NamesIn(Stage stage, BuildVariables global)
     {
         yield return Words.Expand(Words.Split(stage.From.Rest)[0], stage.From.Escape, global);
         foreach (var step in stage.Steps)

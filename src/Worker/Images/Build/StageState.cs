@@ -33,8 +33,12 @@ internal sealed record StageState
     /// <summary>Programs of the stage are for another processor than this host's. An image may leave its own unsaid.</summary>
     internal bool IsForeign => Architecture.Length > 0 && Architecture != HostPlatform.Architecture;
 
-    /// <summary>A variable's value. Of an ARG and an ENV with the same name the later one counts, as with BuildKit.</summary>
-    internal string? Lookup(string name) => Args.GetValueOrDefault(name) ?? ConfigChanges.EnvOf(Config, name);
+    /// <summary>Finds variables. Of an ARG and an ENV with the same name the later one counts, as with BuildKit.</summary>
+    internal Func<string, string?> CreateLookup()
+    {
+        var env = EnvironmentList.ByName(Config.Env ?? []);
+        return name => Args.GetValueOrDefault(name) ?? env.GetValueOrDefault(name);
+    }
 
     /// <summary>The state with this platform, if there is one.</summary>
     internal StageState On(OciPlatform? platform) =>

@@ -39,12 +39,12 @@ internal static class Words
 
     /// <summary>Removes quotes and escapes, and replaces variables by their values; an unknown variable is empty.</summary>
     /// <exception cref="FormatException">A brace or quote is not closed, or a modifier is unknown.</exception>
-    internal static string Expand(string word, char escape, Func<string, string?> lookup) =>
-        new Expansion(word, escape, lookup, quotes: true).All();
+    internal static string Expand(string word, char escape, BuildVariables variables) =>
+        new Expansion(word, escape, variables, quotes: true).All();
 
     /// <summary>As <see cref="Expand"/>, for a here-document, in which quotes are text.</summary>
-    internal static string ExpandText(string text, char escape, Func<string, string?> lookup) =>
-        new Expansion(text, escape, lookup, quotes: false).All();
+    internal static string ExpandText(string text, char escape, BuildVariables variables) =>
+        new Expansion(text, escape, variables, quotes: false).All();
 }
 
 /// <summary>The <c>KEY=value</c> arguments of ENV and LABEL, and their old form <c>KEY value</c>.</summary>
@@ -60,19 +60,19 @@ internal static class KeyValues
         return words.Exists(w => w.StartsWith('=')) ? $"{instruction.Keyword} names can not be blank" : null;
     }
 
-    internal static IEnumerable<KeyValuePair<string, string>> Read(Instruction instruction, Func<string, string?> lookup)
+    internal static IEnumerable<KeyValuePair<string, string>> Read(Instruction instruction, BuildVariables variables)
     {
         var escape = instruction.Escape;
         var words = Words.SplitQuoted(instruction.Rest, escape);
         if (!words[0].Contains('='))
         {
             var value = instruction.Rest[words[0].Length..].TrimStart();
-            return [KeyValuePair.Create(Words.Expand(words[0], escape, lookup), Words.Expand(value, escape, lookup))];
+            return [KeyValuePair.Create(Words.Expand(words[0], escape, variables), Words.Expand(value, escape, variables))];
         }
         return words.Select(w =>
         {
             var equals = w.IndexOf('=', StringComparison.Ordinal);
-            return KeyValuePair.Create(Words.Expand(w[..equals], escape, lookup), Words.Expand(w[(equals + 1)..], escape, lookup));
+            return KeyValuePair.Create(Words.Expand(w[..equals], escape, variables), Words.Expand(w[(equals + 1)..], escape, variables));
         }).ToList();
     }
 }

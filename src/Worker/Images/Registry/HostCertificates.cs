@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Images.Registry;
 
@@ -22,9 +23,9 @@ internal static class HostCertificates
             try
             {
                 if (file.EndsWith(".crt", StringComparison.Ordinal))
-                    authorities.ImportFromPemFile(file);
+                    authorities.ImportFromPem(InputFile.ReadText(file));
                 else if (file.EndsWith(".cert", StringComparison.Ordinal))
-                    clients.Add(X509Certificate2.CreateFromPemFile(file, KeyOf(file)));
+                    clients.Add(X509Certificate2.CreateFromPem(InputFile.ReadText(file), InputFile.ReadText(KeyOf(file))));
             }
             catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
             {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Images.Trust;
 
@@ -45,7 +46,7 @@ internal sealed record TrustKey(string Id, ImmutableArray<byte> Key)
     {
         try
         {
-            var text = File.ReadAllText(path);
+            var text = InputFile.ReadText(path);
             if (!PemEncoding.TryFind(text, out var found) || text[found.Label] != "PUBLIC KEY")
                 throw new CryptographicException("it has to begin with '-----BEGIN PUBLIC KEY-----'");
             var key = Convert.FromBase64String(text[found.Base64Data]);

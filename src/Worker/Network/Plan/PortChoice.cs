@@ -31,6 +31,8 @@ internal static class PortChoice
     {
         // A port that the container asks for by number is not taken for one of its ranges.
         var chosen = wanted.Where(port => !port.IsRange).Select(port => (port.Protocol, port.HostPort)).ToHashSet();
+        // Where the search in a range goes on, so that many container ports with one range pass over it once.
+        var next = new Dictionary<HeldPort, int>();
         return [.. wanted.Select(
             port => port.IsRange
                 ? Free(port)
@@ -43,8 +45,10 @@ internal static class PortChoice
 
         HeldPort Free(PortRequest range)
         {
-            for (var port = range.HostPort; port <= range.LastHostPort; port++)
+            var first = new HeldPort(range.Protocol, range.HostIp, range.HostPort);
+            for (var port = next.GetValueOrDefault(first, range.HostPort); port <= range.LastHostPort; port++)
             {
+                next[first] = port + 1;
                 var held = new HeldPort(range.Protocol, range.HostIp, port);
                 if (!isTaken(held) && chosen.Add((range.Protocol, port)))
                     return held;

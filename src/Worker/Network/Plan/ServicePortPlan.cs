@@ -15,16 +15,16 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
     {
         var fresh = ImmutableArray.CreateBuilder<PublishedPort>();
         var conflicts = ImmutableArray.CreateBuilder<PortInUse>();
-        var seen = new List<PublishedPort>();
+        var seen = new Dictionary<HostPort, List<PublishedPort>>();
+        var before = published.Select(Held).ToHashSet();
+        var bound = containers.SelectMany(file => file.Sandbox.Ports, (file, port) => (File: file, Port: port))
+            .ToLookup(other => new HostPort(other.Port.Protocol, other.Port.HostPort));
         foreach (var port in table.Ports)
         {
             var key = new HostPort(port.Protocol, port.Port);
-            var container = containers.FirstOrDefault(
-                file => file.Sandbox.Ports.Any(
-                    other => other.Protocol == port.Protocol && other.HostPort == port.Port
-                        && (other.HostIp is null || other.HostIp.Equals(port.HostIp))));
-            var earlier = seen.Find(
-                other => other.Protocol == port.Protocol && other.Port == port.Port && HostState.Meet(other.HostIp, port.HostIp));
+            var container = bound[key].FirstOrDefault(other => other.Port.HostIp is null || other.Port.HostIp.Equals(port.HostIp)).File;
+            var same = seen.TryGetValue(key, out var known) ? known : seen[key] = [];
+            var earlier = same.Find(other => HostState.Meet(other.HostIp, port.HostIp));
             var reason = port.Protocol is not (PortProtocol.Tcp or PortProtocol.Udp)
                 ? $"port {port.Port}: sctp is not supported; use tcp or udp"
                 : earlier is not null ? $"port {key} is already published by service {earlier.ServiceName}"
@@ -34,9 +34,9 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
             if (reason is not null)
                 conflicts.Add(
                     new PortInUse(port.Protocol, port.HostIp, port.Port, $"{reason}; service {port.ServiceName} is not published there"));
-            else if (!published.Any(other => Held(other) == Held(port)))
+            else if (!before.Contains(Held(port)))
                 fresh.Add(port);
-            seen.Add(port);
+            same.Add(port);
         }
 
         return new(fresh.ToImmutable(), conflicts.ToImmutable());
@@ -50,8 +50,7 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
     [
         // If a table contains a port twice, the first entry gets it.
         .. table.Ports.Where(port => port.Protocol is PortProtocol.Tcp or PortProtocol.Udp)
-            .DistinctBy(Held)
-            .Where(port => !refused.Contains(Held(port)) || published.Any(old => Held(old) == Held(port))),
+            .ExceptBy(refused.Except(published.Select(Held)), Held),
     ];
 
     internal static HeldPort Held(PublishedPort port) => new(port.Protocol, port.HostIp, port.Port);

@@ -68,7 +68,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         state.Services = table with { Ports = ServicePortPlan.Accept(table, before, refused) };
         Apply();
         store.SaveServices(state.Services);
-        return [.. before.Select(ServicePortPlan.Held).Where(old => !state.Services.Ports.Any(now => ServicePortPlan.Held(now) == old))];
+        return [.. before.Select(ServicePortPlan.Held).Except(state.Services.Ports.Select(ServicePortPlan.Held))];
     }
 
     /// <summary>Returns those of the ports that are already in use on this host, with the reason.</summary>

@@ -7,7 +7,8 @@ namespace Orchestrator.Cli.Commands.Containers.Creation;
 internal sealed class PublishedPorts
 {
     private readonly SortedDictionary<string, EmptyObject> exposed = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, IReadOnlyList<PortBinding>> bindings = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, List<PortBinding>> bindings = new(StringComparer.Ordinal);
+    private int published;
 
     internal PublishedPorts(IEnumerable<string>? published, IEnumerable<string>? exposed)
     {
@@ -25,7 +26,9 @@ internal sealed class PublishedPorts
 
     internal IReadOnlyDictionary<string, EmptyObject> Exposed => exposed;
 
-    internal IReadOnlyDictionary<string, IReadOnlyList<PortBinding>> Bindings => bindings;
+    internal IReadOnlyDictionary<string, IReadOnlyList<PortBinding>> Bindings =>
+        new SortedDictionary<string, IReadOnlyList<PortBinding>>(
+            bindings.ToDictionary(b => b.Key, IReadOnlyList<PortBinding> (b) => b.Value, StringComparer.Ordinal), StringComparer.Ordinal);
 
     private void Publish(string text)
     {
@@ -37,6 +40,8 @@ internal sealed class PublishedPorts
         var outside = host.Length == 0 ? ((int First, int Last)?)null : Range(host, text, "--publish");
         if (outside is { } range && range.Last - range.First != last - first && first != last)
             throw new CommandException($"invalid ranges specified for container and host Ports: '{text}'");
+        if ((published += last - first + 1) > PortSet.MaxPorts)
+            throw new CommandException($"--publish '{text}': a container can have {PortSet.MaxPorts} ports at most");
         for (var one = first; one <= last; one++)
         {
             var key = Key(one, protocol);
@@ -44,7 +49,8 @@ internal sealed class PublishedPorts
                 : first == last && span.First != span.Last ? $"{span.First}-{span.Last}"
                 : (span.First + one - first).ToString(CultureInfo.InvariantCulture);
             exposed[key] = new EmptyObject();
-            bindings[key] = [.. bindings.GetValueOrDefault(key) ?? [], new PortBinding { HostIp = address, HostPort = at }];
+            bindings.TryAdd(key, []);
+            bindings[key].Add(new PortBinding { HostIp = address, HostPort = at });
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 
@@ -19,7 +20,7 @@ internal static class SecurityFlag
             throw new CommandException($"opening seccomp profile ({path}) failed: open {path}: no such file or directory");
         try
         {
-            using var json = JsonDocument.Parse(File.ReadAllBytes(full));
+            using var json = JsonDocument.Parse(InputFile.Read(full));
             return json.RootElement.GetRawText();
         }
         catch (JsonException e)

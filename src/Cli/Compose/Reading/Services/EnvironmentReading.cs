@@ -16,7 +16,7 @@ internal sealed class EnvironmentReading(ReadingContext context, MapReader body)
         {
             if (context.ReadText(path) is { } text)
             {
-                foreach (var (name, value) in EnvFile.Parse(path, text, context.Variable, context.Problems))
+                foreach (var (name, value) in EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget))
                 {
                     // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
                     if ((value ?? context.Variable(name)) is { } known)
@@ -51,7 +51,7 @@ internal sealed class EnvironmentReading(ReadingContext context, MapReader body)
                 continue;
             }
 
-            foreach (var (name, value) in EnvFile.Parse(path.Text, text, context.Variable, context.Problems))
+            foreach (var (name, value) in EnvFile.Parse(path.Text, text, context.Lookup, context.Problems, context.Budget))
                 labels[name] = value ?? "";
         }
 

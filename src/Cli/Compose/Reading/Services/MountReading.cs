@@ -154,9 +154,8 @@ internal sealed class MountReading(ReadingContext context, HashSet<string> decla
     private Mount? Named(Place at, string name, Mount mount) => declared.Contains(name)
         ? mount
         : Fail(at, $"{subject}: the file does not declare the volume '{name}'"
-            + (Spelling.Nearest(name, declared) is { } near
-                ? $", did you mean '{near}'?"
-                : $"; add it to the top-level 'volumes', or write './{name}' for a folder of the host"));
+            + (body.Problems.Suggest(name, declared)
+                ?? $"; add it to the top-level 'volumes', or write './{name}' for a folder of the host"));
 
     private Mount? Fail(Place at, string message)
     {

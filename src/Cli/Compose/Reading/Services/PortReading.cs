@@ -9,11 +9,15 @@ namespace Orchestrator.Cli.Compose.Reading.Services;
 /// <summary>The key <c>ports</c>, in its short and long forms.</summary>
 internal static class PortReading
 {
-    internal static List<PortConfig> Read(MapReader body)
+    /// <summary>A port has as many values as its long form.</summary>
+    private const int ValuesPerPort = 5;
+
+    internal static List<PortConfig> Read(MapReader body, StackBudget budget)
     {
         var ports = new List<PortConfig>();
         foreach (var item in body.Items("ports"))
         {
+            var before = ports.Count;
             switch (item)
             {
                 case ScalarNode { IsNull: false } scalar:
@@ -30,6 +34,9 @@ internal static class PortReading
                     body.Wrong(item, "ports", "a list of PUBLISHED:TARGET");
                     break;
             }
+
+            budget.At = item.At;
+            budget.Count(ValuesPerPort * (ports.Count - before), ports.Skip(before).Sum(port => (long)(port.Name?.Length ?? 0)));
         }
         ports = [.. ports.Distinct()]; // 0.0.0.0:80:80 beside [::]:80:80 is one port
         foreach (var twice in ServiceSpecValidation.Twice(ports))

@@ -10,6 +10,7 @@ internal sealed class ServiceReading(ReadingContext context, HashSet<string> dec
 {
     internal ComposeService Read(MapReader body, MappingEntry entry)
     {
+        context.Budget.At = entry.At;
         foreach (var key in IgnoredKeys.Unsupported)
             body.Take(key);
         foreach (var (key, _) in IgnoredKeys.Deprecated)
@@ -30,7 +31,7 @@ internal sealed class ServiceReading(ReadingContext context, HashSet<string> dec
             NetworkMode = AttachmentReading.Mode(body, container),
             Environment = environment.Variables(),
             Labels = environment.Labels(),
-            Ports = PortReading.Read(body),
+            Ports = PortReading.Read(body, context.Budget),
             Networks = AttachmentReading.Read(body),
             Secrets = ReferenceReading.Read(body, "secrets"),
             Configs = ReferenceReading.Read(body, "configs"),
@@ -49,7 +50,7 @@ internal sealed class ServiceReading(ReadingContext context, HashSet<string> dec
         map.Close();
         if (map.IsRefused("driver", "options"))
             return logging;
-        foreach (var (option, problem) in LogOptions.Problems(logging.Name, logging.Options))
+        foreach (var (option, problem) in LogOptions.Problems(logging.Name, logging.Options).TakeWhile(_ => !map.Problems.IsFull))
             map.Problems.Add(
                 option.Length == 0 ? map.PlaceOf("driver") ?? map.At : map.PlaceWithin("options", option), $"{map.Subject}: {problem}");
         return logging;

@@ -25,11 +25,11 @@ internal sealed class StepMounts : IDisposable
     /// What decides whether a cached result can be used: the settings of the mounts, and the files that the step can read. Secrets and
     /// caches do not count.
     /// </summary>
-    internal static string Key(RunMount mount, BuildFiles? files)
+    internal static string Key(RunMount mount, BuildFiles? files, CancellationToken stop)
     {
         // Reading a whole stage for each build would take long, so its layers stand for it.
         var key = files is null ? ""
-            : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files);
+            : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files, stop);
         return BuildCache.Key(
             key, mount.Kind.ToString(), mount.Source, mount.Target, mount.ReadOnly ? "ro" : "rw", mount.Id, mount.Variable ?? "");
     }
@@ -65,10 +65,10 @@ internal sealed class StepMounts : IDisposable
         held.Clear();
     }
 
-    private static string ContentKey(RunMount mount, BuildFiles files)
+    private static string ContentKey(RunMount mount, BuildFiles files, CancellationToken stop)
     {
         var source = files.View.Find(mount.Source) ?? throw Missing(mount);
-        return CopySelection.Hash(CopySelection.Everything(source));
+        return CopySelection.Hash(CopySelection.Everything(source), stop);
     }
 
     private async Task AddAsync(RunMount mount, BuildFiles? files, BuildSession session, string scratch, CancellationToken stop)
