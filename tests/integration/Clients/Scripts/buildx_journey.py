@@ -117,6 +117,20 @@ COPY --from=more extra.txt /extra.txt
 
 
 @step
+def files_of_other_systems_are_read_or_refused():
+    for name in "saved", "named":
+        write(f"{name}/key.pem", "private")
+        write(f"{name}/.dockerignore", "# keys\r*.pem\r")
+    with open(write("saved/Dockerfile", ""), "wb") as file:
+        file.write("FROM busybox\r\nCOPY . /a\r\nCOPY --from=named . /b\r\nRUN test ! -e /a/key.pem -a ! -e /b/key.pem\r\n".encode("utf-16"))
+    build("--build-context", "named=named", "saved")
+    with open(f"{folder}/saved/.dockerignore", "wb") as file:
+        file.write("clé.pem\n".encode("cp1252"))
+    text = build("--build-context", "named=named", "saved", code=1)
+    assert ".dockerignore:1:3: the byte 0xE9 is not UTF-8" in text, text
+
+
+@step
 def an_agent_is_forwarded():
     agent = subprocess.Popen(["ssh-agent", "-D", "-a", f"{folder}/agent"], stdout=subprocess.DEVNULL)
     try:

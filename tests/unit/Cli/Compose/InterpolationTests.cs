@@ -11,7 +11,7 @@ public sealed class InterpolationTests
     private static string Expand(string text, Func<string, string?> variable, out ProblemList problems)
     {
         problems = new ProblemList();
-        return new Interpolation(variable, problems).Text(text, At);
+        return new Interpolation(variable, problems, new StackBudget()).Text(text, At);
     }
 
     [Fact]

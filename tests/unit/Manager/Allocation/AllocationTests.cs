@@ -211,6 +211,19 @@ public sealed class AllocationTests
     }
 
     [Fact]
+    public void Long_ranges_of_ports_are_allocated_and_compared()
+    {
+        PortConfig[] given = [.. Enumerable.Range(1, 29_999).Select(port => new PortConfig { TargetPort = port, PublishedPort = port })];
+        PortConfig[] open = [.. Enumerable.Range(1, 2768).Select(port => new PortConfig { TargetPort = port })];
+        var id = scene.Create(Scene.Publishing(Scene.Spec("a", 0), [.. given, .. open]));
+        scene.Settle();
+        Assert.Equal(Enumerable.Range(1, 32_767), scene.State.Services[id].Endpoint.Ports.Select(p => p.PublishedPort));
+        var refusal = scene.Refused(
+            Scene.Publishing(Scene.Spec("b"), [.. given.Select(p => p with { PublishedPort = p.TargetPort + 32_766 })]));
+        Assert.Equal($"port '32767' is already in use by service 'a' ({id}) as an ingress port", refusal!.Message);
+    }
+
+    [Fact]
     public void A_port_is_chosen_once_and_stays()
     {
         var id = scene.Create(Scene.Publishing(Scene.Spec("web"), new PortConfig { TargetPort = 80 }, new PortConfig { TargetPort = 81 }));

@@ -45,6 +45,15 @@ public sealed class TaskFilesTests
     }
 
     [Fact]
+    public void A_config_that_is_inserted_too_often_fails_the_task()
+    {
+        var template = new string('x', 500_000) + string.Concat(Enumerable.Repeat("{{config `c`}}", 30_000));
+        Assert.Equal(
+            "expanding config failed: c: the templates of the task give more than 32 MiB of text",
+            Assert.Throws<TaskFailedException>(() => Expand(template)).Message);
+    }
+
+    [Fact]
     public void Bytes_that_are_no_text_are_no_template()
     {
         var failure = Assert.Throws<TaskFailedException>(() => TaskFilesPlan.Of(Assignment, Payloads([0xff, 0xfe]), "box"));

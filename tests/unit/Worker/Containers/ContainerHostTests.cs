@@ -280,6 +280,7 @@ public sealed class ContainerHostTests
     [Theory]
     [InlineData(
         "status", "sleeping", "invalid filter 'status=sleeping': use one of created, restarting, running, removing, paused, exited, dead")]
+    [InlineData("name", "(", "the name filter '(' is not a regular expression")]
     [InlineData("health", "well", "invalid filter 'health=well': use one of none, starting, healthy, unhealthy")]
     [InlineData("exited", "soon", "invalid filter 'exited=soon': write an exit code")]
     [InlineData("is-task", "maybe", "invalid filter 'is-task=maybe': use one of true, false, 1, 0")]

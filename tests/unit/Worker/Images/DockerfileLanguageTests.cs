@@ -22,10 +22,10 @@ public sealed class DockerfileLanguageTests
         Assert.Equal(("E2", "\nE2"), (first[1].Name, first[1].ForShell));
         Assert.Equal(["$x\\\n", ""], file.Instructions[2].Documents.Select(d => d.Content));
         Assert.Empty(file.Instructions[3].Documents);
-        Assert.Equal(["RUN <<EOF\nlate\nEOF"], ConfigChanges.Apply(new(), file.Instructions[4], _ => null).OnBuild!.Value);
+        Assert.Equal(["RUN <<EOF\nlate\nEOF"], ConfigChanges.Apply(new(), file.Instructions[4], new(_ => null)).OnBuild!.Value);
         Assert.Equal("late\n", Assert.Single(DockerfileParser.ParseTriggers(["RUN <<EOF\nlate\nEOF"], 7)).Documents[0].Content);
-        Assert.Equal("a\\b $x 1", Words.ExpandText("a\\\\b \\$x $x", '\\', _ => "1"));
-        Assert.Equal("\"'1'\"\n", Words.ExpandText("\"'$x'\"\n", '\\', _ => "1"));
+        Assert.Equal("a\\b $x 1", Words.ExpandText("a\\\\b \\$x $x", '\\', new(_ => "1")));
+        Assert.Equal("\"'1'\"\n", Words.ExpandText("\"'$x'\"\n", '\\', new(_ => "1")));
     }
 
     [Theory]
@@ -81,7 +81,8 @@ public sealed class DockerfileLanguageTests
             "ARG B=base\nFROM x AS base\nFROM x AS unused\nFROM x AS tools\nFROM x AS cached\nFROM $B AS test\nFROM ${B} AS final\nCOPY --from=tools /a /a\nRUN --mount=type=bind,from=3,target=/m true\nFROM final\n").Instructions).Stages;
         string Needed(string? target, params string[] replaced) =>
             string.Join(' ',
-                StagePlan.Of(stages, target, n => n == "B" ? "base" : null, r => replaced.Contains(r)).Select(s => s.Name ?? $"{s.Index}"));
+                StagePlan.Of(stages, target, new(n => n == "B" ? "base" : null), r => replaced.Contains(r))
+                    .Select(s => s.Name ?? $"{s.Index}"));
         Assert.Equal("base tools cached final 6", Needed(null));
         Assert.Equal("base test", Needed("TEST"));
         Assert.Equal("base tools cached final", Needed("5"));
@@ -99,7 +100,7 @@ public sealed class DockerfileLanguageTests
                 .Add("BUILDKIT_INLINE_CACHE", "1"),
         };
         var declared = DockerfileParser.Parse("ARG V=1\nARG W=v$V-$TARGETARCH\nFROM a\n").Instructions[..2];
-        var globals = BuildArguments.Globals(request, Platforms.Host, declared);
+        var globals = BuildArguments.Globals(request, Platforms.Host, declared, new(_ => null));
         Assert.Equal(($"linux/{HostPlatform.Architecture}", "linux", "2", $"v2-{HostPlatform.Architecture}"),
             (globals["BUILDPLATFORM"], globals["TARGETOS"], globals["V"], globals["W"]));
         Assert.Equal(["OTHER"], BuildArguments.Unused(request, declared));

@@ -43,4 +43,12 @@ public sealed class PortChoiceTests
     public void Ports_asked_for_by_number_are_asked_for_as_they_are() =>
         Assert.Equal([new HeldPort(PortProtocol.Tcp, null, 0), new HeldPort(PortProtocol.Tcp, null, 80)],
             PortChoice.Of([Tcp(0), Tcp(80)], _ => true));
+
+    [Fact]
+    public void A_range_that_many_ports_share_is_searched_once()
+    {
+        var asked = 0;
+        var chosen = PortChoice.Of([.. Enumerable.Repeat(Tcp(1, 65_535), 1000)], _ => ++asked < 0);
+        Assert.Equal((1000, 1000), (chosen[^1].Port, asked));
+    }
 }

@@ -45,6 +45,14 @@ public sealed class ServicePortPlanTests
         Assert.Equal(["web", "api"], ServicePortPlan.Accept(table, [], ImmutableHashSet<HeldPort>.Empty).Select(port => port.ServiceName));
     }
 
+    [Fact]
+    public void Every_port_can_be_published()
+    {
+        var table = Table([.. Enumerable.Range(1, 65_535).Select(port => Port("web", port))]);
+        Assert.Equal([1], ServicePortPlan.Of(table, table.Ports[1..], []).Fresh.Select(port => port.Port));
+        Assert.Equal(65_535, ServicePortPlan.Accept(table, table.Ports, table.Ports.Select(ServicePortPlan.Held).ToHashSet()).Length);
+    }
+
     private static ServiceTable Table(params PublishedPort[] ports) => new() { Version = 1, Ports = [.. ports] };
 
     private static PublishedPort Port(string service, int port) =>

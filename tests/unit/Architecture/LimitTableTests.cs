@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace Orchestrator.Tests.Unit.Architecture;
+
+/// <summary>The numbers in the table of limits are those of the code.</summary>
+public sealed partial class LimitTableTests
+{
+    private const string JsonDepth = "the framework's depth of JSON", HeadersTimeout = "Kestrel's time for headers";
+
+    /// <summary>The constants for the numbers of each row, in the order of the table.</summary>
+    private static readonly string[][] Rows =
+    [
+        ["FileText.MostBytes"],
+        ["ComposeYaml.MostValues"],
+        ["ComposeYaml.MostLevels"],
+        ["ComposeYaml.MaxKeyLength"],
+        ["Interpolation.MostLevels"],
+        ["Interpolation.MaxCharacters"],
+        ["StackBudget.MaxValues", "StackBudget.MaxCharacters", "PortReading.ValuesPerPort"],
+        ["StackLoading.MaxFiles", "IncludeStep.MaxLevels"],
+        ["DependencyChecks.MaxCircles"],
+        ["ProblemList.MaxProblems"],
+        ["StackApi.MostStackBytes"],
+        ["PayloadValidation.MostSecretBytes"],
+        ["PayloadValidation.MostConfigBytes"],
+        ["ServiceSpecValidation.MostTasks"],
+        ["PortSet.MaxPorts"],
+        ["TaskTemplate.MaxCharacters"],
+        ["SandboxLinks.MostInterfaces"],
+        ["SandboxLinks.MostOnBridge"],
+        ["InputFile.MaxBytes"],
+        ["InputFile.MaxBytes"],
+        ["DockerfileParser.MaxInstructions"],
+        ["DockerfileParser.MaxDocuments"],
+        ["Expansion.MaxLevels"],
+        ["BuildVariables.MaxCharacters"],
+        ["DockerfileProblems.MaxProblems"],
+        ["BuildInputs.MostSecretBytes"],
+        ["BuildExtras.MostBytes"],
+        ["OverlayMount.MostLayers"],
+        ["DiskRoom.LargestLayer"],
+        ["RegistryAnswers.LongestDocument"],
+        ["ArchiveIndex.LargestDocument"],
+        ["EntryPath.MaxLevels", "EntryPath.MaxLength"],
+        ["TarScanner.LongestMeta", "TarScanner.MaxGlobalBytes"],
+        ["ManifestPlan.Longest", "ManifestPlan.MostNamed"],
+        ["RegistrySteps.MostManifests"],
+        ["RegistrySteps.MostTokens"],
+        ["Uploads.Most", "Uploads.Patience"],
+        ["DaemonListeners.LongestHead"],
+        ["ApiRequest.MaxJsonBytes"],
+        [JsonDepth],
+        ["TlsEndpoint.Patience"],
+        [HeadersTimeout],
+        ["ContainerFilter.NameTimeout"],
+        ["InputFile.MaxBytes"],
+        ["ContextTransfer.MostBytes"],
+        ["SwarmRestoreRequest.MaxBackupBytes"],
+        ["TemplateParser.MaxLevels"],
+        ["RenderBudget.MaxSteps", "RenderBudget.MaxCharacters"],
+        ["Functions.MaxWidth"],
+    ];
+
+    [Fact]
+    public void Every_number_of_the_table_is_that_of_its_constant()
+    {
+        var table = File.ReadLines(Checkout.At("docs/limits.md")).Where(line => line.StartsWith('|')).Skip(2)
+            .Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToList();
+        Assert.Equal(Rows.Length, table.Count);
+        Assert.All(table.Zip(Rows), row => Assert.Equal(
+            $"{row.First[2]}: {string.Join(", ", row.Second.Select(Constant))}",
+            $"{row.First[2]}: {string.Join(", ", Amount().Matches(row.First[3]).Select(Value))}"));
+    }
+
+    /// <summary>In bytes or seconds.</summary>
+    private static long Value(Match amount) =>
+        long.Parse(amount.Groups["number"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture)
+        * amount.Groups["unit"].Value switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" => 1 << 30, "minutes" => 60, _ => 1 };
+
+    private static long Constant(string name)
+    {
+        object? value = name switch
+        {
+            JsonDepth => new Utf8JsonReader(ReadOnlySpan<byte>.Empty).CurrentState.Options.MaxDepth,
+            HeadersTimeout => new KestrelServerLimits().RequestHeadersTimeout,
+            _ => OwnTypes.All.Where(type => type.Name == name.Split('.')[0])
+                .Select(type => type.GetField(name.Split('.')[1], BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
+                .OfType<FieldInfo>().Single().GetValue(null),
+        };
+        return value is TimeSpan time ? (long)time.TotalSeconds : Convert.ToInt64(value, CultureInfo.InvariantCulture);
+    }
+
+    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GB|minutes))?",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Amount();
+}
