@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Daemon.Settings;
 
@@ -66,7 +67,7 @@ public sealed record DaemonStartup
         try
         {
             if (ConfigFile is not null || File.Exists(path))
-                return FileSettings.Read(File.ReadAllBytes(path), path, problems);
+                return FileSettings.Read(InputFile.Read(path), path, problems);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
