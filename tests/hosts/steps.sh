@@ -35,7 +35,8 @@ ufw_open() { on "$1" ufw allow "$2"; }
 
 firewalld_setup() {
     on "$1" ufw disable && on "$1" systemctl enable --now firewalld &&
-        on "$1" firewall-cmd --permanent "${cluster_ports[@]/#/--add-port=}" --add-protocol=esp && firewalld_reload "$1"
+        on "$1" firewall-cmd --permanent "${cluster_ports[@]/#/--add-port=}" && on "$1" firewall-cmd --permanent --add-protocol=esp &&
+        firewalld_reload "$1"
 }
 firewalld_reload() { on "$1" firewall-cmd --reload; }
 firewalld_close() { on "$1" firewall-cmd --remove-port="$2"; }
