@@ -56,7 +56,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         batch.End();
     }
 
-    public void AddBaseChain(string name, string type, NftHook hook, int priority)
+    public void AddBaseChain(string name, string type, NftHook hook, int priority, NftVerdict? policy = null)
     {
         Begin($"add nft chain {table} {name}", 3, Create);
         batch.Attribute(3, name);
@@ -66,6 +66,8 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
             batch.AttributeBig32(2, (uint)priority);
         }
 
+        if (policy is { } verdict)
+            batch.AttributeBig32(5, (uint)verdict);
         batch.Attribute(7, type);
         batch.End();
     }

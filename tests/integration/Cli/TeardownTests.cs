@@ -32,7 +32,7 @@ public sealed class TeardownTests : IAsyncLifetime
         Assert.False(Directory.Exists($"{host.Root}/data") || Directory.Exists($"{host.Root}/exec"));
         Assert.Equal("lo up0", string.Join(' ', (await host.InsideAsync("ip", "-o", "link")).Output
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split(' ')[1].Split('@', ':')[0])));
-        Assert.Equal("", (await host.InsideAsync("nft", "list", "ruleset")).Output.Trim());
+        Assert.Empty(StockNetwork.OrchRules((await host.InsideAsync("nft", "list", "ruleset")).Succeeded().Output));
         Assert.DoesNotContain(host.Root, (await host.InsideAsync("cat", "/proc/mounts")).Output, StringComparison.Ordinal);
         Assert.Empty(Directory.GetDirectories("/sys/fs/cgroup", Path.GetFileName(group), SearchOption.AllDirectories));
         Assert.DoesNotContain(host.Root, (await Shell.RunAsync("ps", ["-eo", "args"])).Output, StringComparison.Ordinal);

@@ -40,6 +40,8 @@ public sealed class LeaveTests
     public async Task Who_may_not_join_is_told_why()
     {
         await using var world = await ClusterWorld.StartAsync(hosts: 2);
+        (await world[0].InsideAsync(StockNetwork.Allow("tcp", 4377))).Succeeded();
+        (await world[1].InsideAsync(StockNetwork.Allow("tcp", 5377))).Succeeded();
         (await world[0].OrchAsync("swarm", "init", "--listen-addr", $"{world[0].Address}:4377")).Succeeded();
         var token = await world.TokenAsync("worker");
         var (one, two) = (world[0].Address, world[1]);

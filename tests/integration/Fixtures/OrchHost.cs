@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Worker.Recovery;
@@ -67,6 +68,9 @@ internal sealed class OrchHost : IAsyncDisposable
             await Shell.EventuallyAsync(
                 "namespaces of the host", () => Shell.RunAsync("readlink", [$"/proc/{sleeper.Id}/ns/net", "/proc/self/ns/net"]),
                 r => r.ExitCode == 0 && r.Output.Split('\n') is [var a, var b, ..] && a != b);
+            await StockNetwork.ApplyAsync(
+                $"/proc/{sleeper.Id}/ns/net", wire is null ? 0 : IPAddress.Parse(address).GetAddressBytes()[3],
+                trusted: wire is null ? IPAddress.Parse(outside) : null);
             await Outside("ip", "link", "add", veth, "type", "veth", "peer", "name", "up0", "netns", $"{sleeper.Id}");
             if (wire is not null)
             {

@@ -72,6 +72,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
         try
         {
             (await Shell.RunAsync("ip", ["netns", "add", world.name])).Succeeded();
+            await StockNetwork.ApplyAsync(world.Netns);
             await world.InsideAsync("ip", "link", "set", "lo", "up");
             await world.StartDaemonAsync();
             await world.Host.Images.LoadAsync(new MemoryStream(image), world, Soon);
@@ -197,7 +198,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     {
         var links = (await InsideAsync("ip", "-o", "link")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(l => !l.Contains(": lo:", StringComparison.Ordinal));
-        var rules = (await InsideAsync("nft", "list", "ruleset")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var rules = StockNetwork.OrchRules(await InsideAsync("nft", "list", "ruleset"));
         var mounts = (await File.ReadAllLinesAsync("/proc/self/mountinfo")).Where(l => l.Contains(Root, StringComparison.Ordinal));
         var processes = (await PidsAsync(Root)).Select(p => $"process {p}");
         return [.. links, .. rules, .. mounts, .. processes, .. Groups()];

@@ -9,7 +9,9 @@ public sealed class DownTests
     [Fact]
     public async Task A_lab_that_worked_leaves_nothing_and_may_be_taken_away_twice()
     {
-        await using var lab = await LabCluster.UpAsync(2, "--apart");
+        await using var lab = await LabCluster.UpAsync(2, "--apart", "--no-firewall");
+        Assert.DoesNotContain(
+            "policy drop", (await lab.InsideAsync("host1", "nft", "list", "ruleset")).Succeeded().Output, StringComparison.Ordinal);
         (await lab.InsideAsync("host1", "orch", "run", "-d", "-p", "8080:80", "--restart", "always", "busybox", "sleep", "1000"))
             .Succeeded();
         await lab.PowerOffAsync("host2");

@@ -35,6 +35,32 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
     }
 
     [Fact]
+    public async Task Hosts_filter_reverse_paths_as_distributions_do_and_are_no_routers()
+    {
+        var settings = await Task.WhenAll(lab.Hosts.Select(
+            host => In(host, "sh", "-c", "cd /proc/sys/net/ipv4; cat conf/all/rp_filter conf/eth0/rp_filter ip_forward")));
+        Assert.Equal(["2\n2\n0\n", "0\n1\n0\n", "0\n2\n0\n"], settings);
+    }
+
+    [Fact]
+    public async Task A_hosts_firewall_admits_other_hosts_only_to_open_ports_and_the_switch_to_all()
+    {
+        foreach (var port in (string[])["2376", "9000"])
+            await In("host2", "sh", "-c", $"busybox httpd -p {port} -h /etc </dev/null >/dev/null 2>&1");
+
+        Assert.Equal(0, await FetchAsync("host1", 2376, seconds: 60));
+        Assert.Equal(0, await FetchAsync("switch", 9000, seconds: 60));
+        Assert.Equal(28, await FetchAsync("host1", 9000, seconds: 1)); // curl's code for a timeout
+        await In("host2", StockNetwork.Allow("tcp", 9000));
+        Assert.Equal(0, await FetchAsync("host1", 9000, seconds: 60));
+        Assert.Contains(
+            "policy drop", await In("host2", "nft", "list", "chain", "ip", StockHost.FirewallTable, "forward"), StringComparison.Ordinal);
+
+        async Task<int> FetchAsync(string from, int port, int seconds) =>
+            (await lab.InsideAsync(from, "curl", "-fsS", "-m", $"{seconds}", $"http://{lab.Address("host2")}:{port}/hosts")).ExitCode;
+    }
+
+    [Fact]
     public async Task An_address_outside_of_the_lab_is_unreachable_at_once()
     {
         var asked = await lab.InsideAsync("host1", "busybox", "nc", "-w", "60", "192.0.2.1", "80");

@@ -12,7 +12,7 @@ public sealed class HostRulesTests
     public async Task Containers_make_no_router_of_the_host_and_its_operator_may()
     {
         await using var world = await NetworkWorld.CreateAsync();
-        NetworkWorld.In(world.HostNs, "sh", "-c", "echo 0 > /proc/sys/net/ipv4/ip_forward");
+        world.RemoveFirewall();
         var other = $"ox{world.Id}";
         NetworkWorld.Run("ip", "netns", "add", other);
         try

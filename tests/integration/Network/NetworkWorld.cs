@@ -8,6 +8,7 @@ using Orchestrator.Runtime.Wire;
 using Orchestrator.Shim;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
+using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Shim;
@@ -64,6 +65,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         var world = new NetworkWorld(id, host, outside, ownsNamespaces: true) { Time = time ?? TimeProvider.System };
         try
         {
+            await StockNetwork.ApplyAsync(host, trusted: OutsideAddress);
             In(outside, "ip", "link", "set", "lo", "up");
             In(host, "ip", "link", "set", "lo", "up");
             In(host, "ip", "link", "add", "up0", "type", "veth", "peer", "name", "up0", "netns", $"oo{id}");
@@ -95,9 +97,13 @@ internal sealed class NetworkWorld : IAsyncDisposable
     internal async Task<NetworkWorld> OppositeAsync()
     {
         var opposite = new NetworkWorld(NewId(), OutsideNs, HostNs, ownsNamespaces: false);
+        await StockNetwork.ApplyAsync(OutsideNs, index: 1, trusted: HostAddress);
         await opposite.OpenAsync();
         return opposite;
     }
+
+    /// <summary>Leaves it to orch's own rules which packets pass.</summary>
+    internal void RemoveFirewall() => In(HostNs, StockNetwork.RemoveFirewall);
 
     /// <summary>The daemon goes without a word and another takes its place; the shim stays.</summary>
     internal async Task CrashAsync()

@@ -39,6 +39,7 @@ public sealed class PublishedPortTests
     public async Task The_hosts_loopback_stays_closed_to_the_outside_and_to_containers()
     {
         await using var world = await NetworkWorld.CreateAsync();
+        world.RemoveFirewall();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var container = await world.ContainerAsync("a", "web");
         await using var secret = await Server.StartAsync(world.HostNs, 9000, "secret", address: "127.0.0.1");

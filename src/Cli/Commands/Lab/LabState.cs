@@ -19,6 +19,9 @@ internal sealed record LabState
     /// <summary>Additional arguments for every daemon.</summary>
     public ImmutableArray<string> DaemonArguments { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Whether each host has a firewall.</summary>
+    public bool Firewall { get; init; }
+
     /// <summary>Whether all hosts have started and joined. If not, <c>lab up</c> was interrupted.</summary>
     public bool Complete { get; init; }
 

@@ -18,10 +18,11 @@ internal static class LabUpCommand
             "Load this image into every host, from an archive or by name from this machine's daemon; may be repeated", "FILE|IMAGE");
         var bare = Flags.Switch("--bare", "Do not load the image busybox:latest, which is made from this machine's busybox");
         var apart = Flags.Switch("--apart", "Do not join the hosts to a cluster: run 'swarm init' and 'swarm join' yourself");
+        var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default they accept only the cluster's ports");
         var arguments = Flags.List(
             "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
         return new Command("up", "Start hosts on this machine and join them to one cluster").Does(
-            shell, flags.With(hosts, managers, subnet, load, bare, apart, arguments), async (call, stop) =>
+            shell, flags.With(hosts, managers, subnet, load, bare, apart, noFirewall, arguments), async (call, stop) =>
         {
             var place = flags.Place(call);
             if (call.Get(apart) && call.Has(managers))
@@ -29,6 +30,7 @@ internal static class LabUpCommand
             var plan = LabUpPlan.Make(place, new(call.Get(hosts))
             {
                 Managers = call.Get(managers), Subnet = call.Get(subnet), DaemonArguments = call.Get(arguments) ?? [],
+                Firewall = !call.Get(noFirewall),
             }, LabFile.Boot());
             using var file = await LabFile.OpenAsync(place, shell.Time, stop);
             if (file.Current is { } have)

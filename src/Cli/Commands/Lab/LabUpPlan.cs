@@ -11,6 +11,7 @@ internal sealed record LabWish(int Hosts)
     public int? Managers { get; init; }
     public string? Subnet { get; init; }
     public IReadOnlyList<string> DaemonArguments { get; init; } = [];
+    public bool Firewall { get; init; } = true;
 }
 
 /// <summary>Plans the lab that <c>lab up</c> creates.</summary>
@@ -55,6 +56,7 @@ internal static class LabUpPlan
             Boot = boot,
             Subnet = network.ToString(),
             DaemonArguments = [.. wish.DaemonArguments],
+            Firewall = wish.Firewall,
             Hosts =
             [
                 .. Enumerable.Range(1, hosts).Select(i => new LabHostState
