@@ -52,6 +52,7 @@ public sealed class HostRulesTests
     public async Task Guests_on_a_new_bridge_or_on_links_that_forwarded_before_keep_their_traffic(string connect, string second)
     {
         await using var world = await NetworkWorld.CreateAsync(bridgeCallsNetfilter: 1);
+        world.RemoveFirewall();
         var isRouted = second != "203.0.113.2/24";
         try
         {

@@ -11,6 +11,7 @@ public sealed class ReconciliationTests
     public async Task Every_kind_of_object_is_repaired_after_the_kernels_notification()
     {
         await using var world = await TunnelWorld.CreateAsync();
+        world.Far.RemoveFirewall(); // a flush removes it, and nobody loads it again
         var right = Describe(world.Far);
         foreach (var (number, (_, name, command)) in KernelFaults.All.Index())
         {
@@ -28,6 +29,7 @@ public sealed class ReconciliationTests
     public async Task The_loop_repairs_by_itself_and_changes_nothing_that_is_right()
     {
         await using var world = await TunnelWorld.CreateAsync();
+        world.Far.RemoveFirewall(); // a flush removes it, and nobody loads it again
         var right = Describe(world.Far);
         var repairs = (await world.Far.Networks.CountAsync()).Repairs;
         Sh(world.Far, "ip link add other type bridge; nft add table ip other");
