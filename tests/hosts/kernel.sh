@@ -37,7 +37,8 @@ tests_run() { # N GLOB…
     local glob filter=()
     for glob in "${@:2}"; do filter+=(-class "$glob"); done
     guest_share "$1"
-    ORCH_COMMAND_SECONDS=7200 on "$1" "${dotnet_environment[@]}" ${ORCH_BINARY:+"ORCH_BINARY=$ORCH_BINARY"} \
+    # Debian 13 keeps /tmp in memory, and the tests of block I/O need a disk.
+    ORCH_COMMAND_SECONDS=7200 on "$1" "${dotnet_environment[@]}" TMPDIR=/var/tmp ${ORCH_BINARY:+"ORCH_BINARY=$ORCH_BINARY"} \
         "$root/build/quick.parts/bin/Integration/release_linux-x64/Orchestrator.Tests.Integration" \
         -noLogo -noColor -parallel none -result-xml /mnt/share/tests.xml "${filter[@]}"
 }

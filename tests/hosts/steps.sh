@@ -2,7 +2,7 @@
 # An administrator's steps, and the checks that the parts of the proof share. Sourced by scripts/prove-hosts. debian12 is the manager.
 
 # The ports of the table in docs/networking.md. ESP has no port.
-cluster_ports=(2377/tcp 4789/udp 4790/udp)
+cluster_ports=(2377/tcp 4789/udp)
 
 # both FUNCTION [ARGUMENT…]: calls it for both guests at the same time, with the guest first.
 both() {
@@ -27,16 +27,21 @@ package_install() { on "$1" apt-get install -y --no-install-recommends "/mnt/sha
 ufw_setup() {
     local port
     for port in "${cluster_ports[@]}"; do on "$1" ufw allow "$port" || return; done
-    on "$1" ufw allow proto esp from any to any && prints 'Default: deny \(incoming\)' on "$1" ufw status verbose
+    on "$1" ufw allow proto esp from any to any && prints '^-P INPUT DROP' on "$1" iptables -S INPUT
 }
 ufw_reload() { on "$1" ufw reload; }
 ufw_close() { on "$1" ufw delete allow "$2"; }
 ufw_open() { on "$1" ufw allow "$2"; }
 
+# Debian's unit asks firewalld for its state once. In an emulator, that call to D-Bus may time out before firewalld has loaded its rules.
 firewalld_setup() {
-    on "$1" ufw disable && on "$1" systemctl enable --now firewalld &&
-        on "$1" firewall-cmd --permanent "${cluster_ports[@]/#/--add-port=}" && on "$1" firewall-cmd --permanent --add-protocol=esp &&
-        firewalld_reload "$1"
+    on "$1" sh -ec 'ufw disable
+        firewall-offline-cmd "$@"
+        firewall-offline-cmd --add-protocol=esp
+        mkdir /etc/systemd/system/firewalld.service.d
+        printf "[Service]\nExecStartPost=\nExecStartPost=sh -c \"until firewall-cmd --state; do sleep 5; done\"\n" \
+            >/etc/systemd/system/firewalld.service.d/slow.conf
+        systemctl enable --now firewalld' setup "${cluster_ports[@]/#/--add-port=}"
 }
 firewalld_reload() { on "$1" firewall-cmd --reload; }
 firewalld_close() { on "$1" firewall-cmd --remove-port="$2"; }
