@@ -12,7 +12,7 @@ public sealed class HostRulesTests
     public async Task Containers_make_no_router_of_the_host_and_its_operator_may()
     {
         await using var world = await NetworkWorld.CreateAsync();
-        NetworkWorld.In(world.HostNs, "sh", "-c", "echo 0 > /proc/sys/net/ipv4/ip_forward");
+        world.RemoveFirewall();
         var other = $"ox{world.Id}";
         NetworkWorld.Run("ip", "netns", "add", other);
         try
@@ -52,6 +52,7 @@ public sealed class HostRulesTests
     public async Task Guests_on_a_new_bridge_or_on_links_that_forwarded_before_keep_their_traffic(string connect, string second)
     {
         await using var world = await NetworkWorld.CreateAsync(bridgeCallsNetfilter: 1);
+        world.RemoveFirewall();
         var isRouted = second != "203.0.113.2/24";
         try
         {
