@@ -66,7 +66,8 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
     }
 
     /// <summary>Opens the Engine API on every address in the options.</summary>
-    internal async Task ListenApiAsync(ApiRouter router, IReadOnlyList<ApiSocket> sockets, NodeConditions conditions, CancellationToken stop)
+    internal async Task ListenApiAsync(
+        ApiRouter router, IReadOnlyList<ApiSocket> sockets, NodeConditions conditions, CancellationToken stop)
     {
         var log = logs.CreateLogger("ApiTls");
         var secured = tls is null

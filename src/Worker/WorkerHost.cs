@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
@@ -330,7 +329,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             logs.CreateLogger<WorkerHost>().NotRecovered(failure);
         if (epoch.TryRead() is null)
             epoch.MoveTo(await VersionInForceAsync(stop) + 1);
-        await EnsureBridgeAsync(stop);
+        await DefaultNetwork.EnsureAsync(networks, options, stop);
         await Plugins.RecoverAsync(); // before the containers, which may need their volumes
         loops.Start("container exits", WatchAsync, WhenLoopFails.Restart);
         loops.Start("managed plugins", Plugins.WatchAsync, WhenLoopFails.Restart);
@@ -371,27 +370,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
         {
             lost.Cancel();
             await resync.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    /// <summary>
-    /// Creates the default network, for containers that do not name one. If the host has come to use its subnet, an unused one gets
-    /// another.
-    /// </summary>
-    private async Task EnsureBridgeAsync(CancellationToken stop)
-    {
-        var id = Convert.ToHexStringLower(
-            SHA256.HashData(Encoding.UTF8.GetBytes($"{InstanceId.Of(options.DataRoot)}/{EndpointPlan.DefaultNetwork}")));
-        var bridge = (await networks.ListNetworksAsync(stop))
-            .FirstOrDefault(n => n.Name == EndpointPlan.DefaultNetwork) ?? new HostNetwork { Id = id, Name = EndpointPlan.DefaultNetwork };
-        try
-        {
-            await networks.EnsureNetworkAsync(bridge with { Subnets = [], Bridge = options.DefaultBridge }, stop);
-        }
-        catch (NetworkException inUse) when (bridge.Bridge != options.DefaultBridge)
-        {
-            throw new NetworkException($"the settings icc and ip-masq cannot take effect: {inUse.Message}. "
-                + "Stop the containers with 'orch system teardown --keep-data --yes', or take the change back");
         }
     }
 

@@ -38,7 +38,7 @@ public sealed record NodeIdentity
     /// <summary>The same for <see cref="DataPathAddr"/>.</summary>
     public string DataPathLink { get => field ?? ""; init; } = "";
 
-    /// <summary>Whether the operator has chosen <see cref="Address"/> (<c>--advertise-addr</c>). Releases before 0.11.0 did not record it.</summary>
+    /// <summary>Whether <c>--advertise-addr</c> has set <see cref="Address"/>. Releases before 0.11.0 did not record it.</summary>
     public bool IsAddressNamed { get; init; }
 
     /// <summary>Whether this node is a worker. Otherwise it is a manager.</summary>

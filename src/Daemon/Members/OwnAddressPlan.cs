@@ -37,7 +37,9 @@ internal static class OwnAddressPlan
         }
 
         IPAddress? Substitute() =>
-            own.AddressLink.Length > 0 && LinkOf(own.Address).Length == 0 && toward() is { } used && !IPAddress.IsLoopback(used) ? used : null;
+            own.AddressLink.Length > 0 && LinkOf(own.Address).Length == 0 && toward() is { } used && !IPAddress.IsLoopback(used)
+                ? used
+                : null;
     }
 
     private static NodeIdentity Moved(NodeIdentity own, IPAddress now)

@@ -64,7 +64,7 @@ public sealed class NetlinkMonitor : IDisposable
         }
     }
 
-    /// <summary>Lets the kernel drop the notifications whose <c>nlmsg_pid</c> is one of the sockets, so they cannot fill the queue.</summary>
+    /// <summary>Lets the kernel drop the notifications that these sockets cause, so that they cannot fill the queue.</summary>
     private unsafe void Ignore(ReadOnlySpan<NetlinkSocket> sockets)
     {
         const ushort loadWord = 0x20, jumpIfEqual = 0x15, leave = 0x06;

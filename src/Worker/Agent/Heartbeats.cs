@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Agent;
 /// Sends one session's heartbeats. Each also says which endpoint table is in force on this node: the managers wait for that before they
 /// stop a task on another node.
 /// </summary>
-/// <param name="offer">Changes to it are sent with the next heartbeat.</param>
+/// <param name="offer">Changes to it are sent with the next heartbeat; a new tunnel key at once, because traffic waits for it.</param>
 /// <param name="conditions">Changes to them are sent at once, so that a waiting deploy sees a port that cannot be opened.</param>
 internal sealed class Heartbeats(
     IDispatcher dispatcher, AgentOptions options, NodeOffer offer, ConditionReporter conditions, TimeProvider time)
@@ -34,7 +34,9 @@ internal sealed class Heartbeats(
     internal async Task SendAsync(string id, SessionRequest request, CancellationTokenSource session)
     {
         var (known, reported) = (request.Description, request.Conditions);
-        var watching = conditions.WatchAsync(reported, SendNow, session.Token);
+        var watching = Task.WhenAll(
+            conditions.WatchAsync(reported, SendNow, session.Token),
+            options.TunnelKey?.WatchAsync(known.TunnelKey, SendNow, session.Token) ?? Task.CompletedTask);
         var period = FirstPeriod * (1 - (options.Jitter() / 2)); // spread out: after a change of leader all nodes begin at the same time
         try
         {

@@ -157,10 +157,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() =>
     {
         Firewall.Follow(table);
-
-        // Afterwards: the stored table names the peers whose entries the next daemon may remove.
         kernel.Tunnels.Use(table, state.Bridges);
-        store.SaveTunnels(table);
+        store.SaveTunnels(table); // last: the stored table names the peers whose entries the next daemon may remove
     });
 
     /// <summary>The key that other hosts need for encrypted tunnels to this one; null: this kernel cannot encrypt.</summary>
@@ -195,24 +193,18 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// </summary>
     internal Task WatchAsync(CancellationToken stop) => Task.WhenAll(
         new ReconcileLoop(kernel, reconciler, RetryContainersAsync, time, log).RunAsync(stop),
-        new LoopWork("network", time, log).ForeverAsync("opening ports that others held", async () =>
+        RepeatAsync("opening ports that others held", async () =>
         {
-            await Task.Delay(BetweenLooks, time, stop);
             if (await kernel.Thread.RunAsync(ports.Conflicts.TableToRetry) is { } table)
                 await publishing.PublishAsync(table, stop);
         }, stop),
-        new LoopWork("network", time, log).ForeverAsync("keeping plugins informed", async () =>
+        RepeatAsync("keeping plugins informed", async () =>
         {
-            await Task.Delay(BetweenLooks, time, stop);
             await replay.GoOnAsync();
             await returns.GiveUpLeftAsync();
             await discovery.FollowAsync(await kernel.Thread.RunAsync(() => kernel.Tunnels.Table));
         }, stop),
-        new LoopWork("network", time, log).ForeverAsync("probing the tunnels", async () =>
-        {
-            await Task.Delay(BetweenLooks, time, stop);
-            await ProbeTunnelsAsync();
-        }, stop),
+        RepeatAsync("probing the tunnels", ProbeTunnelsAsync, stop),
         new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
         {
             await Task.Delay(await kernel.Thread.RunAsync(() => silent.HasChoice) ? BetweenAnswers : BetweenLooks, time, stop);
@@ -304,6 +296,13 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         await warm.DisposeAsync();
         await kernel.DisposeAsync();
     }
+
+    private Task RepeatAsync(string name, Func<Task> work, CancellationToken stop) =>
+        new LoopWork("network", time, log).ForeverAsync(name, async () =>
+        {
+            await Task.Delay(BetweenLooks, time, stop);
+            await work();
+        }, stop);
 
     private DnsTable Names() => ResolverPlan.Names(state.AnsweringServices, state.Sandboxes.Values, state.Networks);
 

@@ -55,7 +55,7 @@ internal static class RepairBench
         return times.Max(time => time.Seconds) <= Goal.TotalSeconds ? 0 : 1;
     }
 
-    /// <summary>The time from the start of the fault's command until a description of the kernel's state, as it was before, is complete.</summary>
+    /// <summary>The time from the start of the fault's command until the kernel's state has been read as it was before.</summary>
     private static async Task<TimeSpan> RepairAsync(BenchLab lab, string host, string command)
     {
         var right = await DescribeAsync(lab, host);

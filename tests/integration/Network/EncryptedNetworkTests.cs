@@ -42,7 +42,8 @@ public sealed partial class EncryptedNetworkTests
         var near = world.Near.Networks;
         Func<Task>[] losses =
         [
-            async () => await near.ApplyTunnelsAsync(await world.TableAsync(world.Near, isEncrypted: false) with { Networks = [] }, default),
+            async () => await near.ApplyTunnelsAsync(
+                await world.TableAsync(world.Near, isEncrypted: false) with { Networks = [] }, default),
             () =>
             {
                 NetworkWorld.In(world.Near.HostNs, "ip", "xfrm", "state", "flush");

@@ -80,7 +80,8 @@ internal sealed class NetworkWorld : IAsyncDisposable
             In(host, "ip", "link", "set", "up0", "up");
             In(outside, "ip", "link", "set", "up0", "up");
             In(host, "ip", "route", "add", "default", "via", "198.51.100.2");
-            In(host, "sh", "-c", $"echo {bridgeCallsNetfilter} > /proc/sys/net/bridge/bridge-nf-call-iptables");
+            if (bridgeCallsNetfilter != 0 || Directory.Exists("/proc/sys/net/bridge")) // stock kernels do not load br_netfilter
+                In(host, "sh", "-c", $"echo {bridgeCallsNetfilter} > /proc/sys/net/bridge/bridge-nf-call-iptables");
             await world.OpenAsync();
             return world;
         }

@@ -70,6 +70,7 @@ public sealed class TunnelGuardTests
         byte[] ip = [0x45, 0, 0, (byte)(20 + udp.Length), 0, 1, 0, 0, 64, 17, 0, 0, .. source, .. destination];
         var checksum = 0xffff - (ip.Chunk(2).Sum(word => (word[0] << 8) | word[1]) % 0xffff);
         (ip[10], ip[11]) = ((byte)(checksum >> 8), (byte)checksum);
-        return [8, 0, 0, 0, 0, TunnelWorld.Vxlan >> 8, TunnelWorld.Vxlan & 0xff, 0, 2, 0x42, .. destination, 2, 0x42, .. source, 8, 0, .. ip, .. udp];
+        byte[] vxlan = [8, 0, 0, 0, 0, TunnelWorld.Vxlan >> 8, TunnelWorld.Vxlan & 0xff, 0];
+        return [.. vxlan, 2, 0x42, .. destination, 2, 0x42, .. source, 8, 0, .. ip, .. udp];
     }
 }

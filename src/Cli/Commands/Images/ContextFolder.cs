@@ -14,7 +14,7 @@ internal sealed class ContextFolder
 {
     private readonly DockerIgnore ignore;
 
-    /// <param name="dockerfile">Its path within the folder. It is sent even if it is ignored, because the daemon needs it. Empty: none.</param>
+    /// <param name="dockerfile">Its path within the folder; empty: none. The daemon needs it even if it is ignored.</param>
     /// <param name="outside">The Dockerfile's path on this host, if it is outside the folder.</param>
     /// <exception cref="CommandException">The rules for ignored files cannot be read.</exception>
     internal ContextFolder(string top, string dockerfile = "", string? outside = null) =>

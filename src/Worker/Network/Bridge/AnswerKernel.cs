@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// Rules by which the kernel notes which backends do not answer the connections that this host sends them, in tables beside the instance's
 /// own.
 /// <code>
-/// asks        notes the backend of each new connection to a published port, and keeps a half-closed connection for <see cref="HalfClosedTimeout"/>
+/// asks        notes the backend of each new connection to a published port, and keeps a half-closed connection for an hour
 /// replies     strikes out a backend that answers. Drops the first refusal of a backend, if the port has others: a second later the client
 /// asks again, and the
 ///             port's rules choose another one

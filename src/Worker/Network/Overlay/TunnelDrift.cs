@@ -37,7 +37,8 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
         var tunnels = devices.ToLookup(device => device.IsIntact, device => device.Tunnel);
         var peers = Peers(mesh.Link, formerPeers).ToLookup(peer => mesh.IsIntact && peer.IsIntact, peer => peer.Address);
         var neighbours = devices.Where(device => device.Tunnel.Vxlan != TunnelEntries.MeshId)
-            .SelectMany(device => Neighbours(device.Link, device.Tunnel.Vxlan).Select(n => (n.Entry, IsIntact: device.IsIntact && n.IsIntact)))
+            .SelectMany(device => Neighbours(device.Link, device.Tunnel.Vxlan)
+                .Select(neighbour => (neighbour.Entry, IsIntact: device.IsIntact && neighbour.IsIntact)))
             .ToLookup(neighbour => neighbour.IsIntact, neighbour => neighbour.Entry);
         var routes = dump.Routes.Where(route => route is { Table: RouteInfo.MainTable, Destination.PrefixLength: 32, Gateway: not null })
             .ToLookup(
@@ -68,12 +69,14 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
     private ILookup<IPAddress, IPAddress?> Remotes(int? link) => entries[(link ?? 0, NeighbourKind.Tunnel)].Where(IsDerived)
         .ToLookup(entry => LinkNames.AddressOf(entry.Mac!), entry => entry.IsStatic ? entry.Address : null);
 
-    private HashSet<IPAddress> Resolved(int? link) => [.. entries[(link ?? 0, NeighbourKind.Arp)].Where(Resolves).Select(arp => arp.Address!)];
+    private HashSet<IPAddress> Resolved(int? link) =>
+        [.. entries[(link ?? 0, NeighbourKind.Arp)].Where(Resolves).Select(arp => arp.Address!)];
 
     private IEnumerable<(IPAddress Address, bool IsIntact)> Peers(LinkInfo? mesh, IEnumerable<IPAddress> formerPeers)
     {
         var (remotes, resolved) = (Remotes(mesh?.Index), Resolved(mesh?.Index));
-        var routed = dump.Routes.Where(route => route is { Destination.PrefixLength: 0, Gateway: { } via } && route.Table == TunnelRouting.Mark(via))
+        var routed = dump.Routes
+            .Where(route => route is { Destination.PrefixLength: 0, Gateway: { } via } && route.Table == TunnelRouting.Mark(via))
             .Select(route => route.Gateway!).ToHashSet();
         var rules = dump.Rules.Where(rule => rule.Priority == TunnelRouting.Priority).ToLookup(rule => TunnelRouting.PeerOf(rule.Mark));
         return remotes.Select(remote => remote.Key).Concat(resolved).Concat(routed)

@@ -28,7 +28,11 @@ internal sealed class TunnelProbe(NodeConditions conditions) : IDisposable
         misses = (mesh == 0 ? [] : table.Probed.Distinct())
             .ToDictionary(peer => peer, peer => replied.Contains(peer) ? 0 : before.GetValueOrDefault(peer, -1) + 1);
         foreach (var peer in before.Keys.Union(misses.Keys))
-            conditions.Set(ConditionTypes.TunnelDown, peer.ToString(), misses.GetValueOrDefault(peer) < MaxMisses ? null : Describe(table, peer));
+        {
+            var isDown = misses.GetValueOrDefault(peer) >= MaxMisses;
+            conditions.Set(ConditionTypes.TunnelDown, peer.ToString(), isDown ? Describe(table, peer) : null);
+        }
+
         if (misses.Count > 0 && table.Local is { } local)
             Send(mesh, local);
     }

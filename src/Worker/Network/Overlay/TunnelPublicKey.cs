@@ -5,18 +5,27 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <summary>This host's public key for encrypted tunnels, which the other hosts have to learn. Any thread may read it.</summary>
 internal sealed class TunnelPublicKey
 {
-    private volatile string? value;
+    private readonly Pulse signal = new();
+    private volatile string? current;
 
     /// <summary>Null: the host has no key pair.</summary>
     internal string? Value
     {
-        get => value;
+        get => current;
         set
         {
-            this.value = value;
-            Changed.Beat();
+            current = value;
+            signal.Beat();
         }
     }
 
-    internal Pulse Changed { get; } = new();
+    /// <summary>Calls <paramref name="changed"/> whenever the host has another key, until cancelled.</summary>
+    internal async Task WatchAsync(string? known, Action changed, CancellationToken stop)
+    {
+        while (true)
+        {
+            known = await signal.UntilAsync(() => current is var now && now != known ? now : null, stop);
+            changed();
+        }
+    }
 }

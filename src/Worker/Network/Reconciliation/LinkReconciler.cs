@@ -32,7 +32,9 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
         foreach (var known in state.Bridged.ToList())
         {
             // The link between the hosts may come after the network, or get another MTU.
-            var mtu = kernel.Tunnels.Table.MtuOf(known.Network.Id, tunnelMtu) is { } max ? Math.Min(known.Network.Mtu ?? max, max) : known.Mtu;
+            var mtu = kernel.Tunnels.Table.MtuOf(known.Network.Id, tunnelMtu) is { } max
+                ? Math.Min(known.Network.Mtu ?? max, max)
+                : known.Mtu;
             var network = known with { Mtu = mtu };
             report.Run($"bridge {network.Bridge} of network {network.Network.Name}", () =>
             {

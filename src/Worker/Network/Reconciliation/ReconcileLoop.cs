@@ -9,10 +9,10 @@ namespace Orchestrator.Worker.Network.Reconciliation;
 internal sealed class ReconcileLoop(
     HostKernel kernel, HostReconciler reconciler, Func<CancellationToken, Task> retry, TimeProvider time, ILogger log)
 {
-    /// <summary>The longest time between two passes. It bounds the repair of what the kernel does not report, and the retry of a failure.</summary>
+    /// <summary>The longest time until a failure is retried, or a change is repaired that the kernel does not report.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
 
-    /// <summary>The longest time between two comparisons of everything, whose cost grows with the containers and the remote tasks.</summary>
+    /// <summary>The longest time between two full comparisons, whose cost grows with the containers and the remote tasks.</summary>
     private static readonly TimeSpan ResyncInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>Collects the notifications of one change, such as the reload of a firewall.</summary>
@@ -20,7 +20,7 @@ internal sealed class ReconcileLoop(
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>A pause after each pass limits passes to this share of the network thread's time, while notifications keep coming.</summary>
+    /// <summary>While notifications keep coming, the pause after a pass is this many times as long as the pass.</summary>
     private const int PauseFactor = 20;
 
     internal async Task RunAsync(CancellationToken stop)

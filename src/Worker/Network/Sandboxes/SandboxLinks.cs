@@ -21,7 +21,8 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     /// frames pass netfilter.
     /// </summary>
     internal static BridgePortOptions PortOptions(HostNetwork network) =>
-        BridgePortOptions.Default | BridgePortOptions.Hairpin | (network.Bridge.Isolated ? BridgePortOptions.Isolated : BridgePortOptions.None);
+        BridgePortOptions.Default | BridgePortOptions.Hairpin
+        | (network.Bridge.Isolated ? BridgePortOptions.Isolated : BridgePortOptions.None);
 
     /// <summary>
     /// Creates the interface inside the container's namespace and connects it to the network's bridge, or moves a plugin's link there.
