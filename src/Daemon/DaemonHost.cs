@@ -9,6 +9,7 @@ using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Daemon.Reach;
 using Orchestrator.Daemon.Registry;
+using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
@@ -29,7 +30,7 @@ namespace Orchestrator.Daemon;
 
 /// <summary>
 /// <c>orch daemon</c>: the engine, the agent and, on a manager, the control plane, behind the API's sockets. The parts start in this order:
-/// worker (with the shim, and the removal of leftovers), cluster socket, manager, API. They stop in the reverse order.
+/// the API's sockets, worker (with the shim, and the removal of leftovers), cluster socket, manager, API. They stop in the reverse order.
 /// </summary>
 public sealed class DaemonHost
 {
@@ -134,7 +135,7 @@ public sealed class DaemonHost
         }
     }
 
-    private string ClusterSocket => Path.Combine(options.ExecRoot, "cluster.sock");
+    private string ClusterSocket => Path.Combine(options.ExecRoot, DaemonOptions.ClusterSocketName);
 
     /// <summary>Sets the proxies for this process's calls to registries, and for builds, which read them from the environment.</summary>
     private static void UseProxies(DaemonOptions options)
@@ -168,12 +169,9 @@ public sealed class DaemonHost
     /// <summary>Returns the worker, and a task that faults when a part of the daemon cannot go on.</summary>
     private async Task<(Task Failed, WorkerHost Worker)> StartAsync(CancellationToken stop)
     {
-        Directory.CreateDirectory(options.DataRoot, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-            | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
-        Directory.CreateDirectory(options.ExecRoot);
-        parts.Add("lock", DaemonLock.Take(options.DataRoot, options.ExecRoot));
-        foreach (var path in options.SocketPaths)
-            await ApiSocket.ClearAsync(path, stop);
+        parts.Add("lock", new InstanceRoots(options.DataRoot, options.ExecRoot).Claim());
+        var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
+        var sockets = listeners.OpenApiSockets(log);
 
         var worker = await WorkerHost.StartAsync(
             new WorkerHostOptions
@@ -189,7 +187,9 @@ public sealed class DaemonHost
                 Remap = Remap(),
                 DefaultLog = options.DefaultLog,
                 DefaultUlimits = options.Ulimits,
-                Defaults = options.Defaults,
+                Defaults = options.Defaults with { HostAddress = options.HostAddress },
+                DefaultBridge = options.DefaultBridge,
+                ApiSockets = options.SocketPaths,
                 Time = time,
             },
             logs,
@@ -201,11 +201,10 @@ public sealed class DaemonHost
         var membership = new Membership();
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
         var (node, router) = Map(worker, membership, monitor, DispatcherRpc.Client(channel));
-        var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
         await node.ResumeAsync(stop);
-        await listeners.ListenApiAsync(router, worker.Conditions, stop);
+        await listeners.ListenApiAsync(router, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
         StartExport(new(worker, membership, router.Requests), worker.Conditions);
@@ -286,6 +285,7 @@ public sealed class DaemonHost
             Settings = () => worker.Settings,
             LogDriver = options.LogDriver,
             Remapped = options.UsernsRemap is not null,
+            AppArmor = worker.AppArmor,
             Time = time,
             Logs = logs,
         });

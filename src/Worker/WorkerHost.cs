@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
@@ -9,6 +8,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
@@ -64,8 +64,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
         {
             Conditions = conditions,
         };
+        AppArmor = AppArmorHost.Open(conditions);
         var services = options.Wrap(new ContainerServices
         {
+            AppArmor = AppArmor,
             Volumes = Volumes,
             Runtime = runtime,
             Networks = networks,
@@ -80,6 +82,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             UserNamespace = remap => UserNamespaces.Ensure(Path.Combine(options.ExecRoot, "userns"), remap.Uids, remap.Gids),
             Root = Path.Combine(options.DataRoot, "containers"),
             MemoryRoot = Path.Combine(options.ExecRoot, "files"),
+            DockerSocket = new(options.ApiSockets is [var first, ..] ? first : null),
             Unreadable = Unreadable,
             Conditions = conditions,
             Metrics = new(options.Time),
@@ -106,6 +109,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public InstalledPlugins Plugins { get; }
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
+    public AppArmorHost AppArmor { get; }
 
     /// <summary>The faults of this host that its operator has to see.</summary>
     public NodeConditions Conditions { get; }
@@ -160,6 +164,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 InstanceId = InstanceId.Of(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
                 HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
                 MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
+                HostAddress = options.Defaults.HostAddress,
             },
             shim, options.Time, logs.CreateLogger<HostNetworks>());
         var host = new WorkerHost(options, logs, new(opened, found, images, backoff, events, runtime, shimLink, conditions));
@@ -179,6 +184,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The names of the plugins that are drivers of networks and answer now.</summary>
     public async Task<IReadOnlyList<string>> NetworkPluginsAsync(CancellationToken stop) =>
         [.. (await plugins.ListAsync(Network.Drivers.NetworkDriver.Kind, stop)).Select(plugin => plugin.Name)];
+
+    /// <summary>Sets the address and port at which other nodes connect to this one, which the host's firewall has to let pass.</summary>
+    public void UseClusterPort(string address, int port) => networks.Firewall.UseClusterPort(address, port);
 
     /// <summary>Puts new settings into effect. Transfers that have begun go on with the former ones.</summary>
     public void Use(EngineSettings next)
@@ -209,6 +217,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Node = node,
                 Description = await DescribeAsync(),
                 UsedRanges = UsedRangesAsync,
+                TunnelKey = networks.TunnelKey,
                 Labels = () => settings.LabelValues,
                 VolumeDrivers = VolumeDriversAsync,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
@@ -309,6 +318,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         var scratch = Path.Combine(options.ExecRoot, "build");
         var running = await Containers.RecoverAsync(stop);
+        var sockets = new SocketMounts(Containers, options.ApiSockets, Conditions, logs.CreateLogger<WorkerHost>());
+        if (sockets.ReplaceAll() is { IsEmpty: false } lost)
+            loops.Start("lost sockets", token => sockets.ClearConditionsAsync(lost, options.Time, token), WhenLoopFails.Restart);
         await Images.ReleaseAllButAsync(Containers.Snapshots().Select(c => c.Id).ToHashSet(StringComparer.Ordinal), stop);
         if (Directory.Exists(scratch))
             FileTree.Delete(scratch);
@@ -317,11 +329,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
             logs.CreateLogger<WorkerHost>().NotRecovered(failure);
         if (epoch.TryRead() is null)
             epoch.MoveTo(await VersionInForceAsync(stop) + 1);
-        await EnsureBridgeAsync(stop);
+        await DefaultNetwork.EnsureAsync(networks, options, stop);
         await Plugins.RecoverAsync(); // before the containers, which may need their volumes
         loops.Start("container exits", WatchAsync, WhenLoopFails.Restart);
         loops.Start("managed plugins", Plugins.WatchAsync, WhenLoopFails.Restart);
         loops.Start("host network", networks.WatchAsync, WhenLoopFails.Restart);
+        loops.Start("host firewall", networks.Firewall.RunAsync, WhenLoopFails.Restart);
         loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, WhenLoopFails.Restart);
         loops.Start("build cache", TrimBuildCacheAsync, WhenLoopFails.Restart);
         loops.Start("idle memory", token => IdleMemory.RunAsync(IdleMemory.DaemonBurst, options.Time, token), WhenLoopFails.Restart);
@@ -358,19 +371,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
             lost.Cancel();
             await resync.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
-
-    /// <summary>
-    /// Creates the default network, for containers that do not name one. If the host has come to use its subnet, an unused one gets
-    /// another.
-    /// </summary>
-    private async Task EnsureBridgeAsync(CancellationToken stop)
-    {
-        var id = Convert.ToHexStringLower(
-            SHA256.HashData(Encoding.UTF8.GetBytes($"{InstanceId.Of(options.DataRoot)}/{EndpointPlan.DefaultNetwork}")));
-        var bridge = (await networks.ListNetworksAsync(stop))
-            .FirstOrDefault(n => n.Name == EndpointPlan.DefaultNetwork) ?? new HostNetwork { Id = id, Name = EndpointPlan.DefaultNetwork };
-        await networks.EnsureNetworkAsync(bridge with { Subnets = [] }, stop);
     }
 
     private static void Publish(EngineEvents events, ImageEvent happened) =>

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Shared.Security;
 
@@ -17,6 +18,9 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     public const string AuthorityFlag = "--tlscacert";
     public const string CertificateFlag = "--tlscert";
     public const string KeyFlag = "--tlskey";
+
+    /// <summary>The common name of the daemons' certificates that <c>orch system certificates</c> issues.</summary>
+    public const string DaemonName = "orch-daemon";
 
     /// <summary>
     /// Reads all three files. When they are not valid, returns null and adds every problem to <paramref name="problems"/>, with the flag
@@ -106,7 +110,7 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     {
         try
         {
-            return File.ReadAllText(path);
+            return InputFile.ReadText(path);
         }
         catch (Exception gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
         {

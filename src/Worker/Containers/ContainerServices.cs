@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
@@ -31,8 +32,13 @@ public sealed record ContainerServices
     /// </summary>
     public required string MemoryRoot { get; init; }
 
+    /// <summary>Decides what a bind of Docker's socket mounts.</summary>
+    public DockerSocket DockerSocket { get; init; } = new(null);
+
     /// <summary>Receives records that cannot be read.</summary>
     public required SetAside Unreadable { get; init; }
+
+    public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 
     /// <summary>Receives faults that no container's state shows.</summary>
     public NodeConditions Conditions { get; init; } = new(TimeProvider.System);

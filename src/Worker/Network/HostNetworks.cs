@@ -1,13 +1,16 @@
 using System.Collections.Immutable;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
+using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
+using Orchestrator.Worker.Network.Reconciliation;
 using Orchestrator.Worker.Network.Sandboxes;
 using Orchestrator.Worker.Network.Services;
 using Orchestrator.Worker.Network.State;
@@ -34,6 +37,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly PortForwarding forwarding;
     private readonly PortReservations ports;
     private readonly NetworkSetup networks;
+    private readonly HostReconciler reconciler;
     private readonly HostCleanUp cleanUp;
     private readonly HostSandboxes sandboxes;
     private readonly RunningConnections connections;
@@ -51,6 +55,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly SandboxSockets sockets = new();
     private readonly WarmNamespaces warm;
     private readonly bool keepsRecords;
+    private readonly IPAddress? hostAddress;
 
     private HostNetworks(NetworkOptions options, HostKernel kernel, IShimCaller shim, TimeProvider time, ILogger<HostNetworks> log)
     {
@@ -58,12 +63,14 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         this.log = log;
         this.time = time;
         keepsRecords = options.KeepsRecords;
+        hostAddress = options.HostAddress;
         store = new NetworkStore(Path.Combine(options.DataRoot, "network"), new SetAside(SetAside.FolderOf(options.DataRoot), log));
         dns = new DnsShimClient(shim);
         lost = new LostConnections(kernel.Thread, ForgetUnanswered, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ForgetSoon);
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
+        reconciler = new HostReconciler(state, kernel, forwarding, options.Conditions, log);
         cleanUp = new HostCleanUp(state, kernel, time);
         addresses = new ServiceAddresses(state, kernel, lost.ForgetSoon, log);
         silent = new SilentBackends(state, kernel, time, log);
@@ -80,7 +87,10 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         connections = new RunningConnections(kernel.Thread, changes, wayOut, plugged);
         setup = new SandboxSetup(kernel.Thread, sandboxes, ports, dns, plugged) { Publish = PublishAgainAsync };
         warm = new WarmNamespaces(options.WarmSandboxes, options.MakeOwned, time, log);
+        Firewall = new FirewallMonitor(kernel, options, time, log);
     }
+
+    internal FirewallMonitor Firewall { get; }
 
     /// <summary>Opens the host's networks. <see cref="RecoverAsync"/> then takes over what an earlier daemon left.</summary>
     internal static async Task<HostNetworks> OpenAsync(
@@ -113,7 +123,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// <summary>Counts what the networks carry now.</summary>
     internal Task<NetworkCounts> CountAsync() => kernel.Thread.RunAsync(() => new NetworkCounts(
         state.Networks.Count, state.Sandboxes.Values.Sum(file => file.Sandbox.Endpoints.Length), state.WantedPorts().Count,
-        silent.Backends().Count, state.Silent.Count));
+        silent.Backends().Count, state.Silent.Count) { Repairs = reconciler.Repairs });
 
     /// <summary>Lists the ranges that this host uses besides the cluster's networks, which therefore cannot use them here.</summary>
     internal Task<IReadOnlyList<TakenRange>> ListUsedRangesAsync() => kernel.Thread.RunAsync(networks.Ranges.BesideCluster);
@@ -121,6 +131,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public async Task<Sandbox> AttachAsync(SandboxRequest request, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
+        await Firewall.WaitForRepairAsync(stop);
         using var ns = await warm.TakeAsync(request.OwnerPath);
         return await setup.AttachAsync(request, ns, stop);
     }
@@ -145,19 +156,23 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() =>
     {
-        store.SaveTunnels(table);
+        Firewall.Follow(table);
         kernel.Tunnels.Use(table, state.Bridges);
+        store.SaveTunnels(table); // last: the stored table names the peers whose entries the next daemon may remove
     });
 
     /// <summary>The key that other hosts need for encrypted tunnels to this one; null: this kernel cannot encrypt.</summary>
-    internal Task<string?> TunnelKeyAsync() => kernel.Thread.RunAsync(() => kernel.Tunnels.PublicKey);
+    internal Task<string?> TunnelKeyAsync() => kernel.Thread.RunAsync(() => kernel.Encryption.PublicKey);
+
+    /// <summary>The same key from then on: it changes when the host has lost or given up its encrypted connections.</summary>
+    internal TunnelPublicKey TunnelKey => kernel.TunnelKey;
 
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => kernel.Thread.RunAsync(() => kernel.Tunnels.Mtu);
 
     public async Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop)
     {
         await kernel.Thread.RunAsync(() => addresses.Use(table));
-        return await publishing.PublishAsync(table, stop);
+        return await publishing.PublishAsync(table.WithDefaultAddress(hostAddress), stop);
     }
 
     public Task<IReadOnlyList<PortInUse>> FindPortsInUseAsync(ImmutableArray<PortRequest> wanted, CancellationToken stop)
@@ -177,31 +192,30 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// Follows what others change on this host, backends that do not answer, and plugins that were away, until cancelled.
     /// </summary>
     internal Task WatchAsync(CancellationToken stop) => Task.WhenAll(
-        new LoopWork("network", time, log).ForeverAsync("following the host's links and rules", async () =>
+        new ReconcileLoop(kernel, reconciler, RetryContainersAsync, time, log).RunAsync(stop),
+        RepeatAsync("opening ports that others held", async () =>
         {
-            await Task.Delay(BetweenLooks, time, stop);
-            await FollowHostAsync();
-        }, stop),
-        new LoopWork("network", time, log).ForeverAsync("opening ports that others held", async () =>
-        {
-            await Task.Delay(BetweenLooks, time, stop);
             if (await kernel.Thread.RunAsync(ports.Conflicts.TableToRetry) is { } table)
                 await publishing.PublishAsync(table, stop);
         }, stop),
-        new LoopWork("network", time, log).ForeverAsync("keeping plugins informed", async () =>
+        RepeatAsync("keeping plugins informed", async () =>
         {
-            await Task.Delay(BetweenLooks, time, stop);
             await replay.GoOnAsync();
             await returns.GiveUpLeftAsync();
             await discovery.FollowAsync(await kernel.Thread.RunAsync(() => kernel.Tunnels.Table));
         }, stop),
+        RepeatAsync("probing the tunnels", ProbeTunnelsAsync, stop),
         new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
         {
             await Task.Delay(await kernel.Thread.RunAsync(() => silent.HasChoice) ? BetweenAnswers : BetweenLooks, time, stop);
             await FollowAnswersAsync(stop);
         }, stop));
 
-    internal Task FollowHostAsync() => kernel.Thread.RunAsync(networks.FollowHost);
+    /// <summary>Reconciles what the kernel has reported as changed, without the delay of <see cref="WatchAsync"/>.</summary>
+    internal Task FollowHostAsync() => kernel.Thread.RunAsync(() => reconciler.Reconcile(HostChanges.None));
+
+    internal Task ProbeTunnelsAsync() =>
+        kernel.Thread.RunAsync(() => kernel.Probe.Run(kernel.Tunnels.Table, kernel.Tunnels.IsFailing ? 0 : kernel.Monitor.MeshIndex));
 
     /// <summary>Sends new connections, and those that wait for an answer, to backends that do answer.</summary>
     internal async Task FollowAnswersAsync(CancellationToken stop)
@@ -267,6 +281,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         foreach (var left in holds.Left)
             work.Failed(
                 $"network {left.Network}: its plugin {left.Driver ?? left.AddressDriver} is not available, and may keep what it has made");
+        await Firewall.WithdrawAsync(work, stop);
         await kernel.Thread.RunAsync(() => Remove(work));
         await cleanUp.AwaitLinksGoneAsync(work, stop);
         return work.Report;
@@ -282,9 +297,22 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         await kernel.DisposeAsync();
     }
 
+    private Task RepeatAsync(string name, Func<Task> work, CancellationToken stop) =>
+        new LoopWork("network", time, log).ForeverAsync(name, async () =>
+        {
+            await Task.Delay(BetweenLooks, time, stop);
+            await work();
+        }, stop);
+
     private DnsTable Names() => ResolverPlan.Names(state.AnsweringServices, state.Sandboxes.Values, state.Networks);
 
     private Task PublishAgainAsync(CancellationToken stop) => publishing.PublishAsync(table: null, stop);
+
+    private async Task RetryContainersAsync(CancellationToken stop)
+    {
+        if (await kernel.Thread.RunAsync(() => !state.ContainerFaults.IsEmpty))
+            await PublishAgainAsync(stop);
+    }
 
     /// <summary>Only the publishing loop calls it.</summary>
     private async Task<ServiceTableResult> PublishAsync(ServiceTable? table)
@@ -331,9 +359,9 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     {
         var work = new CleanUpWork();
         var file = store.LoadNetworks();
-        kernel.Tunnels.Table = store.LoadTunnels() ?? TunnelTable.None;
+        kernel.Tunnels.Adopt(store.LoadTunnels() ?? TunnelTable.None);
         sandboxes.Recover(live, work);
-        if (store.LoadServices() is { } services)
+        if (store.LoadServices()?.WithDefaultAddress(hostAddress) is { } services)
         {
             work.Adopt("services' ports and names", () =>
             {
@@ -353,6 +381,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     private void Remove(CleanUpWork work)
     {
+        kernel.Tunnels.Adopt(store.LoadTunnels() ?? kernel.Tunnels.Table); // a teardown has not recovered
         cleanUp.RemoveAll(work);
         state.Clear();
         addresses.Clear();

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Plan;
@@ -27,12 +28,18 @@ internal sealed record NetworkOptions
     /// <summary>The network namespace to use as the host's; null: the process's own.</summary>
     public string? HostNetnsPath { get; init; }
 
+    /// <summary>The address of the D-Bus on which firewalld answers; null: the system's.</summary>
+    public string? SystemBus { get; init; }
+
     /// <summary>Creates a network namespace that belongs to the user namespace at the path.</summary>
     public Func<string, SafeFileHandle> MakeOwned { get; init; } = path =>
         throw new NetworkException($"this host cannot create a network for the user namespace {path}");
 
     /// <summary>The ranges from which networks without a subnet get one; empty: Docker's default ranges.</summary>
     public IReadOnlyList<SubnetRange> Pools { get; init; } = [];
+
+    /// <summary>The host's address for the ports of services that name none; null: every address.</summary>
+    public IPAddress? HostAddress { get; init; }
 
     /// <summary>The host's plugins, of which some are drivers of networks.</summary>
     public PluginHost Plugins { get; init; } = PluginHost.None;

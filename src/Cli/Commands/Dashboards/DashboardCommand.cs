@@ -6,6 +6,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -20,7 +21,7 @@ internal static class DashboardCommand
     internal static Command Create(Shell shell)
     {
         var listen = Flags.Text("--listen", "Address for browsers. One that other hosts can reach also needs --tlscert, --tlskey and --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
-        var readOnly = Flags.Switch("--read-only", "Refuse everything that changes the cluster, and terminals");
+        var readOnly = Flags.Switch("--read-only", "Refuse everything that changes the cluster, terminals, and the files of containers");
         var certificate = Flags.Text(TlsFiles.CertificateFlag, "Certificate for https, in PEM, followed by those of its issuers", "file");
         var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM", "file");
         var password = Flags.Text(
@@ -97,7 +98,7 @@ internal static class DashboardCommand
                 new(files.Key is null ? TlsFiles.KeyFlag : TlsFiles.CertificateFlag,
                     $"is required too: {TlsFiles.CertificateFlag} and {TlsFiles.KeyFlag} belong together"));
         if (password is not null)
-            options = options with { Password = File.ReadAllText(At(password)).TrimEnd('\r', '\n') };
+            options = options with { Password = InputFile.ReadText(At(password)).TrimEnd('\r', '\n') };
         if (options.Password is { Length: < ShortestPassword })
             problems.Add(
                 new("--password-file",

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -23,7 +24,7 @@ internal static class BackupCommands
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
-            var (passphrase, key) = await secret.ReadAsync(call, repeated: true, stop);
+            var (passphrase, key) = await secret.ReadAsync(call, repeated: true);
             var backup = await call.Client.AskAsync(
                 HttpMethod.Post, "/orch/swarm/backup", ModelJson.Write(new SwarmBackupRequest { Passphrase = passphrase, Key = key }),
                 static body => body, stop);
@@ -47,7 +48,7 @@ internal static class BackupCommands
             .Does(shell, [.. secret.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
             var backup = await ReadAsync(call, call.Get(file)!, stop);
-            var (passphrase, key) = await secret.ReadAsync(call, repeated: false, stop);
+            var (passphrase, key) = await secret.ReadAsync(call, repeated: false);
             var reply = await call.Client.SendAsync<SwarmRestoreRequest, SwarmRestoreReply>(HttpMethod.Post, "/orch/swarm/restore", new()
             {
                 Backup = backup,
@@ -80,12 +81,8 @@ internal static class BackupCommands
 
     private static async Task<byte[]> ReadAsync(Invocation call, string path, CancellationToken stop)
     {
-        if (path != Standard)
-            return await File.ReadAllBytesAsync(Path.GetFullPath(path, call.Shell.Folder), stop);
-        using var read = new MemoryStream();
-        await using var input = call.Shell.OpenInput();
-        await input.CopyToAsync(read, stop);
-        return read.ToArray();
+        await using var input = path == Standard ? call.Shell.OpenInput() : File.OpenRead(Path.GetFullPath(path, call.Shell.Folder));
+        return await InputFile.ReadAsync(input, path == Standard ? "the backup on stdin" : path, SwarmRestoreRequest.MaxBackupBytes, stop);
     }
 
     /// <summary>What is there, and what the operator does next.</summary>
@@ -100,6 +97,6 @@ internal static class BackupCommands
             lines.Add($"Former managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let new ones join: orch swarm join-token manager");
         if (reply.Workers > 0)
             lines.Add($"Workers come back by themselves if a manager of theirs had the address {reply.Addr}. On the others, run: orch swarm join {reply.Addr}");
-        return string.Join('\n', lines);
+        return string.Join('\n', lines.Select(ControlCharacters.Escape));
     }
 }

@@ -14,23 +14,25 @@ internal sealed class Template
     internal static Template Parse(string text) => new(TemplateParser.Parse(text));
 
     /// <exception cref="TemplateException">A field or function does not exist, or an argument has the wrong type.</exception>
-    internal string Render(JsonElement data) => Render((object)data);
+    internal string Render(JsonElement data, Func<string, string>? escape = null) => Render((object)data, escape);
 
     /// <summary>
     /// Renders JSON of a known type. A field that the JSON leaves out is empty, and a field that the type does not have is an error.
     /// </summary>
-    internal string Render(Typed data) => Render((object)data);
+    /// <param name="escape">Applied to each printed value, but not to the template's own text.</param>
+    internal string Render(Typed data, Func<string, string>? escape = null) => Render((object)data, escape);
 
-    private string Render(object data)
+    private string Render(object data, Func<string, string>? escape)
     {
-        var run = new Run(data);
+        var run = new Run(data, escape ?? (static text => text));
         run.Write(parts, data);
         return run.Text.ToString();
     }
 
-    private sealed class Run(object root)
+    private sealed class Run(object root, Func<string, string> escape)
     {
         private readonly List<(string Name, object? Value)> variables = [("$", root)];
+        private readonly RenderBudget budget = new();
 
         internal StringBuilder Text { get; } = new();
 
@@ -42,12 +44,12 @@ internal sealed class Template
                 switch (part)
                 {
                     case TextPart text:
-                        Text.Append(text.Text);
+                        Text.Append(budget.Count(text.Text));
                         break;
                     case OutputPart output:
                         var value = Value(output.Value, dot);
                         if (output.Value.Into is null)
-                            Text.Append(Values.Print(value));
+                            Text.Append(budget.Count(escape(Values.Print(value))));
                         break;
                     case IfPart choice:
                         Write(Values.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot);
@@ -73,6 +75,7 @@ internal sealed class Template
             foreach (var (key, item) in Values.Items(Value(range.Over, dot)))
             {
                 any = true;
+                budget.Step();
                 var scope = variables.Count;
                 if (range.Key is not null)
                     variables.Add((range.Key, key));
@@ -97,12 +100,13 @@ internal sealed class Template
 
         private object? Value(Call call, object? dot, bool piped, object? previous)
         {
+            budget.Step();
             var first = call.Words[0];
             var arguments = call.Words.Skip(1).Select(w => Value(w, dot)).ToList();
             if (piped)
                 arguments.Add(previous);
             if (first is FunctionOperand function)
-                return Functions.Call(function.Name, arguments, function.Column);
+                return Functions.Call(function.Name, arguments, function.Column, budget);
             if (arguments.Count == 0)
                 return Value(first, dot);
             if (first is DotOperand { Members: [("Label", _)] } && arguments is [string label])
@@ -112,13 +116,15 @@ internal sealed class Template
 
         private object? Value(Operand operand, object? dot)
         {
+            budget.Column = operand.Column;
+            budget.Step(1 + operand.Members.Count);
             var value = operand switch
             {
                 DotOperand => dot,
                 LiteralOperand literal => literal.Value,
                 VariableOperand variable => Variable(variable),
                 GroupOperand group => Value(group.Inside, dot),
-                FunctionOperand function => Functions.Call(function.Name, [], function.Column),
+                FunctionOperand function => Functions.Call(function.Name, [], function.Column, budget),
                 _ => throw new System.Diagnostics.UnreachableException(),
             };
             foreach (var (name, column) in operand.Members)

@@ -23,6 +23,10 @@ internal static class ContainerSpecValidation
         Hooks(found, spec.Hooks?.PreStop ?? [], Root + ".Hooks.PreStop");
         Kernel(found, spec);
         Templates(found, spec);
+        found.Add(ResolverValidation.Check(Root + ".Hostname", spec.Hostname));
+        found.Add(ResolverValidation.Check(Root + ".Hosts", spec.Hosts.Select(line => line.Replace('\t', ' '))));
+        found.Add(ResolverValidation.Check(Root + ".DNSConfig.Search", spec.DnsConfig?.Search ?? []));
+        found.Add(ResolverValidation.Check(Root + ".DNSConfig.Options", spec.DnsConfig?.Options ?? []));
 
         foreach (var mount in spec.Mounts)
             Mount(found, mount);
@@ -83,7 +87,8 @@ internal static class ContainerSpecValidation
         void Check(string? text, string field)
         {
             foreach (var what in TaskPlaceholders.Unknown(text))
-                found.Add(Root + field, $"the template '{text}' has an unknown placeholder '{what}'");
+                found.Add(Root + field,
+                    $"the template {TaskPlaceholders.Quote(text!)} has an unknown placeholder {TaskPlaceholders.Quote(what)}");
         }
 
         Check(spec.Hostname, ".Hostname");
@@ -110,6 +115,8 @@ internal static class ContainerSpecValidation
                 found.When(
                     mount.Source is not { Length: > 0 } source
                         || source[0] != '/', where, $"bind source '{mount.Source}' must be an absolute path");
+                if (BindRecursion.Conflict(mount) is { } conflict)
+                    found.Add(where, conflict);
                 break;
             case "tmpfs":
                 found.When(!string.IsNullOrEmpty(mount.Source), where, $"the tmpfs mount at '{mount.Target}' must not have a source");

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images.Build.Mounts;
 
@@ -25,11 +26,11 @@ internal sealed class StepMounts : IDisposable
     /// What decides whether a cached result can be used: the settings of the mounts, and the files that the step can read. Secrets and
     /// caches do not count.
     /// </summary>
-    internal static string Key(RunMount mount, BuildFiles? files)
+    internal static string Key(RunMount mount, BuildFiles? files, CancellationToken stop)
     {
         // Reading a whole stage for each build would take long, so its layers stand for it.
         var key = files is null ? ""
-            : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files);
+            : files.Key is { } layers && mount.Source.Trim('/', '.').Length == 0 ? layers : ContentKey(mount, files, stop);
         return BuildCache.Key(
             key, mount.Kind.ToString(), mount.Source, mount.Target, mount.ReadOnly ? "ro" : "rw", mount.Id, mount.Variable ?? "");
     }
@@ -65,10 +66,10 @@ internal sealed class StepMounts : IDisposable
         held.Clear();
     }
 
-    private static string ContentKey(RunMount mount, BuildFiles files)
+    private static string ContentKey(RunMount mount, BuildFiles files, CancellationToken stop)
     {
         var source = files.View.Find(mount.Source) ?? throw Missing(mount);
-        return CopySelection.Hash(CopySelection.Everything(source));
+        return CopySelection.Hash(CopySelection.Everything(source), stop);
     }
 
     private async Task AddAsync(RunMount mount, BuildFiles? files, BuildSession session, string scratch, CancellationToken stop)
@@ -114,7 +115,7 @@ internal sealed class StepMounts : IDisposable
         if (await client.SecretAsync(mount.GivenName, stop) is not { } secret)
         {
             if (mount.Required)
-                throw new FormatException($"the step requires the secret {mount.GivenName}, which the build was not given: orch build --secret id={mount.GivenName},src=FILE");
+                throw new FormatException($"the step requires the secret {mount.GivenName}, which the build was not given: orch build --secret id={ShellQuoting.Quote(mount.GivenName)},src=FILE");
             return;
         }
         if (mount.Variable is { } variable)
@@ -130,7 +131,7 @@ internal sealed class StepMounts : IDisposable
         if (await client.AgentAsync(mount.GivenName, scratch, stop) is not { } agent)
         {
             if (mount.Required)
-                throw new FormatException($"the step requires the SSH agent {mount.GivenName}, which the build was not given: orch build --ssh {mount.GivenName}");
+                throw new FormatException($"the step requires the SSH agent {mount.GivenName}, which the build was not given: orch build --ssh {ShellQuoting.Quote(mount.GivenName)}");
             return;
         }
         held.Add(agent);
