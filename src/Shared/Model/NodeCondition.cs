@@ -85,8 +85,8 @@ public static class ConditionTypes
     /// <summary>The types of this release.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
-        TunnelDown, NetworkBroken, PortConflict, DiskPressure, ClockSkew, FirewallBlocks, AddressNotLocal, AddressConflict,
-        ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied, RecordsUnreadable,
-        RecoveryIncomplete, PluginDown, ExportFailing, RepeatedFailure,
+        TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
+        AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
+        RecordsUnreadable, RecoveryIncomplete, PluginDown, ExportFailing, RepeatedFailure,
     ];
 }
