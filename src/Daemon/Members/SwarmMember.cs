@@ -28,6 +28,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     private readonly ManagerCertificates authority;
     private readonly RemovedNodes removed = new();
     private readonly CancellationTokenSource leaving = new();
+    private readonly TunnelAddressCheck tunnelAddress = new(TunnelAddressCheck.IsOnInterface);
     private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool ready;
@@ -77,6 +78,12 @@ internal sealed class SwarmMember : IAsyncDisposable
     /// <summary>True once the cluster port is open, until the member ends.</summary>
     internal bool Ready => ready;
 
+    /// <summary>Why tunnels cannot end at this node's address; null: they can.</summary>
+    internal string? AddressProblem => tunnelAddress.Problem(Identity.Current);
+
+    /// <summary>Why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
+    internal string? RenewalProblem => renewal.Problem;
+
     /// <summary>Opens the cluster port, and starts the agent and the other loops.</summary>
     /// <param name="turns">Taken by each change of the node's role.</param>
     /// <param name="failed">Receives the failure of a loop that the daemon cannot do without.</param>
@@ -88,6 +95,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         var services = new MemberServices(parts, Manager, Managers, Registry, removed);
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseMembers(Managers.ToMember);
+        parts.Worker.UseClusterPort(own.Address, listen.Port);
         loops.Start("agent", token => parts.Worker.RunAgentAsync(Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, token),
             WhenLoopFails.Restart);
         loops.Start("certificate", renewal.RunAsync, WhenLoopFails.Restart);

@@ -43,6 +43,9 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
         }
     }
 
+    /// <summary>Why the registry's port is not open; null: it is, or none is wanted.</summary>
+    internal string? Problem => table?.Spec?.Port is > 0 and var wanted ? port?.ProblemOf(wanted) : null;
+
     /// <summary>The newest table from the managers; null: the registry was never used.</summary>
     internal RegistryTable? Table => table;
 
@@ -82,7 +85,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
             Self = credentials.Current.NodeId, Book = book, Peers = others, Table = () => table,
             Time = parts.Time, Log = parts.Logs.CreateLogger("Orchestrator.Worker.ClusterRegistry"),
         });
-        await ApiSocket.ClearAsync(Socket, stop);
+        ApiSocket.Clear(Socket);
         await using var inner = await HttpHost.StartAsync(
             options =>
             {

@@ -29,11 +29,15 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     private const uint TypePort = 13;
     private const uint TypeIpv4 = 7;
     private const uint TypeInteger = 4;
+    private const uint TypeLinkIndex = 20;
     private const uint TypeVerdict = 0xffffff00;
     private const NetlinkFlags Create = NetlinkFlags.Request | NetlinkFlags.Create;
 
     private readonly NetlinkBatch batch = Start();
     private uint maps;
+
+    /// <summary>The protocol of the batch's rules, without which the kernel refuses iptables' matches of ports.</summary>
+    public byte? IptablesProtocol { get; init; }
 
     /// <summary>Ends the transaction and returns its requests.</summary>
     public NetlinkBatch Finish()
@@ -56,7 +60,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         batch.End();
     }
 
-    public void AddBaseChain(string name, string type, NftHook hook, int priority)
+    public void AddBaseChain(string name, string type, NftHook hook, int priority, NftVerdict? policy = null)
     {
         Begin($"add nft chain {table} {name}", 3, Create);
         batch.Attribute(3, name);
@@ -66,6 +70,8 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
             batch.AttributeBig32(2, (uint)priority);
         }
 
+        if (policy is { } verdict)
+            batch.AttributeBig32(5, (uint)verdict);
         batch.Attribute(7, type);
         batch.End();
     }
@@ -127,11 +133,15 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     public void AddAddressPortMemory(string name, TimeSpan time) =>
         AddSet(name, SetTimeout | SetDynamic, (TypeIpv4 << 6) | TypePort, 8, time);
 
+    /// <summary>The same for pairs of links.</summary>
+    public void AddLinkPairMemory(string name, TimeSpan time) =>
+        AddSet(name, SetTimeout | SetDynamic, (TypeLinkIndex << 6) | TypeLinkIndex, 8, time);
+
     /// <summary>A set of IPv4 addresses.</summary>
     public void AddAddressSet(string name) => AddSet(name, 0, TypeIpv4, 4);
 
     /// <summary>
-    /// Timeouts for TCP connections whose one side has finished: they stay as long as others. By default the kernel forgets them after a
+    /// Timeouts for TCP connections whose one side has finished: they stay for the given time. By default the kernel forgets them after a
     /// silent minute, and what the other side still has to send is lost.
     /// </summary>
     public void AddTimeouts(string name, TimeSpan halfClosed)
@@ -246,6 +256,15 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         batch.Attribute(2, chain);
         using (batch.Open(4, flagged: true))
             expressions(new NftExpressions(batch));
+        if (IptablesProtocol is { } protocol)
+        {
+            using (batch.Open(5, flagged: true))
+            {
+                batch.AttributeBig32(1, protocol);
+                batch.AttributeBig32(2, 0);
+            }
+        }
+
         if (before is { } next)
             batch.AttributeBig64(6, next);
         if (comment is not null)

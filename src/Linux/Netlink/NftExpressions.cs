@@ -23,6 +23,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     public const byte Icmp = 1;
     public const byte Tcp = 6;
     public const byte Udp = 17;
+    public const byte Esp = 50;
 
     public void InputName(uint op, string name) => Name(6, op, name);
 
@@ -42,18 +43,6 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     public void SourceIn(IPNetwork network) => AddressIn(12, network);
 
     public void DestinationIn(IPNetwork network) => AddressIn(16, network);
-
-    /// <summary>The source is not in the set of addresses.</summary>
-    public void SourceNotIn(string set)
-    {
-        Payload(NetworkHeader, 12, 4, Register);
-        using (Expression("lookup"))
-        {
-            batch.Attribute(1, set);
-            batch.AttributeBig32(2, Register);
-            batch.AttributeBig32(5, 1);
-        }
-    }
 
     public void DestinationPort(int port)
     {

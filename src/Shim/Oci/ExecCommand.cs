@@ -10,6 +10,7 @@ using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Shim.Containers;
 using Orchestrator.Shim.Plan;
 
@@ -53,7 +54,7 @@ internal sealed class ExecCommand(RuntimeCall call, string root, RuntimeReport r
     private OciProcess ReadProcess(OciProcess own)
     {
         if (call.Get("process") is { } path)
-            return Parse(File.ReadAllBytes(path));
+            return Parse(InputFile.Read(path));
         if (call.Arguments.Length < 2)
             throw new RuntimeException("usage: orch runtime exec [FLAGS] CONTAINER COMMAND [ARG...]");
         ImmutableArray<string> more = [.. call.GetAll("cap").Select(c => c.StartsWith("CAP_", StringComparison.Ordinal) ? c : $"CAP_{c}")];
@@ -142,9 +143,8 @@ internal sealed class ExecCommand(RuntimeCall call, string root, RuntimeReport r
                 foreach (var (name, number) in new[] { (FifoNames.Stdin, 0), (FifoNames.Stdout, 1), (FifoNames.Stderr, 2) })
                     files.Borrow(name, OwnStdio.Give(number, user));
             }
-            using var unified = cgroup.OpenUnified();
             using var program = new LaunchProgram([.. steps], files.Numbers);
-            var launched = program.Run(0, unified is null ? null : (int)unified.DangerousGetHandle(), first);
+            var launched = cgroup.CloneInto(container.Pid, group => program.Run(0, group, first));
             foreach (var warning in warnings)
                 report.Warning(warning);
             return (launched, terminal);

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -13,6 +14,9 @@ internal sealed record AgentOptions
     /// </summary>
     public Func<Task<IReadOnlyList<UsedRange>>>? UsedRanges { get; init; }
 
+    /// <summary>The host's key for encrypted tunnels now. Null: that of the description (the simulation).</summary>
+    public TunnelPublicKey? TunnelKey { get; init; }
+
     /// <summary>The engine's labels now. Null: those of the description (the simulation).</summary>
     public Func<IReadOnlyDictionary<string, string>>? Labels { get; init; }
 
@@ -23,6 +27,9 @@ internal sealed record AgentOptions
     public Func<Task<IReadOnlyList<string>>>? VolumeDrivers { get; init; }
 
     public string Address { get; init; } = "";
+
+    /// <summary>The host's conditions, which the agent reports and adds to. Null: it reports none (the simulation).</summary>
+    public NodeConditions? Conditions { get; init; }
 
     /// <summary>The folder of the agent's task records; null: it keeps none (the simulation).</summary>
     public string? RecordsRoot { get; init; }

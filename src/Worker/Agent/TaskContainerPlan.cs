@@ -24,7 +24,19 @@ internal static class TaskContainerPlan
         var task = assignment.Task;
         var spec = task.Spec.ContainerSpec ?? throw new TaskFailedException(
             "the task has no container: plugin and attachment tasks are not supported");
-        string Expand(string text) => TaskTemplate.Expand(text, assignment, nodeHostname, problems);
+        var template = new TaskTemplate(assignment, nodeHostname);
+        string Expand(string text)
+        {
+            try
+            {
+                return template.Expand(text, problems);
+            }
+            catch (TemplateFailedException e)
+            {
+                throw new TaskFailedException(e.Message);
+            }
+        }
+
 
         var request = new ContainerCreateRequest
         {
@@ -163,6 +175,8 @@ internal static class TaskContainerPlan
     {
         if (privileges?.NoNewPrivileges == true)
             yield return "no-new-privileges";
+        if (AppArmorModes.ProfileOf(privileges) is { } profile)
+            yield return "apparmor=" + profile;
         if (privileges?.Seccomp?.Mode is { Length: > 0 } mode and not "default")
             yield return mode == "unconfined"
                 ? "seccomp=unconfined"

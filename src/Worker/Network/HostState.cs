@@ -26,6 +26,8 @@ internal sealed record NetworkState(HostNetwork Network, string Bridge, int Brid
 /// <summary>The networks, containers and services that this host knows. Only the network thread uses this object.</summary>
 internal sealed class HostState
 {
+    private readonly Ports.PortIndex ports = new();
+
     internal Dictionary<string, NetworkState> Networks { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Sandboxes that are complete.</summary>
@@ -50,6 +52,9 @@ internal sealed class HostState
     /// <summary>The service table without the backends that do not answer.</summary>
     internal ServiceTable AnsweringServices => SilencePlan.Answering(Services, Silent);
 
+    /// <summary>The running containers whose rules for virtual addresses could not be written, each with the error.</summary>
+    internal ImmutableArray<(string Subject, string Message)> ContainerFaults { get; set; } = [];
+
     /// <summary>The host's other links, as the rules know them.</summary>
     internal ForeignLinks Foreign { get; set; } = ForeignLinks.Routed;
 
@@ -64,7 +69,7 @@ internal sealed class HostState
         Bridged.ToDictionary(network => network.Network.Id, network => network.Bridge, StringComparer.Ordinal);
 
     /// <summary>The networks that have a bridge of orch's own.</summary>
-    private IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => !network.Network.IsOfPlugin);
+    internal IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => !network.Network.IsOfPlugin);
 
     /// <summary>
     /// The ranges of a container's networks that do not contain its own addresses. Containers in them are on the same links. On a
@@ -115,12 +120,11 @@ internal sealed class HostState
         var name = new HostPort(protocol, port);
         foreach (var file in Sandboxes.Values)
         {
-            if (file.Sandbox.Ports.Any(other => other.Protocol == protocol && other.HostPort == port && Meet(other.HostIp, hostIp)))
+            if (ports.Find(file.Sandbox, name).Any(other => Meet(other.HostIp, hostIp)))
                 return $"port {name} is already published by container {file.Request.Name} ({Short(file.Request.Id)})";
         }
 
-        return Services.Ports.FirstOrDefault(
-            other => other.Protocol == protocol && other.Port == port && Meet(other.HostIp, hostIp)) is { } service
+        return ports.Find(Services, name).FirstOrDefault(other => Meet(other.HostIp, hostIp)) is { } service
             ? $"port {name} is already published by service {service.ServiceName}"
             : null;
     }

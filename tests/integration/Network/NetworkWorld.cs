@@ -5,9 +5,11 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
+using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Shim;
@@ -51,6 +53,11 @@ internal sealed class NetworkWorld : IAsyncDisposable
 
     internal HostNetworks Networks { get; private set; } = null!;
 
+    internal NodeConditions Conditions { get; } = new(TimeProvider.System);
+
+    /// <summary>The address at which a test may start a D-Bus for this host.</summary>
+    internal string SystemBus => $"unix:path={Root}/bus";
+
     internal InProcessShim Shim { get; } = new();
 
     internal string ResolvConf => Path.Combine(Root, "resolv.conf");
@@ -64,6 +71,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         var world = new NetworkWorld(id, host, outside, ownsNamespaces: true) { Time = time ?? TimeProvider.System };
         try
         {
+            await StockNetwork.ApplyAsync(host, trusted: OutsideAddress);
             In(outside, "ip", "link", "set", "lo", "up");
             In(host, "ip", "link", "set", "lo", "up");
             In(host, "ip", "link", "add", "up0", "type", "veth", "peer", "name", "up0", "netns", $"oo{id}");
@@ -72,7 +80,8 @@ internal sealed class NetworkWorld : IAsyncDisposable
             In(host, "ip", "link", "set", "up0", "up");
             In(outside, "ip", "link", "set", "up0", "up");
             In(host, "ip", "route", "add", "default", "via", "198.51.100.2");
-            In(host, "sh", "-c", $"echo {bridgeCallsNetfilter} > /proc/sys/net/bridge/bridge-nf-call-iptables");
+            if (bridgeCallsNetfilter != 0 || Directory.Exists("/proc/sys/net/bridge")) // stock kernels do not load br_netfilter
+                In(host, "sh", "-c", $"echo {bridgeCallsNetfilter} > /proc/sys/net/bridge/bridge-nf-call-iptables");
             await world.OpenAsync();
             return world;
         }
@@ -95,9 +104,13 @@ internal sealed class NetworkWorld : IAsyncDisposable
     internal async Task<NetworkWorld> OppositeAsync()
     {
         var opposite = new NetworkWorld(NewId(), OutsideNs, HostNs, ownsNamespaces: false);
+        await StockNetwork.ApplyAsync(OutsideNs, index: 1, trusted: HostAddress);
         await opposite.OpenAsync();
         return opposite;
     }
+
+    /// <summary>Leaves it to orch's own rules which packets pass.</summary>
+    internal void RemoveFirewall() => In(HostNs, StockNetwork.RemoveFirewall);
 
     /// <summary>The daemon goes without a word and another takes its place; the shim stays.</summary>
     internal async Task CrashAsync()
@@ -201,7 +214,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         var options = new NetworkOptions
         {
             InstanceId = Id, ExecRoot = Path.Combine(Root, "run"), DataRoot = Path.Combine(Root, "data"), HostNetnsPath = HostNs,
-            Plugins = plugins,
+            Plugins = plugins, Conditions = Conditions, SystemBus = SystemBus,
         };
         Networks = await HostNetworks.OpenAsync(options, Shim, Time, NullLogger<HostNetworks>.Instance);
     }

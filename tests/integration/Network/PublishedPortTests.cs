@@ -39,6 +39,7 @@ public sealed class PublishedPortTests
     public async Task The_hosts_loopback_stays_closed_to_the_outside_and_to_containers()
     {
         await using var world = await NetworkWorld.CreateAsync();
+        world.RemoveFirewall();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var container = await world.ContainerAsync("a", "web");
         await using var secret = await Server.StartAsync(world.HostNs, 9000, "secret", address: "127.0.0.1");
@@ -214,9 +215,9 @@ public sealed class PublishedPortTests
 
         var mine = $"{Path.GetFileName(Environment.ProcessPath)![..15]} (pid {Environment.ProcessId})";
         var result = await world.PublishAsync(1, 9000, 80, a);
-        Assert.Equal($"port 9000/tcp is already in use by {mine}", result.Conflicts.Single().Reason);
+        Assert.Equal($"port 9000/tcp is already in use by {mine}; service web is not published there", result.Conflicts.Single().Reason);
         result = await neighbour.PublishAsync(1, 8080, 80, a);
-        Assert.Equal($"port 8080/tcp is already in use by {mine}", result.Conflicts.Single().Reason);
+        Assert.Equal($"port 8080/tcp is already in use by {mine}; service web is not published there", result.Conflicts.Single().Reason);
         result = await world.PublishAsync(2, 8080, 80, a);
         Assert.Equal(
             "port 8080/tcp is already published by container a (a); service web is not published there", result.Conflicts.Single().Reason);

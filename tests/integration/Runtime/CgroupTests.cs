@@ -7,7 +7,10 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 
-/// <summary>What the kernel holds of a container's limits, on v1, v2 and both: each is read back from the file that holds it.</summary>
+/// <summary>
+/// What the kernel holds of a container's limits, on v1, v2 and both: each is read back from the file that holds it.
+/// scripts/prove-hosts runs these tests on cgroup v2.
+/// </summary>
 public sealed class CgroupTests
 {
     private const long Mebi = 1 << 20;
@@ -137,6 +140,24 @@ public sealed class CgroupTests
             Limited(host, "huge", new OciResources { HugepageLimits = [new OciHugepageLimit { PageSize = "2MB", Limit = 4 << 20 }] }));
         Assert.Equal(
             "4194304", Read(host, "huge", Layout.LegacyMount("hugetlb") is null ? "hugetlb.2MB.max" : "hugetlb.2MB.limit_in_bytes"));
+    }
+
+    [Fact]
+    public async Task An_exec_starts_beside_the_first_process_when_the_container_has_divided_its_group()
+    {
+        await using var host = new RuntimeHost();
+        var controller = Layout.UnifiedControllers.Contains("memory") ? "memory" : "hugetlb";
+        Assert.SkipUnless(Layout.UnifiedControllers.Contains(controller), "needs cgroup v2 with the controller memory or hugetlb");
+        var limit = new OciResources { HugepageLimits = controller == "hugetlb" ? [new() { PageSize = "2MB", Limit = 4 << 20 }] : [] };
+        var started = await host.StartAsync(Limited(host, "divided", limit));
+        var group = $"{Layout.Unified}/{host.Instance}/divided";
+        KernelFile.MakeDirectory($"{group}/init.scope");
+        KernelFile.Write($"{group}/init.scope/cgroup.procs", $"{started.Pid}");
+        KernelFile.Write($"{group}/cgroup.subtree_control", $"+{controller}");
+
+        Assert.Equal(
+            (0, "0::/init.scope\n", ""),
+            await host.Runtime.RunExecAsync("divided", ExecHost.ExecShell("busybox grep ^0:: /proc/self/cgroup")));
     }
 
     [Fact]

@@ -103,8 +103,7 @@ internal static class SystemCommands
             }
             var info = EscapedJson.Read<InfoReply>(await call.Client.GetJsonAsync("/info", stop));
             await shell.Out.WriteAsync(InfoText.Write(info, call.Client.Address));
-            foreach (var warning in info.Warnings)
-                await shell.Error.WriteLineAsync(warning);
+            await call.WarnAsync(info.Warnings);
             return 0;
         });
     }

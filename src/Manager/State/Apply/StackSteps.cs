@@ -91,7 +91,10 @@ internal static class StackSteps
             draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
         if (draft.Rules >= 3)
             stored = SpecMeaning.Complete(stored, existing.Spec);
-        var isSame = draft.Rules >= 3 ? SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
+
+        // A drain tells the stated order stop-first from the default one.
+        var isSameOrder = draft.Rules < 8 || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
+        var isSame = draft.Rules >= 3 ? isSameOrder && SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
             : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec);
         if (!isSame)
             LoginSteps.Update(draft, existing, stored);

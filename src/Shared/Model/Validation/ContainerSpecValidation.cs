@@ -87,7 +87,8 @@ internal static class ContainerSpecValidation
         void Check(string? text, string field)
         {
             foreach (var what in TaskPlaceholders.Unknown(text))
-                found.Add(Root + field, $"the template '{text}' has an unknown placeholder '{what}'");
+                found.Add(Root + field,
+                    $"the template {TaskPlaceholders.Quote(text!)} has an unknown placeholder {TaskPlaceholders.Quote(what)}");
         }
 
         Check(spec.Hostname, ".Hostname");
@@ -114,6 +115,8 @@ internal static class ContainerSpecValidation
                 found.When(
                     mount.Source is not { Length: > 0 } source
                         || source[0] != '/', where, $"bind source '{mount.Source}' must be an absolute path");
+                if (BindRecursion.Conflict(mount) is { } conflict)
+                    found.Add(where, conflict);
                 break;
             case "tmpfs":
                 found.When(!string.IsNullOrEmpty(mount.Source), where, $"the tmpfs mount at '{mount.Target}' must not have a source");

@@ -17,7 +17,11 @@ internal sealed class LocalDriver : IVolumeDriver
         // Unmount first: deleting through a mount would delete the files on the volume's device.
         VolumeException.Guard($"remove volume {entry.Volume!.Name}", () =>
         {
-            VolumeDevice.Unmount(entry.Folder.Data);
+            if (DeviceMountPlan.Of(entry.Volume.Options) is not null)
+                VolumeDevice.Unmount(entry.Folder.Data);
+            if (Mounts.Below(entry.Folder.Data) is [var point, ..])
+                throw new VolumeException(
+                    VolumeFault.Conflict, $"remove {entry.Volume.Name}: orch did not mount {point}: unmount it first");
             entry.Folder.Delete();
         });
         return Task.CompletedTask;
@@ -30,7 +34,7 @@ internal sealed class LocalDriver : IVolumeDriver
         {
             if (!Mounts.IsMounted(entry.Folder.Data))
                 VolumeException.Guard($"mount volume {name}", () => VolumeDevice.Mount(device, entry.Folder.Data));
-            if (fill is not null && entry.Mounted.Count == 0 && entry.Folder.IsEmpty)
+            if (fill is not null && !device.IsReadOnly && entry.Mounted.Count == 0 && entry.Folder.IsEmpty)
                 VolumeException.Guard($"fill volume {name}", () => VolumeDevice.Fill(entry.Folder.Data, fill));
         }
 
