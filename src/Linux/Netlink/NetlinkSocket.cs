@@ -224,7 +224,7 @@ public sealed partial class NetlinkSocket : IDisposable
         var skip = (message.Flags & FlagCapped) != 0
             ? errorHeader
             : 4 + ((BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]) + 3) & ~3);
-        var attributes = new NetlinkReader(message.Body[Math.Min(skip, message.Body.Length)..]);
+        var attributes = new NetlinkReader(message.Body[Math.Clamp(skip, 0, message.Body.Length)..]);
         while (attributes.NextAttribute(out var type, out var value))
         {
             if (type == ErrorText)

@@ -141,7 +141,7 @@ public static class NftDump
                 case 1: table = NetlinkReader.Text(value); break;
                 case 3: name = NetlinkReader.Text(value); break;
                 case 4: hook = Hook(value); break;
-                case 5: policy = (NftVerdict)BinaryPrimitives.ReadInt32BigEndian(value); break;
+                case 5 when value.Length == 4: policy = (NftVerdict)BinaryPrimitives.ReadInt32BigEndian(value); break;
                 default: break;
             }
         }
@@ -154,7 +154,7 @@ public static class NftDump
         var attributes = new NetlinkReader(nest);
         while (attributes.NextAttribute(out var type, out var value))
         {
-            if (type == 1)
+            if (type == 1 && value.Length == 4)
                 return (NftHook)BinaryPrimitives.ReadUInt32BigEndian(value);
         }
 
@@ -168,7 +168,7 @@ public static class NftDump
         var attributes = new NetlinkReader(body);
         while (attributes.NextAttribute(out var type, out var value))
         {
-            if (type == 3)
+            if (type == 3 && value.Length == 8)
                 handle = BinaryPrimitives.ReadUInt64BigEndian(value);
             else if (type == 4)
                 expressions = value;

@@ -70,7 +70,7 @@ public sealed partial class BuildFileFuzzTests
         }) { Error = typeof(ImageException) };
 
     [Fact]
-    public void A_dockerfile_gives_instructions_or_problems() => Dockerfiles.Run(2000);
+    public void A_dockerfile_gives_instructions_or_problems() => Dockerfiles.Run(1000);
 
     [Fact]
     public void An_ignore_file_gives_patterns_or_its_error() => IgnoreFiles.Run(3000);

@@ -57,6 +57,14 @@ public sealed class NetlinkFuzzTests
         }
     }
 
+    [Fact]
+    public void An_error_with_a_negative_length_is_no_fault()
+    {
+        var error = Message((2, 20), Attributes(0));
+        error[23] = 0xfe; // the length of the request that it quotes
+        Replies.Check(error);
+    }
+
     private static void Parse(byte[] datagram)
     {
         var reader = new NetlinkReader(datagram);
@@ -64,8 +72,9 @@ public sealed class NetlinkFuzzTests
         {
             foreach (var parser in Parsers)
             {
-                parser(message, message.Body);
-                parser(message, message.Body[Math.Min(4, message.Body.Length)..]);
+                // Bytes come with or without the header of netfilter, whose length the callers check.
+                parser(message, message.Body.Length >= 4 ? message.Body : new byte[4]);
+                parser(message, message.Body.Length >= 8 ? message.Body[4..] : new byte[4]);
             }
         }
     }

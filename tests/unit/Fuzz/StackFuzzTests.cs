@@ -26,6 +26,7 @@ public sealed partial class StackFuzzTests
             "#", "|", ">-", "? ", "&a", "*a", "<<:", "!reset", "!override", "!", "!!str", "%", "%YAML 1.2\n", "---\n", "...\n", "true",
             "1e999", "0.0000000001", "99999999h", "/", "..", "~/", "=", "{{", "}}", "extends:", "include:", "stack.yml", "build:",
             "file:", "1-9",
+            "!<", ">", "%TAG ! ", "\\U", "\\u0041",
         ]),
         ReadStack)
     {
@@ -51,6 +52,14 @@ public sealed partial class StackFuzzTests
     [Theory]
     [InlineData("services: {a: {image: x, env_file: \"\\0\"}}")]
     [InlineData("include: [\"\\0\"]")]
+    [InlineData("a: [b\u2028c")]
+    [InlineData("a: \"\\UFFFFFFFF\"")]
+    [InlineData("a: \"\\ud800\\u0041\"")]
+    [InlineData("a: !<> b")]
+    [InlineData("a: !!str] b")]
+    [InlineData("%TAG ! \n")]
+    [InlineData("include:\n  - {path: two.yml[, env_file: none.env, name: x}\nservices:\n  web:\n    image: x\n")]
+    [InlineData("...\n\n  P }   s:\n  log:\n    image:")]
     public void A_stack_file_that_was_a_fault_is_none(string text) => Stacks.Check(Encoding.UTF8.GetBytes(text));
 
     private static void ReadStack(byte[] input)

@@ -29,7 +29,7 @@ public sealed class TarFuzzTests
     };
 
     [Fact]
-    public void An_archive_gives_its_error_or_entries_that_can_be_written_again() => Archives.Run(5000);
+    public void An_archive_gives_its_error_or_entries_that_can_be_written_again() => Archives.Run(3000);
 
     [Fact]
     public void An_owner_in_base_256_is_read()

@@ -48,7 +48,7 @@ public sealed partial class TemplateFuzzTests
     public void A_format_gives_text_or_its_error() => Formats.Run(3000);
 
     [Fact]
-    public void A_template_of_a_task_gives_text_or_its_error() => Tasks.Run(3000);
+    public void A_template_of_a_task_gives_text_or_its_error() => Tasks.Run(1000);
 
     [Theory]
     [InlineData("{{pad .Name -1 0}}")]

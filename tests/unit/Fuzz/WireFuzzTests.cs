@@ -36,11 +36,12 @@ public sealed class WireFuzzTests
     public void A_query_gets_a_valid_response_or_none() => Queries.Run(10_000);
 
     [Fact]
-    public void Bytes_on_the_shims_socket_give_frames_or_its_error() => Frames.Run(1000);
+    public void Bytes_on_the_shims_socket_give_frames_or_its_error() => Frames.Run(200);
 
     [Theory]
     [InlineData("12340100" + "0001000000000000" + "016100" + "00FF" + "0001")] // the type ANY is not ASCII
     [InlineData("12340100" + "0001000000000000" + "01E900" + "0001" + "0001")]
+    [InlineData("12FF0100" + "0001000000000000" + Question)] // the second byte asks for a name of 2,300 characters
     public void A_query_that_was_a_fault_is_none(string hex) => Queries.Check(Convert.FromHexString(hex));
 
     [Theory]

@@ -69,6 +69,15 @@ internal sealed class ComposeYaml
             problems.Add(yaml.lines.Original(at), message);
             return null;
         }
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException)
+        {
+            // YamlDotNet has no error of its own for these mistakes.
+            var reached = yaml.scanner.CurrentPosition;
+            problems.Add(yaml.lines.Original(new(file, (int)reached.Line, (int)reached.Column)), e is ArgumentException
+                ? "not valid YAML: a tag or a Unicode escape before this place is invalid"
+                : "not valid YAML: a bracket is not closed, a line in brackets is not indented, or text follows the end of the document ('...')");
+            return null;
+        }
     }
 
     private MappingNode? Document()

@@ -107,7 +107,7 @@ public sealed class TemplateTests
 
     [Theory]
     [InlineData("{{$x := `12345678`}}", "{{$x := print $x $x}}", "", 60, "makes more than 64 MiB of text")]
-    [InlineData("{{$x := split (pad `a` 999 0) ` `}}", "{{range $x}}", "{{end}}", 5, "takes more than 5000000 steps")]
+    [InlineData("{{$x := split (pad `a` 999 0) ` `}}", "{{range $x}}{{not $x}}", "{{end}}", 5, "takes more than 5000000 steps")]
     [InlineData("", "{{if 1}}", "{{end}}", 100_000, "is nested more than 1000 levels deep")]
     [InlineData("{{", "(", ")}}", 100_000, "is nested more than 1000 levels deep")]
     public void A_template_that_multiplies_its_work_is_refused(string first, string open, string close, int times, string limit)

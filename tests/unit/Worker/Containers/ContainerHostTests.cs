@@ -292,6 +292,17 @@ public sealed class ContainerHostTests
         Assert.Equal(message, Assert.Throws<InvalidContainerException>(() => host.Containers.List(query)).Problems.Single().Message);
     }
 
+    [Fact]
+    public async Task A_name_filter_that_backtracks_without_end_is_refused()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Containers.CreateAsync(Request(), new string('a', 60) + "-", None);
+        var query = new ContainerQuery { All = true, Filters = new Dictionary<string, IReadOnlyList<string>> { ["name"] = ["^(a|aa)+$"] } };
+        Assert.Equal(
+            "the name filter '^(a|aa)+$' takes more than 1 s for one name: write a simpler one",
+            Assert.Throws<InvalidContainerException>(() => host.Containers.List(query)).Message);
+    }
+
     [Theory]
     [InlineData("expose", "8080", true)]
     [InlineData("expose", "8000-8100/tcp", true)]
@@ -300,6 +311,8 @@ public sealed class ContainerHostTests
     [InlineData("ancestor", "base", true)]
     [InlineData("ancestor", "app:1", true)]
     [InlineData("ancestor", "other", false)]
+    [InlineData("name", "^/w.b$", true)]
+    [InlineData("name", "^eb", false)]
     public async Task A_filter_finds_the_container(string filter, string value, bool isFound)
     {
         await using var host = await new FakeHost().StartAsync();
