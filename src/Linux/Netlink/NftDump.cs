@@ -163,7 +163,7 @@ public static class NftDump
                 case 1: table = NetlinkReader.Text(value); break;
                 case 3: name = NetlinkReader.Text(value); break;
                 case 4: hook = Hook(value); break;
-                case 5: policy = (NftVerdict)BinaryPrimitives.ReadInt32BigEndian(value); break;
+                case 5 when value.Length == 4: policy = (NftVerdict)BinaryPrimitives.ReadInt32BigEndian(value); break;
                 default: break;
             }
         }
@@ -176,7 +176,7 @@ public static class NftDump
         var attributes = new NetlinkReader(nest);
         while (attributes.NextAttribute(out var type, out var value))
         {
-            if (type == 1)
+            if (type == 1 && value.Length == 4)
                 return (NftHook)BinaryPrimitives.ReadUInt32BigEndian(value);
         }
 
@@ -190,7 +190,7 @@ public static class NftDump
         var attributes = new NetlinkReader(body);
         while (attributes.NextAttribute(out var type, out var value))
         {
-            if (type == 3)
+            if (type == 3 && value.Length == 8)
                 handle = BinaryPrimitives.ReadUInt64BigEndian(value);
             else if (type == 4)
                 expressions = value;
