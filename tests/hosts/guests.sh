@@ -111,7 +111,7 @@ on() { on_with_input "$@" </dev/null; }
 
 # tests/hosts/files/agent is the other end.
 on_with_input() {
-    local guest=$1 job word status=124 end=$((SECONDS + ${ORCH_COMMAND_SECONDS:-600}))
+    local guest=$1 job word status=124 end=$((SECONDS + ${ORCH_COMMAND_SECONDS:-600} * ${ORCH_SLOW:-1}))
     shift
     guest_runs "$guest" || { say "debian$guest does not run"; return 1; }
     job=$(mktemp -d "$work/share/jobs/XXXXXXXX")

@@ -90,10 +90,10 @@ has_no_orch() {
 
 prove_removal() {
     claim "a removal stops the containers and keeps the data" on 12 sh -exc \
-        'apt-get remove -y orch; [ -d /var/lib/orch/volumes ]; [ ! -e /run/orch ]; [ -z "$(pgrep -x busybox)" ]'
+        'dpkg --remove orch; [ -d /var/lib/orch/volumes ]; [ ! -e /run/orch ]; [ -z "$(pgrep -x busybox)" ]'
     claim "the package installs again" package_install 12 first
     claim "a client gets an answer again" eventually 120 prints hello ask 12 12
-    claim "a purge is done" on 12 sh -ec 'echo "orch orch/purge-data boolean true" | debconf-set-selections; apt-get purge -y orch'
+    claim "a purge is done" on 12 sh -ec 'echo "orch orch/purge-data boolean true" | debconf-set-selections; dpkg --purge orch'
     files >"$work/files.purged"
     claim "it leaves no file" diff "$work/files" "$work/files.purged"
     claim "it leaves no link, rule, process or cgroup" has_no_orch 12

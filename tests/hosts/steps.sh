@@ -22,7 +22,8 @@ package_create() {
     cp "$made" "$work/share/$1.deb"
 }
 
-package_install() { on "$1" apt-get install -y --no-install-recommends "/mnt/share/$2.deb" && on "$1" systemctl is-active orch; }
+# The guests have what the package depends on. apt would compute four digests of it, which takes a minute in an emulator.
+package_install() { on "$1" dpkg --install "/mnt/share/$2.deb" && on "$1" systemctl is-active orch; }
 
 ufw_setup() {
     local port
