@@ -9,7 +9,6 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
-using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;

@@ -126,7 +126,7 @@ public static class LinkMessages
             using (batch.Open(InfoSlaveData))
             {
                 foreach (var (type, option) in LinkParser.PortAttributes)
-                    batch.Attribute8(type, (options & option) != 0 ? (byte)1 : (byte)0);
+                    batch.Attribute8(type, options.HasFlag(option) ? (byte)1 : (byte)0);
             }
         }
 

@@ -66,7 +66,8 @@ public sealed partial class BuildFileFuzzTests
         input =>
         {
             var ignore = DockerIgnore.Parse(BuildFile.Read(new MemoryStream(input), ".dockerignore"));
-            Assert.False(Paths.Count(ignore.Excludes) > 0 && ignore.IsEmpty);
+            var excluded = Paths.Where(ignore.Excludes).ToList();
+            Assert.False(excluded.Count > 0 && ignore.IsEmpty);
         }) { Error = typeof(ImageException) };
 
     [Fact]

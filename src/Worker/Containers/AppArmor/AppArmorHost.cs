@@ -42,10 +42,10 @@ public sealed class AppArmorHost
     {
         if (!SecurityModules.IsAppArmorEnabled())
             return Disabled;
-        var kernel = new AppArmorKernel(
+        var real = new AppArmorKernel(
             SecurityModules.IsAppArmorProfileLoaded, SecurityModules.IsUnconfined, AppArmorParser.Obstacle, AppArmorParser.LoadAsync);
-        var host = new AppArmorHost(kernel, conditions);
-        _ = host.LoadAsync(kernel); // kept in the field loading
+        var host = new AppArmorHost(real, conditions);
+        _ = host.LoadAsync(real); // kept in the field loading
         return host;
     }
 

@@ -33,7 +33,7 @@ public static class AppArmorParser
         {
             using var parser = Process.Start(new ProcessStartInfo(FindProgram()!, [action, "--skip-cache", "--quiet"])
             {
-                RedirectStandardInput = true, RedirectStandardError = true,
+                UseShellExecute = false, RedirectStandardInput = true, RedirectStandardError = true,
             })!;
             await using var kill = timeout.Token.Register(parser.Kill);
             await parser.StandardInput.WriteAsync(await ProfileAsync(name));

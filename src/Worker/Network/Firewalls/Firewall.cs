@@ -48,10 +48,10 @@ public sealed class Firewall
     {
         var tables = NftDump.Tables(netfilter).Where(table => table is { IsDormant: false, Name: not ReloadTable } && !IsOwn(table.Name))
             .ToList();
-        var chains = tables.Count == 0
+        var found = tables.Count == 0
             ? []
             : NftDump.Chains(netfilter).Where(chain => tables.Exists(table => table.Family == chain.Family && table.Name == chain.Table));
-        return new(chains, chain => NftDump.Rules(netfilter, chain), (chain, name) => NftSet.Read(netfilter, chain, name))
+        return new(found, chain => NftDump.Rules(netfilter, chain), (chain, name) => NftSet.Read(netfilter, chain, name))
         {
             Owned = [.. tables.Where(table => table.HasOwner).Select(table => (table.Family, table.Name))],
         };

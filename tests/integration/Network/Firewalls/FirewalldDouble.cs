@@ -76,7 +76,7 @@ internal sealed class FirewalldDouble(NetworkWorld host) : IPathMethodHandler, I
     private static Process Start(string program, params string[] arguments) => Process.Start(
         new ProcessStartInfo(program, arguments)
         {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
         })!;
 
     private static List<string> Arguments(Message request)

@@ -57,7 +57,7 @@ public sealed class RegistrySessionTests : IDisposable
         try
         {
             await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificate = certificate }, Stop);
-            await tls.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Stop);
+            _ = await tls.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Stop);
             await tls.WriteAsync(
                 System.Text.Encoding.ASCII.GetBytes(
                     $"HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: Bearer realm=\"http://{name}/token\"\r\nContent-Length: 0\r\n\r\n"),
