@@ -85,7 +85,7 @@ public sealed class RoomTests
         [
             "Orchestrator.Daemon.DaemonHost", "Orchestrator.Daemon.DaemonOptions", "Orchestrator.Daemon.DaemonException",
             "Orchestrator.Daemon.Settings", "Orchestrator.Daemon.Offline", "Orchestrator.Daemon.Diagnosis",
-            "Orchestrator.Shim.ShimHost", "Orchestrator.Shim.RuntimeHost",
+            "Orchestrator.Daemon.Roots.InstanceRoots", "Orchestrator.Shim.ShimHost", "Orchestrator.Shim.RuntimeHost",
         ];
         Assert.Empty(Client
             .Where(m => (m.Of("Orchestrator.Daemon") || m.Of("Orchestrator.Shim"))

@@ -136,7 +136,7 @@ public sealed class SavedFilesTests
             string.Concat(Enumerable.Repeat("- ", 100_000))])
             Assert.Contains(
                 "mappings and lists are nested more than 100 levels deep", Problem(Encoding.UTF8.GetBytes(deep)), StringComparison.Ordinal);
-        Assert.Contains("invalid interpolation",
+        Assert.Contains("variables are nested more than 20 ",
             Problem(Encoding.UTF8.GetBytes($"services: {{web: {{image: '{string.Concat(Enumerable.Repeat("${A:-", 100_000))}'}}}}")),
             StringComparison.Ordinal);
     }

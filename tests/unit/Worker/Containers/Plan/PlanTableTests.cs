@@ -27,8 +27,8 @@ public sealed class PlanTableTests
 
     [Theory]
     [InlineData("/a:/b", "/a|/b|rbind,rprivate,rw", "")]
-    [InlineData("/a:/b/:ro", "/a|/b|rbind,rprivate,ro", "")]
-    [InlineData("/a:/b:rslave,ro", "/a|/b|rbind,rslave,ro", "")]
+    [InlineData("/a:/b/:ro", "/a|/b|rbind,rprivate,ro,rro", "")]
+    [InlineData("/a:/b:rslave,ro", "/a|/b|rbind,rslave,ro,rro", "")]
     [InlineData("/a:/", "", "destination can't be '/'")]
     [InlineData("/a:b", "", "mount path must be absolute")]
     [InlineData("/a:/b:fast", "", "invalid mode: fast")]
