@@ -16,6 +16,7 @@ internal sealed class RootPlan(
 {
     private const int AtCwd = -100;
     private const int MoveEmptyPath = 4;
+    private const int MoveFollowLink = 0x10;
     private const int LazyUnmount = 2;
     private const int InitDescriptor = 3;
     private const int CloseOnExec = 0x80000;
@@ -242,7 +243,8 @@ internal sealed class RootPlan(
         return
         [
             .. Below("/proc", target) ? [] : kind == PathKind.Directory ? Step.MakeDirectories(target) : Step.MakeFile(target),
-            Attach(name, source, target) with { WhenInvalid = Mismatch(kind, source, target) },
+            // A directory goes where the image's link leads, as for /var/run. A file covers the link, whose target may not exist.
+            Attach(name, source, target, kind == PathKind.Directory ? MoveFollowLink : 0) with { WhenInvalid = Mismatch(kind, source, target) },
             Step.Mount(null, target, null, options.Propagation ?? (MountOptions.Private | MountOptions.RecursiveFlag)),
         ];
     }
@@ -316,8 +318,8 @@ internal sealed class RootPlan(
         ]
         : [new LaunchStep("close descriptors", SystemCall.close_range, InitDescriptor, uint.MaxValue, 0)];
 
-    private static LaunchStep Attach(string name, string subject, string target) =>
-        new($"mount {subject} on {target}", SystemCall.move_mount, Operand.File(name), "", AtCwd, target, MoveEmptyPath);
+    private static LaunchStep Attach(string name, string subject, string target, int flags = 0) =>
+        new($"mount {subject} on {target}", SystemCall.move_mount, Operand.File(name), "", AtCwd, target, MoveEmptyPath | flags);
 
     private static bool Below(string directory, string path) => path.StartsWith(directory + "/", StringComparison.Ordinal);
 }

@@ -110,6 +110,21 @@ public sealed class LimitTests
     }
 
     [Fact]
+    public async Task A_directory_is_mounted_where_the_images_link_leads()
+    {
+        await using var host = new RuntimeHost();
+        var source = Directory.CreateDirectory(Path.Combine(host.Root, "source"));
+        await File.WriteAllTextAsync(Path.Combine(source.FullName, "word"), "of the host\n", TestContext.Current.CancellationToken);
+        Directory.CreateDirectory(Path.Combine(host.Root, "image/real"));
+        File.CreateSymbolicLink(Path.Combine(host.Root, "image/linked"), "/real");
+        var request = host.Shell("linked", "cat /real/word /linked/word; echo read");
+        var mount = new OciMount { Destination = "/linked", Type = "bind", Source = source.FullName, Options = ["rbind"] };
+        await host.StartAsync(request with { Spec = request.Spec with { Mounts = request.Spec.Mounts.Add(mount) } });
+        await host.WaitForOutputAsync("linked", "read");
+        Assert.Equal(["of the host", "of the host", "read"], host.Output("linked"));
+    }
+
+    [Fact]
     public async Task An_init_reaps_orphans_forwards_signals_and_passes_the_status_on()
     {
         await using var host = new RuntimeHost();
