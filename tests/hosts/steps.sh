@@ -49,7 +49,8 @@ firewalld_close() { on "$1" firewall-cmd --remove-port="$2"; }
 firewalld_open() { on "$1" firewall-cmd --add-port="$2"; }
 
 swarm_init() { on 12 orch swarm init --advertise-addr 10.213.0.12; }
-swarm_join() { on 13 orch swarm join --token "$(on 12 orch swarm join-token -q worker)" 10.213.0.12:2377; }
+# On a busy machine, the first handshake of two emulated hosts may take longer than a node waits.
+swarm_join() { eventually 120 on 13 orch swarm join --token "$(on 12 orch swarm join-token -q worker)" 10.213.0.12:2377; }
 nodes_ready() { [ "$(on 12 orch node ls --format '{{.Status}}' | grep -c Ready)" = "$1" ]; }
 
 # The image serves pages that act inside the container. The client asks for them, which costs an emulator less than an exec.
