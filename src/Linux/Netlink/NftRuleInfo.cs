@@ -17,6 +17,9 @@ public enum NftField
     /// <summary>The kind of the destination address, RTN_* of <c>linux/rtnetlink.h</c>.</summary>
     DestinationType,
     DestinationPort,
+
+    /// <summary>The source port and the destination port in one value.</summary>
+    BothPorts,
     ConnectionState,
     ConnectionStatus,
 

@@ -90,6 +90,7 @@ internal sealed class NftRuleReader
         ("payload", 1, 9, 1) => NftField.Protocol,
         ("payload", 1, 12, <= 4) => NftField.SourceAddress,
         ("payload", 1, 16, <= 4) => NftField.DestinationAddress,
+        ("payload", 2, 0, 4) => NftField.BothPorts,
         ("payload", 2, 2, 2) => NftField.DestinationPort,
         _ => NftField.Other,
     };
@@ -116,6 +117,9 @@ internal sealed class NftRuleReader
     /// <param name="operation">enum nft_cmp_ops: ==, !=, &lt;, &lt;=, &gt;, &gt;=.</param>
     private void Compare(uint? register, uint? operation, ImmutableArray<byte> value)
     {
+        // iptables and nft compare two ports at once, as in ufw's rule for DHCP. The destination alone can rule a packet out.
+        if (FieldIn(register) == NftField.BothPorts && operation == 0 && loaded.Mask.IsEmpty && value.Length == 4)
+            conditions.Add(new NftCondition(NftField.DestinationPort, Negated: false, new NftRange([value[2], value[3]])));
         NftRange range = operation switch
         {
             2 or 5 => new(value, [.. value.Select(_ => byte.MaxValue)]),
