@@ -32,8 +32,8 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
     /// <summary>Whether a firewall drops all that is forwarded, and all that comes in except to the documented ports.</summary>
     public bool HasFirewall { get; init; } = true;
 
-    /// <summary>The administrator's machine, which may connect to every port.</summary>
-    public IPAddress? Trusted { get; init; }
+    /// <summary>The addresses that may connect to every port, such as the administrator's machine or a private network.</summary>
+    public IPNetwork? Trusted { get; init; }
 
     /// <summary>The host with this index, from 0. Neighbours get different distributions.</summary>
     public static StockHost At(int index) => Distributions[index % Distributions.Length];
@@ -45,7 +45,8 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
         await thread.RunAsync(() =>
         {
             Namespaces.EnterNetwork(ns);
-            File.WriteAllText("/proc/sys/net/ipv4/ip_forward", "0"); // a new namespace inherits the machine's value
+            File.WriteAllText("/proc/sys/net/ipv4/ip_forward", "0"); // a new namespace inherits the machine's values
+            File.WriteAllText("/proc/sys/net/ipv4/conf/default/forwarding", "0");
             File.WriteAllText("/proc/sys/net/ipv4/conf/all/rp_filter", $"{AllRpFilter}");
             File.WriteAllText("/proc/sys/net/ipv4/conf/default/rp_filter", $"{DefaultRpFilter}");
             if (!HasFirewall)
@@ -76,7 +77,7 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
         }
 
         if (Trusted is { } trusted)
-            Accept(Input, rule => rule.SourceIn(new IPNetwork(trusted, 32)));
+            Accept(Input, rule => rule.SourceIn(trusted));
         return batch.Finish();
 
         void Accept(string chain, Action<NftExpressions> match) => batch.AddRule(chain, rule =>

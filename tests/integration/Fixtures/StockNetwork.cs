@@ -17,7 +17,8 @@ internal static class StockNetwork
     {
         var name = TestContext.Current.Test?.TestDisplayName ?? TestContext.Current.TestClass?.TestClassName ?? "";
         using var ns = Namespaces.Open(netnsPath);
-        await (StockHost.At(name.Sum(letter => letter) + index) with { Trusted = trusted }).ApplyAsync(ns);
+        var host = StockHost.At(name.Sum(letter => letter) + index);
+        await (trusted is null ? host : host with { Trusted = new IPNetwork(trusted, 32) }).ApplyAsync(ns);
     }
 
     /// <summary>The command that opens a port in the firewall.</summary>

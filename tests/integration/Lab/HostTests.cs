@@ -43,21 +43,21 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
     }
 
     [Fact]
-    public async Task A_hosts_firewall_admits_other_hosts_only_to_open_ports_and_the_switch_to_all()
+    public async Task A_hosts_firewall_admits_containers_only_to_open_ports_and_the_labs_network_to_all()
     {
         foreach (var port in (string[])["2376", "9000"])
             await In("host2", "sh", "-c", $"busybox httpd -p {port} -h /etc </dev/null >/dev/null 2>&1");
 
-        Assert.Equal(0, await FetchAsync("host1", 2376, seconds: 60));
-        Assert.Equal(0, await FetchAsync("switch", 9000, seconds: 60));
-        Assert.Equal(28, await FetchAsync("host1", 9000, seconds: 1)); // curl's code for a timeout
+        await In("host1", "curl", "-fsS", "-m60", $"http://{lab.Address("host2")}:9000/hosts");
+        Assert.Equal(0, await ConnectFromContainerAsync(2376, seconds: 60));
+        Assert.Equal(1, await ConnectFromContainerAsync(9000, seconds: 1));
         await In("host2", StockNetwork.Allow("tcp", 9000));
-        Assert.Equal(0, await FetchAsync("host1", 9000, seconds: 60));
+        Assert.Equal(0, await ConnectFromContainerAsync(9000, seconds: 60));
         Assert.Contains(
             "policy drop", await In("host2", "nft", "list", "chain", "ip", StockHost.FirewallTable, "forward"), StringComparison.Ordinal);
 
-        async Task<int> FetchAsync(string from, int port, int seconds) =>
-            (await lab.InsideAsync(from, "curl", "-fsS", "-m", $"{seconds}", $"http://{lab.Address("host2")}:{port}/hosts")).ExitCode;
+        async Task<int> ConnectFromContainerAsync(int port, int seconds) => (await lab.OrchAsync(
+            "host2", "run", "--rm", "busybox", "busybox", "nc", "-w", $"{seconds}", lab.Address("host2"), $"{port}")).ExitCode;
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed partial class LabRig(LabFile file, LabPlace place, Shell shell)
         var holder = await HoldAsync(name, stop);
         file.Change(s => s.With(s.Host(name) with { Holder = holder, Daemon = null }));
         var index = State.Hosts.TakeWhile(other => other.Name != name).Count();
-        var stock = StockHost.At(index) with { HasFirewall = State.Firewall, Trusted = State.Gateway };
+        var stock = StockHost.At(index) with { HasFirewall = State.Firewall, Trusted = State.Network };
         await LabHost.InNetworkAsync(holder.Process, stock.ApplyAsync);
         await OnSwitchAsync(lan => PlugAsync(lan, State.Host(name)));
         await StartDaemonAsync(name, stop);

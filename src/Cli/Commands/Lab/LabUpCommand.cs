@@ -18,7 +18,7 @@ internal static class LabUpCommand
             "Load this image into every host, from an archive or by name from this machine's daemon; may be repeated", "FILE|IMAGE");
         var bare = Flags.Switch("--bare", "Do not load the image busybox:latest, which is made from this machine's busybox");
         var apart = Flags.Switch("--apart", "Do not join the hosts to a cluster: run 'swarm init' and 'swarm join' yourself");
-        var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default they accept only the cluster's ports");
+        var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default it trusts only the lab's network");
         var arguments = Flags.List(
             "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
         return new Command("up", "Start hosts on this machine and join them to one cluster").Does(
