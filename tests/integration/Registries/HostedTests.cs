@@ -23,6 +23,7 @@ public sealed class HostedTests
         (await world[1].OrchAsync("push", several)).Succeeded();
 
         // A client outside of the cluster trusts the cluster's CA, and needs a token.
+        (await world[1].InsideAsync(StockNetwork.Allow("tcp", 5000))).Succeeded();
         var authority = Path.Combine(world[0].Root, "ca.crt");
         await File.WriteAllTextAsync(authority, (await world[0].OrchAsync("swarm", "ca")).Succeeded().Output);
         var token = (await world[0].OrchAsync("registry", "token", "create")).Succeeded().Output.Trim();
