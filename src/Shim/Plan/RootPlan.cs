@@ -244,7 +244,10 @@ internal sealed class RootPlan(
         [
             .. Below("/proc", target) ? [] : kind == PathKind.Directory ? Step.MakeDirectories(target) : Step.MakeFile(target),
             // A directory goes where the image's link leads, as for /var/run. A file covers the link, whose target may not exist.
-            Attach(name, source, target, kind == PathKind.Directory ? MoveFollowLink : 0) with { WhenInvalid = Mismatch(kind, source, target) },
+            Attach(name, source, target, kind == PathKind.Directory ? MoveFollowLink : 0) with
+            {
+                WhenInvalid = Mismatch(kind, source, target),
+            },
             Step.Mount(null, target, null, options.Propagation ?? (MountOptions.Private | MountOptions.RecursiveFlag)),
         ];
     }
