@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Orchestrator.Tests.Bench.Services;
 
 /// <summary>A request that got no answer.</summary>
@@ -28,8 +30,9 @@ internal static class RequestLoop
                 using var response = await http.SendAsync(request);
                 answered++;
             }
-            catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
+            catch (Exception e) when (e is HttpRequestException or TaskCanceledException or SocketException)
             {
+                // HttpClient does not wrap the error of a connection that is reset right after the handshake.
                 lose(new(began, TimeProvider.System.GetUtcNow(), url, e.Message.ReplaceLineEndings(" ")));
             }
 
