@@ -72,7 +72,7 @@ public sealed partial class DockerIgnore
     [GeneratedRegex(@"\*\*(?=[^/*])", RegexOptions.CultureInvariant)]
     private static partial Regex Folders();
 
-    /// <summary>Every line end of Unicode. A CR in brackets is none: <c>Icon[CR]</c> names a file of macOS.</summary>
+    /// <summary>Matches Unicode line ends. A CR before <c>]</c> does not end a line: <c>Icon[CR]</c> names a macOS file.</summary>
     [GeneratedRegex(@"[\n\u0085\u2028\u2029]|\r(?!\])", RegexOptions.CultureInvariant)]
     private static partial Regex LineEnd();
 

@@ -32,7 +32,7 @@ internal static class ComposeReader
         return (merged, problems.InOrder([.. inputs.Files.Select(f => f.Name)]));
     }
 
-    /// <summary>Merges the files and interprets the result; null if there is none, or if the stack is beyond a limit.</summary>
+    /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>
     private static T? Load<T>(ComposeInputs inputs, ProblemList problems, Func<MappingNode, ReadingContext, T?> interpret)
         where T : class
     {

@@ -72,7 +72,7 @@ public sealed class InstanceRoots(string dataRoot, string execRoot)
     }
 
     /// <summary>Removes the marker of a cleared root, and the root if it is empty. A mount point or a symbolic link stays.</summary>
-    /// <returns>The files of others that stay in it; null if there are none.</returns>
+    /// <returns>The foreign files that stay in the root, or null if the root holds no foreign file.</returns>
     internal static string? Release(string root, RootLayout layout)
     {
         File.Delete(Path.Combine(root, layout.Marker));

@@ -64,7 +64,7 @@ public ref struct NetlinkReader(ReadOnlySpan<byte> data)
         return Encoding.UTF8.GetString(end < 0 ? value : value[..end]);
     }
 
-    /// <summary>The value of the first attribute of this type; empty if there is none.</summary>
+    /// <summary>Returns the value of the first attribute of this type, or an empty span if no attribute has the type.</summary>
     public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> attributes, ushort wanted)
     {
         var reader = new NetlinkReader(attributes);

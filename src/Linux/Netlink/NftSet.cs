@@ -37,7 +37,7 @@ public sealed record NftSet(bool HasIntervals, ImmutableArray<NftElement> Elemen
         }
     }
 
-    /// <summary>The element that the kernel finds for the key; null if there is none.</summary>
+    /// <summary>Returns the element that the kernel finds for the key, or null if no element matches.</summary>
     public NftElement? Lookup(ReadOnlySpan<byte> key)
     {
         NftElement? nearest = null;

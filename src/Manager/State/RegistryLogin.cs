@@ -19,7 +19,7 @@ public sealed record RegistryLogin(ServiceId ServiceId, string Id, RegistryAuth 
         ServiceId, Id,
         string.IsNullOrEmpty(Credentials.ServerAddress) ? Credentials.BoundTo(ImageOf(service.Spec.TaskTemplate)) : Credentials);
 
-    /// <summary>The newest login of the service for the registry of a spec's image; null if there is none.</summary>
+    /// <summary>Returns the service's newest login for the registry of the spec's image, or null if no login fits.</summary>
     internal RegistryLogin? For(Service service, TaskSpec spec) =>
         Current(service) is var current && current.Credentials.IsFor(ImageOf(spec)) ? current : PreviousFor(spec);
 

@@ -20,7 +20,7 @@ public static class AppArmorModes
         _ => null,
     };
 
-    /// <summary>Returns the problem with a profile's name; null if there is none.</summary>
+    /// <summary>Returns why the profile name is invalid, or null if the name is valid.</summary>
     public static string? CheckName(string profile) => profile.Length is 0 or > MaxNameLength || profile.Any(char.IsControl)
         ? $"the name of an AppArmor profile needs 1 to {MaxNameLength} printable characters"
         : null;

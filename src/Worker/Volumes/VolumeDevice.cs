@@ -33,9 +33,9 @@ internal static class VolumeDevice
     }
 
     /// <summary>
-    /// Fills an empty device with all that <paramref name="fill"/> creates. The copy is made in a folder of its own and then moved, so a
-    /// failure deletes nothing that other hosts or programs have written to the device meanwhile. A device that the user has given to
-    /// somebody keeps its owner and mode: it is often a directory of the host that others use too.
+    /// Fills an empty device with all that <paramref name="fill"/> creates. The copy goes to a temporary folder and is then moved.
+    /// So a failed copy deletes no file that another host or program wrote meanwhile. If the user has set the device's owner, the
+    /// device keeps its owner and mode: it is often a host directory that other programs use too.
     /// </summary>
     internal static void Fill(string data, Func<string, bool> fill)
     {

@@ -9,7 +9,7 @@ internal static class FileText
     /// <summary>No stack file or env file is that long. A longer file was probably named by mistake.</summary>
     internal const int MostBytes = 4 * 1024 * 1024;
 
-    /// <summary>Reads the stream, but no more of it than <see cref="Read"/> needs to refuse it.</summary>
+    /// <summary>Reads at most one byte past the size limit, so that <see cref="Read"/> can refuse a larger file.</summary>
     internal static byte[] Bytes(Stream stream) => InputFile.ReadUpTo(stream, MostBytes + 1);
 
     /// <summary>The text, or null after adding the reason to the problems.</summary>

@@ -42,7 +42,7 @@ internal sealed class ShellPattern(char?[][] segments)
         }
     }
 
-    /// <summary>The end of the shortest or longest match that begins at this place; null if there is none.</summary>
+    /// <summary>Returns where the shortest or longest match from <paramref name="start"/> ends, or null if nothing matches.</summary>
     private int? End(string value, int start, bool longest)
     {
         int? at = Fits(value, segments[0], start) ? start + segments[0].Length : null;

@@ -19,7 +19,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     /// <summary>The peers whose routing rules may exist.</summary>
     private ImmutableHashSet<IPAddress> formerPeers = [];
 
-    /// <summary>What the packet rules were written from; null: there are none, unless <see cref="areRulesKnown"/> is false.</summary>
+    /// <summary>The source of the packet rules. Null means that no rules exist, if <see cref="areRulesKnown"/> is true.</summary>
     private TunnelGuard? guard;
     private bool areRulesKnown;
     private string? failure;

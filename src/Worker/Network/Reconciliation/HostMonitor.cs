@@ -26,7 +26,7 @@ internal sealed class HostMonitor(LinkNames names, NetlinkSocket route, NetlinkS
     private readonly NetlinkMonitor links = NetlinkMonitor.OpenRoute(route);
     private readonly NetlinkMonitor rules = NetlinkMonitor.OpenNftables(netfilter);
 
-    /// <summary>The interface index of the mesh device, all of whose neighbours are static; 0: there is none.</summary>
+    /// <summary>The mesh device's interface index, or 0 without a mesh device. All its neighbours are static.</summary>
     internal int MeshIndex { get; set; }
 
     /// <summary>Tasks that complete when <see cref="Drain"/> has something to read. They may be awaited on any thread.</summary>
