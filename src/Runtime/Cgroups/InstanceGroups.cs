@@ -50,8 +50,8 @@ public sealed class InstanceGroups(CgroupLayout layout, string root, TimeProvide
             var refusals = Directories.Select(CgroupParents.RemoveTree).OfType<LinuxException>().ToList();
             if (refusals.Count == 0)
             {
-                foreach (var mount in Mounts(layout))
-                    CgroupParents.RemoveEmpty(Path.GetDirectoryName(mount + root)!);
+                foreach (var place in places)
+                    CgroupParents.RemoveEmpty(Path.GetDirectoryName(place)!);
                 return [];
             }
 
