@@ -12,6 +12,7 @@
 // which asks again after every change. What all pages share is in parts/: table, tile, dialog, message, command.
 import { drawFrame } from './parts/frame.js';
 import { changed, follow, onChange } from './lib/live.js';
+import { go } from './lib/navigation.js';
 import { followTroubles } from './lib/problems.js';
 import { loadSession } from './lib/session.js';
 import { h } from './lib/view.js';
@@ -80,12 +81,6 @@ function find(path) {
             return [load, Object.fromEntries(wanted.flatMap((part, i) => part.startsWith(':') ? [[part.slice(1), decodeURIComponent(given[i])]] : []))];
     }
     return [() => import('./pages/missing.js'), {}];
-}
-
-/** Opens another page without loading the document anew. */
-export function go(address) {
-    history.pushState(null, '', address);
-    enter();
 }
 
 addEventListener('popstate', enter);

@@ -41,6 +41,24 @@ public sealed partial class PageFileTests
         Assert.DoesNotContain(commands, Unquoted().IsMatch);
     }
 
+    [Fact]
+    public void No_modules_import_each_other_in_a_cycle()
+    {
+        var imports = Files.Where(file => file.EndsWith(".js", StringComparison.Ordinal)).ToDictionary(
+            file => file,
+            file => Import().Matches(File.ReadAllText(file))
+                .Select(found => Path.GetFullPath(found.Groups["path"].Value, Path.GetDirectoryName(file)!)).ToList());
+        Assert.Contains($"{Folder}/pages/service.js", imports[$"{Folder}/main.js"]);
+
+        // A topological sort leaves the modules of a cycle, and those that import them.
+        while (imports.Keys.FirstOrDefault(file => !imports[file].Exists(imports.ContainsKey)) is { } leaf)
+            imports.Remove(leaf);
+        Assert.Empty(imports.Keys);
+    }
+
+    [GeneratedRegex(@"\b(from |import\(?) ?'(?<path>\.[^']+)'", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Import();
+
     [GeneratedRegex("`orch [^`]*`", RegexOptions.CultureInvariant)]
     private static partial Regex Command();
 

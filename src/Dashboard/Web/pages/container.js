@@ -1,11 +1,11 @@
 // A container that somebody started, not a service.
 import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
+import { go } from '../lib/navigation.js';
 import { session } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
 import { time } from '../lib/words.js';
-import { go } from '../main.js';
 import { inside } from '../parts/container.js';
 import { act, ask } from '../parts/dialog.js';
 

@@ -1,12 +1,12 @@
 // A service: what runs, how an update goes on, where traffic goes, what it writes, and how it is set up.
 import { get, post, remove } from '../lib/api.js';
 import { live } from '../lib/live.js';
+import { go } from '../lib/navigation.js';
 import { session } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { hasEnded, hasFailed, isRunning, nodeName, slotsOf, taskName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count, image, size, span, time } from '../lib/words.js';
-import { go } from '../main.js';
 import { act, ask } from '../parts/dialog.js';
 import { facts } from '../parts/facts.js';
 import { log } from '../parts/log.js';

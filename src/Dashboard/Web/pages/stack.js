@@ -2,6 +2,7 @@
 import { open as send, remove } from '../lib/api.js';
 import { changes } from '../lib/changes.js';
 import { live } from '../lib/live.js';
+import { go } from '../lib/navigation.js';
 import { problems } from '../lib/problems.js';
 import { session } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
@@ -9,7 +10,6 @@ import { runningOf, shortName, stacks } from '../lib/stacks.js';
 import { slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
-import { go } from '../main.js';
 import { command } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { editor, goTo } from '../parts/editor.js';

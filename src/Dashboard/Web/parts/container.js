@@ -1,7 +1,7 @@
 // What the pages of a task and of a container share: usage, log, terminal and files.
+import { go } from '../lib/navigation.js';
 import { session } from '../lib/session.js';
 import { h } from '../lib/view.js';
-import { go } from '../main.js';
 import { files } from './files.js';
 import { log } from './log.js';
 import { terminal } from './terminal.js';

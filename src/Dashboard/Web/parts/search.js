@@ -1,7 +1,7 @@
 // The search: opened by "/" on every page.
+import { go } from '../lib/navigation.js';
 import { readOthers, search } from '../lib/search.js';
 import { draw, h } from '../lib/view.js';
-import { go } from '../main.js';
 
 addEventListener('keydown', event => {
     const isTyping = event.target.closest?.('input, textarea, select, [contenteditable], .terminal');
