@@ -1,20 +1,16 @@
-using System.Globalization;
-
 namespace Orchestrator.Tests.Simulation.Control;
 
 public sealed class ControlPlaneTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary><c>SIM_TIMES</c> makes them more, <c>SIM_FROM</c> has them begin at another seed.</summary>
-    public static TheoryData<ulong> Batches =>
-        [.. Enumerable.Range(0, (int)(10 * Number("SIM_TIMES", 1))).Select(b => (ulong)Number("SIM_FROM", 0) + ((ulong)b * 20))];
+    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(200).Chunk(20)];
 
     [Theory]
     [MemberData(nameof(Batches))]
-    public void Whatever_happens_the_cluster_becomes_what_was_asked_for(ulong first)
+    public void Whatever_happens_the_cluster_becomes_what_was_asked_for(ulong[] seeds)
     {
-        for (var seed = first; seed < first + 20; seed++)
+        foreach (var seed in seeds)
             Live(seed);
     }
 
@@ -22,9 +18,6 @@ public sealed class ControlPlaneTests
     [InlineData(7)]
     [InlineData(4711)]
     public void The_same_seed_gives_the_same_state(ulong seed) => Assert.Equal(Live(seed), Live(seed));
-
-    private static double Number(string name, double usual) =>
-        Environment.GetEnvironmentVariable(name) is { } text ? double.Parse(text, CultureInfo.InvariantCulture) : usual;
 
     private static string Live(ulong seed)
     {
@@ -41,7 +34,7 @@ public sealed class ControlPlaneTests
         }
         catch (Exception failure)
         {
-            throw new InvalidOperationException($"seed {seed}: {failure.Message}", failure);
+            throw new InvalidOperationException($"SIM_SEED={seed}: {failure.Message}", failure);
         }
     }
 }

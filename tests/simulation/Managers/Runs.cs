@@ -1,17 +1,13 @@
-using System.Globalization;
 using Xunit.Sdk;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>
-/// <c>SIM_TIMES=100</c> runs a hundred times as many seeds, <c>SIM_FROM=5000</c> begins at another one; <c>SIM_SCRIPT</c> set to what a
-/// failure printed replays that run alone; <c>SIM_TRACE</c> names a file that tells everything that happened.
+/// Runs scripts of the simulated cluster. <c>SIM_SCRIPT</c> replays the script that a failure printed, and <c>SIM_TRACE</c> names a file
+/// for a trace of every event.
 /// </summary>
 internal static class Runs
 {
-    private static readonly double Times = double.Parse(
-        Environment.GetEnvironmentVariable("SIM_TIMES") ?? "1", CultureInfo.InvariantCulture);
-    private static readonly ulong From = ulong.Parse(Environment.GetEnvironmentVariable("SIM_FROM") ?? "1", CultureInfo.InvariantCulture);
     private static readonly string? Replay = Environment.GetEnvironmentVariable("SIM_SCRIPT");
 
     internal static string Many(int seeds, bool workers, Action<SimulatedSwarm> also)
@@ -19,7 +15,7 @@ internal static class Runs
         var (terms, commits, answers, reads, faults) = (0, 0ul, 0, 0, 0);
         var scripts = Replay is not null
             ? [Script.Parse(Replay)]
-            : Enumerable.Range(0, (int)(seeds * Times)).Select(s => Script.Of(From + (ulong)s, workers));
+            : Seeds.Take(seeds).Select(seed => Script.Of(seed, workers));
         foreach (var script in scripts)
         {
             var oracle = One(script, also);
@@ -32,7 +28,9 @@ internal static class Runs
         }
 
         // A simulation in which nothing happens proves nothing.
-        Assert.True(Replay is not null || Times < 1 || (terms > seeds && answers > seeds * 10 && reads > seeds * 10 && faults > seeds),
+        Assert.True(
+            Replay is not null || !Seeds.AreEnoughForTotals
+                || (terms > seeds && answers > seeds * 10 && reads > seeds * 10 && faults > seeds),
             $"{terms} terms, {commits} entries, {answers} answers, {faults} faults");
         return $"{terms} terms, {commits} entries, {answers} answered writes, {reads} reads, {faults} entries that threw";
     }

@@ -1,16 +1,8 @@
-using System.Globalization;
-
 namespace Orchestrator.Tests.Simulation.Raft;
 
 public sealed class ClusterTests
 {
     private const int ScriptLines = 80;
-
-    /// <summary>Set it to one seed to replay that run alone.</summary>
-    private static readonly string? OneSeed = Environment.GetEnvironmentVariable("RAFT_SEED");
-
-    /// <summary>Set it to a number to run so many times as many seeds.</summary>
-    private static readonly int Times = int.Parse(Environment.GetEnvironmentVariable("RAFT_TIMES") ?? "1", CultureInfo.InvariantCulture);
 
     [Theory]
     [InlineData(1, 2, 100)]
@@ -27,7 +19,7 @@ public sealed class ClusterTests
         }
 
         Assert.True(
-            OneSeed is not null || (changes > seeds / 2 && commits > seeds * 5 && reads > seeds * 5),
+            !Seeds.AreEnoughForTotals || (changes > seeds / 2 && commits > seeds * 5 && reads > seeds * 5),
             $"{changes} changes, {commits} commits, {reads} reads");
     }
 
@@ -49,7 +41,7 @@ public sealed class ClusterTests
 
         // A simulation in which nothing happens proves nothing.
         Assert.True(
-            OneSeed is not null || (elections > seeds && commits > seeds * 5 && reads > seeds * 5),
+            !Seeds.AreEnoughForTotals || (elections > seeds && commits > seeds * 5 && reads > seeds * 5),
             $"{elections} elections, {commits} commits, {reads} reads");
     }
 
@@ -63,8 +55,7 @@ public sealed class ClusterTests
     }
 
     private static IEnumerable<SimulatedCluster> Runs(int voters, int spares, int seeds) =>
-        (OneSeed is null ? Enumerable.Range(1, seeds * Times).Select(s => (ulong)s) : [ulong.Parse(OneSeed, null)])
-            .Select(seed => Run(seed, voters, spares));
+        Seeds.Take(seeds).Select(seed => Run(seed, voters, spares));
 
     private static SimulatedCluster Run(ulong seed, int voters, int spares)
     {
@@ -78,7 +69,7 @@ public sealed class ClusterTests
             List<string> script = [];
             var again = Record.Exception(() => Live(seed, voters, spares, script));
             throw new InvalidOperationException(
-                $"RAFT_SEED={seed}, {voters} voters, {spares} spares: {failure.Message}\n"
+                $"SIM_SEED={seed}, {voters} voters, {spares} spares: {failure.Message}\n"
                 + (again?.Message == failure.Message ? "" : $"and when it ran again: {again?.Message ?? "nothing"}\n")
                 + $"The last of {script.Count} steps:\n{string.Join('\n', script.TakeLast(ScriptLines))}",
                 failure);

@@ -1,0 +1,23 @@
+using System.Globalization;
+
+namespace Orchestrator.Tests.Simulation;
+
+/// <summary>
+/// The seeds of every simulation. <c>SIM_TIMES</c> multiplies their number, <c>SIM_FROM</c> is the first seed, and <c>SIM_SEED</c> replays
+/// one seed.
+/// </summary>
+internal static class Seeds
+{
+    private static readonly double Times = double.Parse(Variable("SIM_TIMES") ?? "1", CultureInfo.InvariantCulture);
+    private static readonly ulong First = ulong.Parse(Variable("SIM_SEED") ?? Variable("SIM_FROM") ?? "1", CultureInfo.InvariantCulture);
+    private static readonly bool IsReplay = Variable("SIM_SEED") is not null;
+
+    /// <summary>True if so many seeds run that a test can expect elections, commits and faults among them.</summary>
+    internal static bool AreEnoughForTotals => !IsReplay && Times >= 1;
+
+    /// <param name="count">The number of seeds in a normal run.</param>
+    internal static IEnumerable<ulong> Take(int count) =>
+        Enumerable.Range(0, IsReplay ? 1 : (int)Math.Ceiling(count * Times)).Select(offset => First + (ulong)offset);
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? text : null;
+}
