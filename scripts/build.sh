@@ -4,13 +4,23 @@
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the same in one file for arm64 hosts, on any machine
 
-# The compiler runs too briefly to gain from profiling itself, which costs it a third of its time.
-export DOTNET_TieredPGO=0
+# Settings of .NET for the compilers. They run too briefly to gain from profiling themselves, which costs a third of their time, and they
+# allocate so much that few large garbage collections on one thread are the cheapest.
+# The native compiler keeps a table for each of its threads whose lookups get slower with every method, so it gets 16 (0x10) at once.
+compile() {
+    DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 \
+        DOTNET_ThreadPool_ForceMinWorkerThreads=10 dotnet "$@" -c Release -p:UseArtifactsOutput=true -v quiet -nologo -p:NuGetAudit=false
+}
 
-# A digest of the names, sizes and times of all files from which the binary is built. It also changes when a file is deleted.
+# digest PATH… [FIND-EXPRESSION] hashes the names and contents of the files below the paths, and the settings of every build.
+digest() {
+    (cd "$root" && find Directory.*.props Directory.Build.targets scripts/build.sh "$@" \( -name bin -o -name obj \) -prune -o -type f -print0 |
+        LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+}
+
+# The digest of all files from which the binary is built.
 fingerprint() {
-    (cd "$root" && find src packaging examples/stacks/hello.yml examples/images/hello Directory.Build.props Directory.Packages.props BannedSymbols.txt .editorconfig \
-        \( -name bin -o -name obj -o -path src/Journal \) -prune -o -type f -printf '%p %s %T@\n' | LC_ALL=C sort | sha256sum)
+    digest src packaging examples/stacks/hello.yml examples/images/hello -path src/Journal -prune -o
 }
 
 is_built() { [ "$(cat "$root/build/$1/stamp" 2>/dev/null)" = "$(fingerprint)" ]; }
@@ -51,8 +61,7 @@ publish() {
     # compile everything again.
     [ -n "${ORCH_ANALYZED-}" ] || options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
     # Each kind has its own folder for the compiler's files, so that both can be built at the same time.
-    if ! dotnet publish "$root/src/Cli/Cli.csproj" -c Release -o "$out" -p:UseArtifactsOutput=true -p:ArtifactsPath="$root/build/$1.parts" -v quiet -nologo \
-        -p:NuGetAudit=false "${options[@]}" >"$log" 2>&1 </dev/null; then
+    if ! compile publish "$root/src/Cli/Cli.csproj" -o "$out" -p:ArtifactsPath="$root/build/$1.parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
         cat "$log" >&2
         say "the build failed; its output is above and in $log"
         exit 1
