@@ -141,7 +141,7 @@ guest_share() {
 
 # With these settings .NET compiles less, and writes its code in a way that an emulator follows quickly.
 # shellcheck disable=SC2034  # for the callers
-dotnet_environment=(env "DOTNET_ROOT=$dotnet_root" DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0
+dotnet_environment=(env ORCH_TEST_TIMEOUT=600 "DOTNET_ROOT=$dotnet_root" DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0
     DOTNET_TC_CallCountThreshold=10000 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1)
 
 guests_remove() {

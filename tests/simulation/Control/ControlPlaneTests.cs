@@ -1,5 +1,6 @@
 namespace Orchestrator.Tests.Simulation.Control;
 
+[Trait("Seeded", "true")]
 public sealed class ControlPlaneTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);

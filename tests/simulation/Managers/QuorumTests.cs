@@ -1,6 +1,7 @@
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>Managers and their clients alone; see <see cref="Runs"/> for how to run more, or one.</summary>
+[Trait("Seeded", "true")]
 public sealed class QuorumTests(ITestOutputHelper output)
 {
     [Fact]

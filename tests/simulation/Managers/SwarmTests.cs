@@ -1,6 +1,7 @@
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>Managers with workers, services and clients; see <see cref="Runs"/> for how to run more, or one.</summary>
+[Trait("Seeded", "true")]
 public sealed class SwarmTests(ITestOutputHelper output)
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace Orchestrator.Tests.Simulation.Raft;
 
+[Trait("Seeded", "true")]
 public sealed class ClusterTests
 {
     private const int ScriptLines = 80;
