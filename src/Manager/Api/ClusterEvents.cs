@@ -65,7 +65,7 @@ public static class ClusterEvents
     {
         var attributes = new Dictionary<string, string>(StringComparer.Ordinal);
         if (before.UpdateStatus?.State != after.UpdateStatus?.State && after.UpdateStatus?.State is { } state)
-            attributes["updatestate.new"] = state;
+            attributes["updatestate.new"] = state.ToWireName();
         var (old, now) = (before.Spec.Mode.Replicated, after.Spec.Mode.Replicated);
         if (old is not null && now is not null && (old.Replicas ?? 1) != (now.Replicas ?? 1))
         {

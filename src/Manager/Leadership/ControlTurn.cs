@@ -49,7 +49,9 @@ internal static class ControlTurn
     private static Decision Place(ClusterState state, DateTimeOffset now, IdSource ids)
     {
         var placed = SchedulePlan.Plan(state, now);
-        return placed.Commands.Count > 0 ? placed : RoomPlan.Plan(state, now, ids) with { WakeAt = placed.WakeAt };
+        return placed.Commands.Count > 0
+            ? placed
+            : RoomPlan.Plan(state, now, ids, services => UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
     }
 
     /// <param name="fence">Handles exceptions of rooms and of their commands. Without it the caller gets them.</param>

@@ -11,12 +11,15 @@ namespace Orchestrator.Manager.Scheduling;
 /// </summary>
 internal static class RoomPlan
 {
-    internal static Decision Plan(ClusterState state, DateTimeOffset now, IdSource ids)
+    /// <param name="findStalled">
+    /// Returns those of the services whose update cannot go on until a new task gets a node. It is called only if a task waits.
+    /// </param>
+    internal static Decision Plan(
+        ClusterState state, DateTimeOffset now, IdSource ids, Func<IEnumerable<Service>, IReadOnlySet<ServiceId>> findStalled)
     {
         var waiting = state.Tasks.Values.Where(
             t => t is { Status: { State: TaskState.Pending, Err: not null }, DesiredState: <= TaskState.Running, Relief: null }
-            && state.Services.GetValueOrDefault(
-                t.ServiceId) is { PendingDelete: false, UpdateStatus.State: "updating" or "rollback_started" })
+            && state.Services.GetValueOrDefault(t.ServiceId) is { PendingDelete: false, UpdateStatus.IsInProgress: true })
             .ToList();
         if (waiting.Count == 0)
             return Decision.Nothing;
@@ -29,6 +32,7 @@ internal static class RoomPlan
         var candidates = Candidate.Of(staying);
         var tasks = staying.Tasks.Values.ToLookup(t => t.ServiceId);
         var affinity = new VolumeAffinity(state, now);
+        var stalled = findStalled(waiting.Select(t => t.ServiceId).Distinct().Select(id => state.Services[id]));
         var change = new List<DesiredChange>();
         var create = new List<NewTask>();
         var explain = new Dictionary<ServiceId, SetUpdateStatus>();
@@ -37,7 +41,7 @@ internal static class RoomPlan
             var service = state.Services[task.ServiceId];
             var allowed = SchedulePlan.Allowed(candidates, task, affinity.Find(task)).ToList();
             if (allowed.Exists(c => SchedulePlan.Passes(task, c))
-                || Leaving(service, tasks[service.Id], task).FirstOrDefault(old => MakesRoom(allowed, old, task)) is not { } old)
+                || Leaving(tasks[service.Id], task, stalled).FirstOrDefault(old => MakesRoom(allowed, old, task)) is not { } old)
                 continue;
             change.Add(new(old.Id, TaskState.Shutdown));
             create.Add(new(ids.NextTask(), service.Id, service.SpecVersion.Index, old.Slot,
@@ -54,11 +58,10 @@ internal static class RoomPlan
     }
 
     /// <summary>The old tasks that may make way: that of the same slot, and all if the update cannot go on otherwise.</summary>
-    private static IEnumerable<ServiceTask> Leaving(Service service, IEnumerable<ServiceTask> tasks, ServiceTask task) => tasks
+    private static IEnumerable<ServiceTask> Leaving(IEnumerable<ServiceTask> tasks, ServiceTask task, IReadOnlySet<ServiceId> stalled) => tasks
         .Where(old => old.Status.State is >= TaskState.Assigned and <= TaskState.Running && (PlaceOf(old) == PlaceOf(task)
             ? old.CreatedAt < task.CreatedAt
-            : !ReferenceEquals(old.Spec, task.Spec)
-                && service.UpdateStatus?.Waiting?.StartsWith(UpdateStatus.NoNode, StringComparison.Ordinal) == true))
+            : !ReferenceEquals(old.Spec, task.Spec) && stalled.Contains(task.ServiceId)))
         .OrderByDescending(old => PlaceOf(old) == PlaceOf(task)).ThenBy(old => old.Slot).ThenBy(old => old.Id);
 
     private static bool MakesRoom(List<Candidate> allowed, ServiceTask old, ServiceTask task)
@@ -74,7 +77,7 @@ internal static class RoomPlan
     private static SetUpdateStatus Explain(Service service, string? reason, DateTimeOffset now)
     {
         var status = service.UpdateStatus!;
-        var progress = status.State == "updating" ? "update in progress" : "rollback in progress";
+        var progress = status.State == UpdateState.Updating ? "update in progress" : "rollback in progress";
         var message = $"{progress}: an old task stops before the new one starts, because there is no room for both: {reason}";
         return new(service.Id, service.SpecVersion.Index, status with { Message = message }) { At = now };
     }

@@ -55,20 +55,19 @@ public sealed record VirtualIp
 
 public sealed record UpdateStatus
 {
-    public string? State { get; init; }
+    public UpdateState? State { get; init; }
     public DateTimeOffset? StartedAt { get; init; }
     public DateTimeOffset? CompletedAt { get; init; }
     public string? Message { get; init; }
 
-    /// <summary>How <see cref="Waiting"/> begins if a new task finds no node.</summary>
-    public const string NoNode = "waits for a node for ";
+    /// <summary>The update or its rollback is in progress.</summary>
+    [JsonIgnore] public bool IsInProgress => State is UpdateState.Updating or UpdateState.RollbackStarted;
 
-    /// <summary>
-    /// What the update waits for before it goes on, as in <c>waits for db</c>; null: nothing. Swarm has no field for this, so it is read
-    /// from the message.
-    /// </summary>
-    [JsonIgnore] public string? Waiting =>
-        Message?.StartsWith("update waits for ", StringComparison.Ordinal) == true ? Message["update ".Length..] : null;
+    /// <summary>The update or its rollback has stopped after a failure.</summary>
+    [JsonIgnore] public bool IsPaused => State is UpdateState.Paused or UpdateState.RollbackPaused;
+
+    /// <summary>The update or its rollback has reached its end.</summary>
+    [JsonIgnore] public bool IsCompleted => State is UpdateState.Completed or UpdateState.RollbackCompleted;
 }
 
 /// <summary>Which run of a job this is.</summary>

@@ -36,7 +36,7 @@ internal static class Convergence
                         .Select(t => $"{t.Slot}/{t.NodeId}/{t.Status.State}/{t.DesiredState}/{t.Status.Err}"));
             if (live.Any(t => !ReferenceEquals(t.Spec, service.Spec.TaskTemplate)))
                 return $"service {service.Spec.Name} still has tasks of an old spec ({service.UpdateStatus?.State})";
-            if (service.UpdateStatus?.State == "updating")
+            if (service.UpdateStatus?.State == UpdateState.Updating)
                 return $"the update of service {service.Spec.Name} does not end";
         }
 

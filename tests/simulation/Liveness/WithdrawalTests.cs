@@ -26,7 +26,7 @@ public sealed class WithdrawalTests
         }
 
         Update(lab, web, s => s with { TaskTemplate = s.TaskTemplate with { ForceUpdate = 1 } });
-        lab.Until(s => s.Services[web].UpdateStatus?.State == "completed", TimeSpan.FromMinutes(2), "all were replaced");
+        lab.Until(s => s.Services[web].UpdateStatus?.State == UpdateState.Completed, TimeSpan.FromMinutes(2), "all were replaced");
         Assert.Equal(10, stopped.Count);
         Update(lab, web, s => s with { Mode = new() { Replicated = new() { Replicas = 1 } } });
         lab.Until(_ => stopped.Count == 19, Soon, "all but one are stopped");

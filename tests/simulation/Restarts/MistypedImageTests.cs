@@ -51,7 +51,7 @@ public sealed class MistypedImageTests
 
         Update(lab, id, "wbe:2");
         lab.RunFor(TimeSpan.FromHours(1));
-        Assert.Equal("paused", lab.State.Services[id].UpdateStatus!.State);
+        Assert.Equal(UpdateState.Paused, lab.State.Services[id].UpdateStatus!.State);
         Update(lab, id, "web:2");
         lab.Until(
             s => s.Tasks.Values.Count(
@@ -70,7 +70,7 @@ public sealed class MistypedImageTests
         lab.Until(s => s.Tasks.Values.Count(t => t.ServiceId == id && t.Status.State == TaskState.Running) == 3, TimeSpan.FromSeconds(10),
             "it runs");
         Update(lab, id, Mistyped);
-        lab.Until(s => s.Services[id].UpdateStatus?.State == "paused", TimeSpan.FromSeconds(3), "the update is paused");
+        lab.Until(s => s.Services[id].UpdateStatus?.State == UpdateState.Paused, TimeSpan.FromSeconds(3), "the update is paused");
     }
 
     [Fact]

@@ -37,10 +37,10 @@ internal sealed class ServiceText
             Line(string.Create(CultureInfo.InvariantCulture, $"JobStatus:\n Last Execution:\t{run.LastExecution:yyyy-MM-dd HH:mm:ss} UTC"));
         if (spec.Mode.Replicated is { } replicated)
             Line($" Replicas:\t{replicated.Replicas ?? 1}");
-        if (service.UpdateStatus is { State.Length: > 0 } status)
+        if (service.UpdateStatus is { State: { } state } status)
         {
             Line("UpdateStatus:");
-            Line($" State:\t\t{status.State}");
+            Line($" State:\t\t{state.ToWireName()}");
             if (status.StartedAt is { } started)
                 Line($" Started:\t{Humanized.Ago(started, now)}");
             if (status.CompletedAt is { } completed)

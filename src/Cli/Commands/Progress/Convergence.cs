@@ -46,9 +46,10 @@ internal static class Convergence
         var (before, blockedFor, grace) = wait;
         var name = service.Spec.Name;
         var update = service.UpdateStatus;
-        if (update is { State: "paused" or "rollback_paused" })
-            return new(name, Outcome.Failed, update.Message ?? update.State, $"{name}: {update.Message ?? "the update failed"}", false);
-        if (update is { State: "rollback_completed" } && !wait.IsRollback)
+        if (update is { IsPaused: true, State: { } paused })
+            return new(name, Outcome.Failed, update.Message ?? paused.ToWireName(),
+                $"{name}: {update.Message ?? "the update failed"}", false);
+        if (update is { State: UpdateState.RollbackCompleted } && !wait.IsRollback)
             return new(name, Outcome.Failed, "update failed, rolled back", $"{name}: the update failed and was rolled back", false);
 
         var want = Want(service, tasks);
@@ -69,7 +70,7 @@ internal static class Convergence
             else if (live.Count == 0 && slot.Any(t => t.Status.State == TaskState.Complete)
                 && (job || policy.Condition != RestartCondition.Any))
                 finished++;
-            else if (update?.State is not ("updating" or "rollback_started") && Failure(slot, live, before, policy) is { } failure)
+            else if (update is not { IsInProgress: true } && Failure(slot, live, before, policy) is { } failure)
                 return new(name, Outcome.Failed, $"{running}/{want} running, failed: {failure}", $"{name}.{slot.Key}: {failure}", false);
             blocked ??= live.Find(t => t.Status.State == TaskState.Pending && !string.IsNullOrEmpty(t.Status.Err));
             waiting ??= live.Where(t => t.Status.State != TaskState.Running).Select(State).FirstOrDefault()
@@ -80,17 +81,18 @@ internal static class Convergence
             ? $"{finished}/{want} completed, {running} running"
             : finished > 0 ? $"{running}/{want} running, {finished} finished" : $"{running}/{want} running";
         // While old tasks still serve, the new ones that run are a progress, not all that runs.
-        if (update is { State: "updating" } && !job && running + finished < want)
+        if (update is { State: UpdateState.Updating } && !job && running + finished < want)
             count = $"{running}/{want} updated";
-        if (update is { State: "rollback_started" } && !wait.IsRollback)
+        if (update is { State: UpdateState.RollbackStarted } && !wait.IsRollback)
             return new(name, Outcome.Waiting, $"rolling back, {count}: {update.Message}", null, false);
-        if (!job && running + finished >= want && update is { State: "updating" or "rollback_started" })
+        if (!job && running + finished >= want && update is { IsInProgress: true })
             return new(name, Outcome.Waiting, $"{count}, verifying that they keep running", null, false);
         if ((job ? finished : running + finished) >= want)
             return new(name, Outcome.Running, count, null, false);
-        if (update is { State: "updating", Waiting: { } held })
+        var held = UpdateWaitMessage.Parse(update?.Message);
+        if (update is { State: UpdateState.Updating } && held is not null)
             waiting = held;
-        if (blocked is not null && blockedFor > grace && update is not { State: "updating" or "rollback_started", Waiting: null })
+        if (blocked is not null && blockedFor > grace && (update is not { IsInProgress: true } || held is not null))
             return new(name, Outcome.Failed, $"{count}, no suitable node: {blocked.Status.Err}",
                 $"{name}.{TaskPlace.Of(blocked)}: {blocked.Status.Err}", true);
         return new(name, Outcome.Waiting, waiting is null ? count : $"{count}, {waiting}", null, blocked is not null);

@@ -125,6 +125,6 @@ internal sealed class ServiceWait(Invocation call)
     }
 
     /// <summary>Removes the status of an update that had ended before the wait began.</summary>
-    private Service Fresh(Service service) => service.UpdateStatus is { State: "completed" or "rollback_completed" } update
+    private Service Fresh(Service service) => service.UpdateStatus is { IsCompleted: true } update
         && updates.TryGetValue(service.Id, out var before) && before == update.StartedAt ? service with { UpdateStatus = null } : service;
 }

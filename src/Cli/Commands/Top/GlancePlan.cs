@@ -108,7 +108,7 @@ internal static class GlancePlan
                 ShownText.Clean(Texts.Image(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc: false)),
             ])
         {
-            Mood = isFailing ? Mood.Bad : isFull && service.UpdateStatus?.State != "updating" ? Mood.Good : Mood.Busy,
+            Mood = isFailing ? Mood.Bad : isFull && service.UpdateStatus?.State != UpdateState.Updating ? Mood.Good : Mood.Busy,
             Search = string.Join('\n', tasks.Select(t => sight.NodeName(t.NodeId)).Distinct(StringComparer.Ordinal)),
             Tasks = tasks.Count,
             Changed = service.UpdatedAt,
@@ -117,10 +117,10 @@ internal static class GlancePlan
 
     private static string Update(Service service, List<ServiceTask> running) => service.UpdateStatus?.State switch
     {
-        "updating" => $"{running.Count(t => t.SpecVersion == service.SpecVersion)}/{service.ServiceStatus?.DesiredTasks} updated",
-        "paused" or "rollback_paused" => "paused",
-        "rollback_started" => "rolling back",
-        "rollback_completed" => "rolled back",
+        UpdateState.Updating => $"{running.Count(t => t.SpecVersion == service.SpecVersion)}/{service.ServiceStatus?.DesiredTasks} updated",
+        UpdateState.Paused or UpdateState.RollbackPaused => "paused",
+        UpdateState.RollbackStarted => "rolling back",
+        UpdateState.RollbackCompleted => "rolled back",
         _ => "",
     };
 

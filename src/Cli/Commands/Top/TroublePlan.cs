@@ -115,10 +115,10 @@ internal static class TroublePlan
 
     private static string? OfUpdate(UpdateStatus? update, DateTimeOffset now) => update?.State switch
     {
-        "paused" => $"the update is paused: {update.Message}",
-        "rollback_paused" => $"the rollback is paused: {update.Message}",
-        "rollback_started" => $"the update is being rolled back: {update.Message}",
-        "rollback_completed" when now - update.CompletedAt < News => "the update was rolled back",
+        UpdateState.Paused => $"the update is paused: {update.Message}",
+        UpdateState.RollbackPaused => $"the rollback is paused: {update.Message}",
+        UpdateState.RollbackStarted => $"the update is being rolled back: {update.Message}",
+        UpdateState.RollbackCompleted when now - update.CompletedAt < News => "the update was rolled back",
         _ => null,
     };
 

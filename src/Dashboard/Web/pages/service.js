@@ -79,7 +79,7 @@ function progress(service, slots) {
     const update = service.UpdateStatus;
     if (!isUpdating(service))
         return null;
-    const isOver = update.State.endsWith('paused');
+    const isOver = ['paused', 'rollback_paused'].includes(update.State);
     const ready = slots.filter(slot => isNew(service, slot) && isRunning(slot.task)).length;
     return h('section.sheet.update', { class: isOver ? 'stopped' : '', 'aria-live': 'polite' },
         h('h2', update.State === 'updating' ? 'An update is under way' : update.State === 'rollback_started' ? 'The service returns to the version before' : 'The update has stopped'),

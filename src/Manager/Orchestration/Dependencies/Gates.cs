@@ -41,7 +41,7 @@ internal sealed class Gates(ClusterState state)
 
     /// <summary>The service's tasks have to be newer than this, because a service that it restarts with was updated then.</summary>
     internal DateTimeOffset? RestartsSince(Service service) => (service.Spec.Orch?.DependsOn ?? []).Where(d => d.Restart)
-        .Select(d => Find(d.Service)?.UpdateStatus is { State: "completed" or "rollback_completed", CompletedAt: { } at }
+        .Select(d => Find(d.Service)?.UpdateStatus is { IsCompleted: true, CompletedAt: { } at }
             ? at
             : (DateTimeOffset?)null)
         .Max();
@@ -50,10 +50,10 @@ internal sealed class Gates(ClusterState state)
     /// The service still has old tasks, or new ones that do not run yet. A paused update does not count: it can take long, and some tasks
     /// run.
     /// </summary>
-    private bool IsBeingUpdated(Service other) => other.UpdateStatus?.State is not ("paused" or "rollback_paused")
+    private bool IsBeingUpdated(Service other) => other.UpdateStatus is not { IsPaused: true }
         && Live(other)
             .Any(t => !IsFresh(other, t)
-                || (other.UpdateStatus?.State is "updating" or "rollback_started" && t.Status.State < TaskState.Running));
+                || (other.UpdateStatus is { IsInProgress: true } && t.Status.State < TaskState.Running));
 
     private string? Reason(Service service, ServiceDependency need)
     {

@@ -25,7 +25,7 @@ internal static class ReapPlan
         foreach (var (service, slots) in limit < 0 ? [] : Slot.All(state))
         {
             foreach (var slot in slots)
-                delete.UnionWith(Excess(slot, limit, isUpdated: service.UpdateStatus?.State is "updating" or "rollback_started"));
+                delete.UnionWith(Excess(slot, limit, isUpdated: service.UpdateStatus is { IsInProgress: true }));
         }
 
         var services = state.Services.Values.Where(s => s.PendingDelete).Select(s => s.Id).ToHashSet();

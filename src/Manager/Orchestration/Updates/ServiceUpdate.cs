@@ -17,34 +17,31 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
     private readonly List<NewTask> create = [];
     private readonly List<DesiredChange> change = [];
     private readonly List<Command> commands = [];
-    private readonly bool rollingBack = service.UpdateStatus?.State is "rollback_started" or "rollback_paused";
+    private readonly bool rollingBack = IsRollback(service);
+    private readonly Rollout rollout = Rollout.Of(IsRollback(service) ? service.Spec.RollbackConfig : service.Spec.UpdateConfig);
     private readonly DateTimeOffset? restartsSince = gates.RestartsSince(service);
     private DateTimeOffset? wake;
-    private string? withoutNode;
-    private Rollout rollout = Rollout.Of(null);
     private DateTimeOffset began = service.UpdateStatus?.StartedAt ?? now;
 
     internal Decision Plan(IdSource ids)
     {
         var stale = slots.Where(IsStale).ToList();
-        var status = service.UpdateStatus?.State;
-        if (status is "paused" or "rollback_paused")
+        if (service.UpdateStatus is { IsPaused: true })
             return Decision.Nothing;
-        var under = status is "updating" or "rollback_started";
+        var under = service.UpdateStatus is { IsInProgress: true };
         if (!under && stale.Count == 0)
             return Decision.Nothing;
         if (!under)
         {
             began = now;
-            Say("updating", "update in progress", completed: null);
+            Say(UpdateState.Updating, "update in progress", completed: null);
         }
 
-        rollout = Rollout.Of(rollingBack ? service.Spec.RollbackConfig : service.Spec.UpdateConfig);
         if (under && Failed())
             return new(commands);
         RetireReplaced();
-        var moving = Moving();
-        var held = stale.Count > 0 ? gates.HoldsUpdate(service) : null;
+        var (moving, withoutNode) = Moving();
+        var held = DependencyWait();
         SayWaiting(held ?? withoutNode);
         var next = stale.Where(s => !s.Live.Any(IsFresh) && (held is null || !s.Live.Any(HasBegun))).ToLookup(HasNoNode);
         var some = next[false].OrderBy(s => s.Live.Any(Serves)).ThenBy(s => s.Number).ThenBy(s => s.Node)
@@ -55,6 +52,14 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
             Complete();
         return new([.. commands, .. SlotCommands.Of(create, change, now)], wake);
     }
+
+    /// <summary>The update cannot go on until one of its new tasks gets a node, and it waits for no other service.</summary>
+    internal bool IsStalled() => Moving().WithoutNode is not null && DependencyWait() is null;
+
+    private static bool IsRollback(Service service) =>
+        service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused;
+
+    private string? DependencyWait() => slots.Any(IsStale) ? gates.HoldsUpdate(service) : null;
 
     private bool IsFresh(ServiceTask task) =>
         ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && !(task.CreatedAt < restartsSince) && !MeshAddress.IsMissing(service, task)
@@ -80,8 +85,10 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
     /// A slot that had no node before the update may go on without one. If it takes the node of another slot, that one may do without, too.
     /// But if fewer tasks find a node than before, the new version may fit nowhere: then the update leaves the old tasks alone.
     /// </remarks>
-    private int Moving()
+    /// <returns>The count, and the reason for the wait if all of the counted slots lack a node.</returns>
+    private (int Count, string? WithoutNode) Moving()
     {
+        string? withoutNode = null;
         var (moving, waiting, displaced, gained) = (0, 0, 0, 0);
         foreach (var slot in slots)
         {
@@ -100,13 +107,11 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
             else
                 continue;
             if (task.Status.State < TaskState.Assigned)
-                withoutNode ??= $"{UpdateStatus.NoNode}{Name(slot)} ({task.Status.Err ?? "no suitable node"})";
+                withoutNode ??= $"waits for a node for {Name(slot)} ({task.Status.Err ?? "no suitable node"})";
         }
 
         var missing = waiting + Math.Max(0, displaced - gained);
-        if (moving > 0 || missing == 0)
-            withoutNode = null;
-        return moving + missing;
+        return (moving + missing, moving > 0 || missing == 0 ? null : withoutNode);
     }
 
     private string Name(Slot slot) =>
@@ -177,11 +182,11 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
             return false;
         var reason = $"due to failure or early termination of task {failed[0].Id}";
         if (rollingBack)
-            Say("rollback_paused", "rollback paused " + reason, completed: null);
+            Say(UpdateState.RollbackPaused, "rollback paused " + reason, completed: null);
         else if (rollout.OnFailure == FailureAction.RollBack && service.PreviousSpec is not null)
             commands.Add(new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = now });
         else
-            Say("paused", "update paused " + reason, completed: null);
+            Say(UpdateState.Paused, "update paused " + reason, completed: null);
         return true;
     }
 
@@ -191,21 +196,23 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
         if (rollout.OnFailure != FailureAction.Continue && since + rollout.Monitor is { } due && due > now)
             wake = Decision.Earlier(wake, due);
         else if (rollingBack)
-            Say("rollback_completed", "rollback completed", now);
+            Say(UpdateState.RollbackCompleted, "rollback completed", now);
         else
-            Say("completed", "update completed", now);
+            Say(UpdateState.Completed, "update completed", now);
     }
 
     /// <summary>Writes into the update's status that it waits for another service, and when it goes on.</summary>
     private void SayWaiting(string? held)
     {
-        var state = rollingBack ? "rollback_started" : "updating";
-        var message = held is not null ? "update " + held : rollingBack ? "rollback in progress" : "update in progress";
-        if (service.UpdateStatus?.Message != message && (held is not null || service.UpdateStatus?.Waiting is not null))
+        var state = rollingBack ? UpdateState.RollbackStarted : UpdateState.Updating;
+        var message = held is not null ? UpdateWaitMessage.Format(held) : rollingBack ? "rollback in progress" : "update in progress";
+        var stored = service.UpdateStatus?.Message;
+        // Any other message, such as the cause of a rollback, stays.
+        if (stored != message && (held is not null || UpdateWaitMessage.Parse(stored) is not null))
             Say(state, message, completed: null);
     }
 
-    private void Say(string state, string message, DateTimeOffset? completed) =>
+    private void Say(UpdateState state, string message, DateTimeOffset? completed) =>
         commands.Add(new SetUpdateStatus(
             service.Id, service.SpecVersion.Index, new() { State = state, StartedAt = began, CompletedAt = completed, Message = message })
             {

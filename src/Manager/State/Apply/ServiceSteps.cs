@@ -45,7 +45,7 @@ internal static class ServiceSteps
             if (draft.Refused is not null)
                 return;
             Replace(draft, service, previous,
-                new() { State = "rollback_started", StartedAt = draft.At, Message = "manually requested rollback" });
+                new() { State = UpdateState.RollbackStarted, StartedAt = draft.At, Message = "manually requested rollback" });
             LoginSteps.RollBack(draft, service);
             return;
         }
@@ -118,7 +118,7 @@ internal static class ServiceSteps
                 Spec = previous,
                 PreviousSpec = null,
                 SpecVersion = draft.Version,
-                UpdateStatus = new() { State = "rollback_started", StartedAt = draft.At, Message = command.Message },
+                UpdateStatus = new() { State = UpdateState.RollbackStarted, StartedAt = draft.At, Message = command.Message },
             });
             LoginSteps.RollBack(draft, service);
         }

@@ -112,15 +112,15 @@ public sealed class ConvergenceTests
                 Task("a", 1, TaskState.Complete, TaskState.Shutdown)).Text);
 
     [Theory]
-    [InlineData("paused", "update paused due to failure", false, Outcome.Failed, "update paused due to failure")]
-    [InlineData("rollback_paused", "rollback paused", true, Outcome.Failed, "rollback paused")]
-    [InlineData("rollback_started", "update rolled back", false, Outcome.Waiting, "rolling back, 1/1 running: update rolled back")]
-    [InlineData("rollback_completed", "rollback completed", false, Outcome.Failed, "update failed, rolled back")]
-    [InlineData("rollback_started", "manually requested rollback", true, Outcome.Waiting, "1/1 running, verifying that they keep running")]
-    [InlineData("rollback_completed", "rollback completed", true, Outcome.Running, "1/1 running")]
-    [InlineData("updating", "update in progress", false, Outcome.Waiting, "1/1 running, verifying that they keep running")]
-    [InlineData("completed", "update completed", false, Outcome.Running, "1/1 running")]
-    public void An_update_is_waited_for_to_its_end(string state, string message, bool asked, object outcome, string text)
+    [InlineData(UpdateState.Paused, "update paused due to failure", false, Outcome.Failed, "update paused due to failure")]
+    [InlineData(UpdateState.RollbackPaused, "rollback paused", true, Outcome.Failed, "rollback paused")]
+    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, Outcome.Waiting, "rolling back, 1/1 running: update rolled back")]
+    [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, Outcome.Failed, "update failed, rolled back")]
+    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, Outcome.Waiting, "1/1 running, verifying that they keep running")]
+    [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, Outcome.Running, "1/1 running")]
+    [InlineData(UpdateState.Updating, "update in progress", false, Outcome.Waiting, "1/1 running, verifying that they keep running")]
+    [InlineData(UpdateState.Completed, "update completed", false, Outcome.Running, "1/1 running")]
+    public void An_update_is_waited_for_to_its_end(UpdateState state, string message, bool asked, object outcome, string text)
     {
         var service = Service(1) with { UpdateStatus = new UpdateStatus { State = state, Message = message } };
         var seen = Convergence.Judge(
@@ -133,7 +133,7 @@ public sealed class ConvergenceTests
     {
         var service = Service(1) with
         {
-            UpdateStatus = new UpdateStatus { State = "updating", Message = "update waits for db to be updated (db.1 is starting)" },
+            UpdateStatus = new UpdateStatus { State = UpdateState.Updating, Message = "update waits for db to be updated (db.1 is starting)" },
         };
         Assert.Equal("0/1 updated, waits for db to be updated (db.1 is starting)", Judge(service, default).Text);
     }
@@ -161,7 +161,7 @@ public sealed class ConvergenceTests
     [InlineData("update waits for a node for web.1 (no suitable node)", Outcome.Failed)]
     public void A_task_without_a_place_does_not_end_the_wait_while_the_update_goes_on_with_the_others(string message, object outcome)
     {
-        var service = Service(2) with { UpdateStatus = new() { State = "updating", Message = message } };
+        var service = Service(2) with { UpdateStatus = new() { State = UpdateState.Updating, Message = message } };
         var seen = Judge(service, TimeSpan.FromSeconds(11), Task("a", 1, TaskState.Pending, error: "no suitable node"));
         Assert.Equal((Outcome)outcome, seen.Outcome);
     }

@@ -258,7 +258,7 @@ public sealed class DependencyTests
             scene.Advance(3);
         }
 
-        Assert.Equal("completed", scene.State.Services[db].UpdateStatus!.State);
+        Assert.Equal(UpdateState.Completed, scene.State.Services[db].UpdateStatus!.State);
         Assert.NotEqual(before, TaskOf(web).Id);
         Assert.Equal(TaskState.Running, TaskOf(web).Status.State);
         Assert.Equal(stays, TaskOf(other).Id);

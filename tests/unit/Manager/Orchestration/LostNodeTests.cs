@@ -41,12 +41,12 @@ public sealed class LostNodeTests
         Lose();
         scene.Update(id, s => Scene.WithImage(s, "web:2"));
         Rollout();
-        Assert.Equal("completed", scene.State.Services[id].UpdateStatus!.State);
+        Assert.Equal(UpdateState.Completed, scene.State.Services[id].UpdateStatus!.State);
         Assert.Equal("web:1", Image(Two));
         scene.Do(new SetNodeState(Two, NodeState.Ready, "") { At = scene.Now });
         Rollout();
         Assert.Equal("web:2", Image(Two));
-        Assert.Equal("completed", scene.State.Services[id].UpdateStatus!.State);
+        Assert.Equal(UpdateState.Completed, scene.State.Services[id].UpdateStatus!.State);
     }
 
     [Fact]

@@ -71,14 +71,14 @@ public sealed class RejectionTests
     }
 
     [Theory]
-    [InlineData("stop-first", "continue", RestartCondition.Any, "completed", 11, 13)]
-    [InlineData("start-first", "continue", RestartCondition.Any, "updating", 11, 13)]
-    [InlineData("start-first", "continue", RestartCondition.None, "completed", 1, 1)]
-    [InlineData("stop-first", "continue", RestartCondition.None, "completed", 1, 1)]
-    [InlineData("stop-first", "pause", RestartCondition.Any, "paused", 11, 13)]
-    [InlineData("start-first", "rollback", RestartCondition.Any, "rollback_completed", 1, 1)]
+    [InlineData("stop-first", "continue", RestartCondition.Any, UpdateState.Completed, 11, 13)]
+    [InlineData("start-first", "continue", RestartCondition.Any, UpdateState.Updating, 11, 13)]
+    [InlineData("start-first", "continue", RestartCondition.None, UpdateState.Completed, 1, 1)]
+    [InlineData("stop-first", "continue", RestartCondition.None, UpdateState.Completed, 1, 1)]
+    [InlineData("stop-first", "pause", RestartCondition.Any, UpdateState.Paused, 11, 13)]
+    [InlineData("start-first", "rollback", RestartCondition.Any, UpdateState.RollbackCompleted, 1, 1)]
     public void An_update_that_fails_tries_no_oftener_than_the_policy_says(
-        string order, string onFailure, RestartCondition condition, string state, int least, int most)
+        string order, string onFailure, RestartCondition condition, UpdateState state, int least, int most)
     {
         var good = Scene.Spec("web") with { UpdateConfig = new() { Order = order, FailureAction = onFailure } };
         var id = scene.Create(good with { TaskTemplate = good.TaskTemplate with { RestartPolicy = new() { Condition = condition } } });

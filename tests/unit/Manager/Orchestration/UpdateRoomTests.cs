@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 
@@ -21,14 +23,14 @@ public sealed class UpdateRoomTests
         Change("web:2");
         Assert.Equal((2, 0), (Running("web:2"), Running("web:1")));
         Assert.Equal(2, scene.Tasks.Count(t => t.Status.State == TaskState.Pending && Image(t) == "web:2"));
-        Assert.Equal("completed", Status.State);
+        Assert.Equal(UpdateState.Completed, Status.State);
         Assert.Null(
             scene.Do(new UpdateService(id, scene.State.Services[id].Version.Index, scene.State.Services[id].Spec, Rollback: true)
             {
                 At = scene.Now,
             }).Outcome.Refusal);
         Proceed(() => { });
-        Assert.Equal((2, "rollback_completed"), (Running("web:1"), Status.State));
+        Assert.Equal((2, UpdateState.RollbackCompleted), (Running("web:1"), Status.State));
     }
 
     [Fact]
@@ -41,7 +43,7 @@ public sealed class UpdateRoomTests
         Run(Sized(200, 6) with { UpdateConfig = new() { Parallelism = 1, Monitor = TimeSpan.FromSeconds(1) } });
         Assert.Equal(5, Running("web:1"));
         Change("web:2", () => Assert.InRange(Running("web:1") + Running("web:2"), 4, 5));
-        Assert.Equal((5, "completed"), (Running("web:2"), Status.State));
+        Assert.Equal((5, UpdateState.Completed), (Running("web:2"), Status.State));
     }
 
     [Theory]
@@ -54,14 +56,14 @@ public sealed class UpdateRoomTests
             id, s => s with { TaskTemplate = s.TaskTemplate with { Placement = new() { Constraints = ["node.labels.no==such"] } } });
         Proceed(() => { });
         Assert.Equal(left, Running("web:1"));
-        Assert.Equal("updating", Status.State);
+        Assert.Equal(UpdateState.Updating, Status.State);
         Assert.StartsWith("update waits for a node for web.1 (no suitable node (scheduling constraints not satisfied on 1 node",
             Status.Message, StringComparison.Ordinal);
         Change("web:2");
-        Assert.Equal("updating", Status.State);
+        Assert.Equal(UpdateState.Updating, Status.State);
         scene.Update(id, s => s with { TaskTemplate = s.TaskTemplate with { Placement = new() } });
         Proceed(() => { });
-        Assert.Equal((3, "completed"), (Running("web:2"), Status.State));
+        Assert.Equal((3, UpdateState.Completed), (Running("web:2"), Status.State));
     }
 
     [Fact]
@@ -72,6 +74,29 @@ public sealed class UpdateRoomTests
         Proceed(() => Assert.True(Running("web:1") + Running("web:2") >= 1));
         Assert.Equal((2, 0), (Running("web:2"), Running("web:1")));
         Assert.Contains("insufficient resources on 1 node", Status.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_message_of_an_update_does_not_stop_a_task()
+    {
+        Run(Sized(330, 3) with { UpdateConfig = new() { Parallelism = 1 } });
+        scene.Update(id, s => Scene.WithImage(Sized(500, 3), "web:2") with { UpdateConfig = s.UpdateConfig });
+        scene.Settle();
+        scene.Obey();
+        scene.Settle();
+        Assert.Contains(scene.Tasks, t => t.Status is { State: TaskState.Pending, Err: not null });
+        Assert.Equal((0, 2), (CountEvictions("update waits for a node for web.1 (no suitable node)"), Running("web:1")));
+        scene.Advance(3);
+        Assert.NotEqual(0, CountEvictions("any other text"));
+
+        int CountEvictions(string message)
+        {
+            var service = scene.State.Services[id] with { UpdateStatus = Status with { Message = message } };
+            var state = scene.State with { Services = scene.State.Services.SetItem(id, service) };
+            var placement = ControlTurn.Rooms.Where(r => r.Name == "placement").ToList();
+            return ControlTurn.Plan(state, scene.Now, new(RandomNumberGenerator.Fill), rooms: placement).Commands.OfType<SetDesiredStates>()
+                .Count();
+        }
     }
 
     [Theory]
@@ -97,7 +122,7 @@ public sealed class UpdateRoomTests
                     t => t is { DesiredState: TaskState.Running, Status.State: >= TaskState.Assigned and <= TaskState.Running }) <= 1,
                 "both run");
         });
-        Assert.Equal((1, "completed"), (Running("web:2"), Status.State));
+        Assert.Equal((1, UpdateState.Completed), (Running("web:2"), Status.State));
         Assert.Contains(
             said,
             m => m?.Contains("an old task stops before the new one starts, because there is no room for both: no suitable node",
@@ -128,7 +153,7 @@ public sealed class UpdateRoomTests
         scene.Update(id, s => Scene.WithImage(s, "web:2"));
         for (var i = 0; i < 6; i++)
             Finish();
-        Assert.Equal("completed", Status.State);
+        Assert.Equal(UpdateState.Completed, Status.State);
         Assert.Equal(2, scene.Tasks.Count(t => Image(t) == "web:2" && t.Status.State == TaskState.Complete));
 
         void Finish()

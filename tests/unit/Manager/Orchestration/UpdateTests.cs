@@ -16,7 +16,7 @@ public sealed class UpdateTests
         Run(new() { Parallelism = parallelism });
         ChangeImage();
         Assert.Equal(moving, scene.Tasks.Count(t => t.Status.State == TaskState.Running && t.DesiredState == TaskState.Shutdown));
-        Assert.Equal("updating", Status);
+        Assert.Equal(UpdateState.Updating, Status);
     }
 
     [Fact]
@@ -36,14 +36,14 @@ public sealed class UpdateTests
     {
         Run(new() { Parallelism = 1, Order = "start-first", FailureAction = "continue" });
         ChangeImage();
-        for (var i = 0; i < 30 && Status != "completed"; i++)
+        for (var i = 0; i < 30 && Status != UpdateState.Completed; i++)
         {
             Assert.True(scene.Tasks.Count(t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running }) >= 4);
             scene.Obey();
             scene.Settle();
         }
 
-        Assert.Equal("completed", Status);
+        Assert.Equal(UpdateState.Completed, Status);
         Assert.All(scene.Tasks.Where(t => t.DesiredState == TaskState.Running), t => Assert.Equal("web:2", t.Spec.ContainerSpec!.Image));
     }
 
@@ -78,10 +78,10 @@ public sealed class UpdateTests
         Run(new() { Parallelism = 0, Monitor = TimeSpan.FromSeconds(3) });
         ChangeImage();
         Replace();
-        Assert.Equal("updating", Status);
+        Assert.Equal(UpdateState.Updating, Status);
         scene.Advance(4);
         scene.Settle();
-        Assert.Equal("completed", Status);
+        Assert.Equal(UpdateState.Completed, Status);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class UpdateTests
         Replace();
         scene.Report(scene.Tasks.First(t => IsNew(t) && t.Status.State == TaskState.Running), TaskState.Failed);
         scene.Settle();
-        Assert.Equal("paused", Status);
+        Assert.Equal(UpdateState.Paused, Status);
         Assert.Contains("update paused due to failure or early termination of task", scene.State.Services[id].UpdateStatus!.Message);
         scene.Advance(3600);
         scene.Settle();
@@ -107,7 +107,7 @@ public sealed class UpdateTests
         Replace();
         scene.Report(scene.Tasks.First(t => IsNew(t) && t.Status.State == TaskState.Running), TaskState.Failed);
         scene.Settle();
-        Assert.Equal("rollback_started", Status);
+        Assert.Equal(UpdateState.RollbackStarted, Status);
         for (var i = 0; i < 20; i++)
         {
             scene.Obey();
@@ -115,7 +115,7 @@ public sealed class UpdateTests
             scene.Settle();
         }
 
-        Assert.Equal("rollback_completed", Status);
+        Assert.Equal(UpdateState.RollbackCompleted, Status);
         Assert.All(scene.Tasks.Where(t => t.DesiredState == TaskState.Running), t => Assert.Equal("web:1", t.Spec.ContainerSpec!.Image));
     }
 
@@ -131,7 +131,7 @@ public sealed class UpdateTests
         Assert.Null(Status);
     }
 
-    private string? Status => scene.State.Services[id].UpdateStatus?.State;
+    private UpdateState? Status => scene.State.Services[id].UpdateStatus?.State;
 
     private static bool IsNew(ServiceTask task) => task.Spec.ContainerSpec!.Image == "web:2";
 

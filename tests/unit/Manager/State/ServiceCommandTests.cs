@@ -38,7 +38,7 @@ public sealed class ServiceCommandTests
         var id = scene.Create(Scene.Spec("web"));
         var read = scene.State.Services[id];
         Assert.Null(
-            scene.Do(new SetUpdateStatus(id, read.SpecVersion.Index, new() { State = "updating" })
+            scene.Do(new SetUpdateStatus(id, read.SpecVersion.Index, new() { State = UpdateState.Updating })
             {
                 At = scene.Now, Rules = rules,
             }).Outcome.Refusal);

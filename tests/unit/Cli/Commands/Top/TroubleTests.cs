@@ -106,11 +106,11 @@ public sealed class TroubleTests
     }
 
     [Theory]
-    [InlineData("paused", "the update is paused: too many tasks failed")]
-    [InlineData("rollback_completed", "the update was rolled back")]
-    [InlineData("updating", null)]
-    [InlineData("completed", null)]
-    public void An_update_that_failed_is_told(string state, string? reason) => Assert.Equal(
+    [InlineData(UpdateState.Paused, "the update is paused: too many tasks failed")]
+    [InlineData(UpdateState.RollbackCompleted, "the update was rolled back")]
+    [InlineData(UpdateState.Updating, null)]
+    [InlineData(UpdateState.Completed, null)]
+    public void An_update_that_failed_is_told(UpdateState state, string? reason) => Assert.Equal(
         reason is null ? "" : $"web: {reason}",
         Of(Sight(
             services: [Service(

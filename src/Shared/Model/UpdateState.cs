@@ -1,0 +1,15 @@
+using System.Text.Json.Serialization;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The state of a service's update or rollback.</summary>
+[JsonConverter(typeof(WordsAlone<UpdateState>))]
+public enum UpdateState
+{
+    [JsonStringEnumMemberName("updating")] Updating,
+    [JsonStringEnumMemberName("paused")] Paused,
+    [JsonStringEnumMemberName("completed")] Completed,
+    [JsonStringEnumMemberName("rollback_started")] RollbackStarted,
+    [JsonStringEnumMemberName("rollback_paused")] RollbackPaused,
+    [JsonStringEnumMemberName("rollback_completed")] RollbackCompleted,
+}

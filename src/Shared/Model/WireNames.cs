@@ -1,0 +1,11 @@
+using System.Text.Json;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>Wire names of states, as in their JSON, for tables, filters, events and headers.</summary>
+public static class WireNames
+{
+    public static string ToWireName(this UpdateState state) => SnakeCase(state.ToString());
+
+    private static string SnakeCase(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
+}
