@@ -54,7 +54,7 @@ internal sealed class Membership
     internal SwarmInfo Info()
     {
         if (this.damage is { } damage)
-            return new SwarmInfo { LocalNodeState = "error", Error = damage };
+            return new SwarmInfo { LocalNodeState = LocalNodeState.Error, Error = damage };
         if (this.member is not { Ready: true } member)
             return new SwarmInfo();
         var own = member.Identity.Current;
@@ -63,7 +63,7 @@ internal sealed class Membership
             NodeId = own.NodeId.Value,
             NodeAddr = own.Address,
             Warnings = Warnings(),
-            LocalNodeState = member.Manager.Locked ? "locked" : "active",
+            LocalNodeState = member.Manager.Locked ? LocalNodeState.Locked : LocalNodeState.Active,
             RemoteManagers = [.. member.Managers.Known.Select(m => new PeerNode { NodeId = m.NodeId.Value, Addr = m.Address })],
         };
         if (member.Manager.Host is not { } manager)

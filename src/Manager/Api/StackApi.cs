@@ -169,7 +169,7 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
         foreach (var service in services)
         {
             await door.ProposeAsync(new RemoveService(service.Id) { At = door.Now }, request);
-            changes.Add(new StackChange("service", service.Spec.Name, service.Id.Value, "removed"));
+            changes.Add(new StackChange("service", service.Spec.Name, service.Id.Value, StackAction.Removed));
         }
 
         foreach (var payload in payloads)
@@ -178,13 +178,13 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
                 ? new RemoveSecret(payload.Id) { At = door.Now }
                 : new RemoveConfig(payload.Id) { At = door.Now };
             await door.ProposeAsync(remove, request);
-            changes.Add(new StackChange(payload.Noun, payload.Content.Name, payload.Id, "removed"));
+            changes.Add(new StackChange(payload.Noun, payload.Content.Name, payload.Id, StackAction.Removed));
         }
 
         foreach (var network in networks)
         {
             await door.ProposeAsync(new RemoveNetwork(network.Id) { At = door.Now }, request);
-            changes.Add(new StackChange("network", network.Name, network.Id.Value, "removed"));
+            changes.Add(new StackChange("network", network.Name, network.Id.Value, StackAction.Removed));
         }
 
         await request.ReplyAsync(new StackReply { Changes = changes });

@@ -21,7 +21,7 @@ public sealed record ContainerSummary
     public long Created { get; init; }
     public IReadOnlyList<PortSummary> Ports { get; init => field = value ?? []; } = [];
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
-    public string State { get => field ?? ""; init; } = "";
+    public ContainerRunState State { get; init; }
     public string Status { get => field ?? ""; init; } = "";
     public HostConfigSummary HostConfig { get => field ?? new(); init; } = new();
     public NetworkSettingsSummary NetworkSettings { get => field ?? new(); init; } = new();
@@ -91,8 +91,7 @@ public sealed record ContainerInspect
 
 public sealed record ContainerStateReply
 {
-    /// <summary><c>created</c>, <c>running</c>, <c>paused</c>, <c>restarting</c>, <c>removing</c>, <c>exited</c> or <c>dead</c>.</summary>
-    public string Status { get => field ?? "created"; init; } = "created";
+    public ContainerRunState Status { get; init; }
     public bool Running { get; init; }
     public bool Paused { get; init; }
     public bool Restarting { get; init; }
@@ -109,8 +108,7 @@ public sealed record ContainerStateReply
 /// <summary>What a container's health check found.</summary>
 public sealed record ContainerHealth
 {
-    /// <summary><c>starting</c>, <c>healthy</c> or <c>unhealthy</c>.</summary>
-    public string Status { get => field ?? "starting"; init; } = "starting";
+    public HealthStatus Status { get; init; }
     public int FailingStreak { get; init; }
     /// <summary>The last five probes at most, the newest last.</summary>
     public IReadOnlyList<HealthProbe> Log { get; init => field = value ?? []; } = [];

@@ -41,8 +41,7 @@ public sealed record StackPreview
 }
 
 /// <param name="Kind"><c>network</c>, <c>secret</c>, <c>config</c> or <c>service</c>.</param>
-/// <param name="Action"><c>created</c>, <c>updated</c>, <c>unchanged</c> or <c>removed</c>.</param>
-public sealed record StackChange(string Kind, string Name, string Id, string Action);
+public sealed record StackChange(string Kind, string Name, string Id, StackAction Action);
 
 /// <summary>Every problem of a refused request, in addition to <c>message</c>, from which stock clients print one text.</summary>
 public sealed record ProblemsReply

@@ -131,8 +131,7 @@ public sealed record SwarmInfo
 {
     [JsonPropertyName("NodeID")] public string NodeId { get => field ?? ""; init; } = "";
     public string NodeAddr { get => field ?? ""; init; } = "";
-    /// <summary><c>inactive</c>, <c>pending</c>, <c>active</c>, <c>error</c> or <c>locked</c>.</summary>
-    public string LocalNodeState { get => field ?? "inactive"; init; } = "inactive";
+    public LocalNodeState LocalNodeState { get; init; }
     public bool ControlAvailable { get; init; }
     public string Error { get => field ?? ""; init; } = "";
     public IReadOnlyList<PeerNode> RemoteManagers { get; init => field = value ?? []; } = [];

@@ -7,5 +7,11 @@ public static class WireNames
 {
     public static string ToWireName(this UpdateState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this ContainerRunState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this HealthStatus status) => SnakeCase(status.ToString());
+
+    public static string ToWireName(this LocalNodeState state) => SnakeCase(state.ToString());
+
     private static string SnakeCase(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 }

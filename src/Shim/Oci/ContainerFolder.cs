@@ -61,7 +61,7 @@ internal sealed class ContainerFolder
     /// <exception cref="RuntimeException">There is no such container.</exception>
     internal SavedContainer Load() => Find() ?? throw new RuntimeException($"container \"{Id}\" does not exist");
 
-    internal string Status(SavedContainer container, Cgroup cgroup) =>
+    internal ContainerStatus Status(SavedContainer container, Cgroup cgroup) =>
         ProcessStat.Read(container.Pid) is not { Ended: false } stat || stat.StartTime != container.StartTime ? ContainerStatus.Stopped
         : File.Exists(GatePath) ? ContainerStatus.Created
         : cgroup.IsFrozen ? ContainerStatus.Paused

@@ -30,7 +30,7 @@ internal sealed class ExecCommand(RuntimeCall call, string root, RuntimeReport r
         var cgroup = ContainerFolder.CgroupOf(host.Cgroups, container);
         var status = folder.Status(container, cgroup);
         if (status is not (ContainerStatus.Running or ContainerStatus.Created))
-            throw new RuntimeException($"cannot exec in a {status} container");
+            throw new RuntimeException($"cannot exec in a {status.ToWireName()} container");
         var process = ReadProcess(container.Spec.Process);
         var detached = call.Has("detach");
         if (process.Terminal && detached && call.Get("console-socket") is null)

@@ -91,14 +91,14 @@ internal sealed class LifeCommands(RuntimeCall call, string root, RuntimeReport 
         }
         var status = Status(container);
         if (status is not (ContainerStatus.Stopped or ContainerStatus.Created) && !call.Has("force"))
-            throw new RuntimeException($"cannot delete container {container.Id} that is not stopped: {status}");
+            throw new RuntimeException($"cannot delete container {container.Id} that is not stopped: {status.ToWireName()}");
         Remove(container);
         return 0;
     }
 
     private string Place => call.Get("bundle") ?? ".";
 
-    private string Status(SavedContainer container) => folder.Status(container, ContainerFolder.CgroupOf(layout, container));
+    private ContainerStatus Status(SavedContainer container) => folder.Status(container, ContainerFolder.CgroupOf(layout, container));
 
     private (SavedContainer Container, SafeFileHandle Process, SafeFileHandle? Terminal) CreateHeld()
     {

@@ -35,7 +35,7 @@ internal sealed class LookCommands(RuntimeCall call, string root, RuntimeReport 
             output.WriteLine(JsonSerializer.Serialize(states, LineJson.Default.IReadOnlyListContainerState));
         else
             Write(Table([["ID", "PID", "STATUS", "BUNDLE", "CREATED", "OWNER"],
-                .. states.Select(s => (string[])[s.Id, $"{s.Pid}", s.Status, s.Bundle, $"{s.Created:O}", s.Owner!])]));
+                .. states.Select(s => (string[])[s.Id, $"{s.Pid}", s.Status.ToWireName(), s.Bundle, $"{s.Created:O}", s.Owner!])]));
         return 0;
 
         ContainerState? Read(string path)
@@ -65,7 +65,7 @@ internal sealed class LookCommands(RuntimeCall call, string root, RuntimeReport 
     {
         var (container, cgroup, status) = Open();
         if (status is not (ContainerStatus.Running or ContainerStatus.Created))
-            throw new RuntimeException($"container {container.Id} cannot be paused: it is {status}");
+            throw new RuntimeException($"container {container.Id} cannot be paused: it is {status.ToWireName()}");
         cgroup.Freeze();
         return 0;
     }
@@ -74,7 +74,7 @@ internal sealed class LookCommands(RuntimeCall call, string root, RuntimeReport 
     {
         var (container, cgroup, status) = Open();
         if (status != ContainerStatus.Paused)
-            throw new RuntimeException($"container {container.Id} cannot be resumed: it is {status}, not paused");
+            throw new RuntimeException($"container {container.Id} cannot be resumed: it is {status.ToWireName()}, not paused");
         cgroup.Thaw();
         return 0;
     }
@@ -113,7 +113,7 @@ internal sealed class LookCommands(RuntimeCall call, string root, RuntimeReport 
         while (true);
     }
 
-    private (SavedContainer Container, Cgroup Cgroup, string Status) Open()
+    private (SavedContainer Container, Cgroup Cgroup, ContainerStatus Status) Open()
     {
         var folder = new ContainerFolder(root, call.Container);
         var container = folder.Load();

@@ -27,17 +27,14 @@ internal sealed record ContainerState
     public required string OciVersion { get; init; }
     public required string Id { get; init; }
     public int Pid { get; init; }
-
-    /// <summary><c>creating</c>, <c>created</c>, <c>running</c>, <c>paused</c> or <c>stopped</c>.</summary>
-    public required string Status { get; init; }
-
+    public required ContainerStatus Status { get; init; }
     public required string Bundle { get; init; }
     public ImmutableDictionary<string, string>? Annotations { get; init; }
     public string? Rootfs { get; init; }
     public DateTimeOffset? Created { get; init; }
     public string? Owner { get; init; }
 
-    internal static ContainerState Of(SavedContainer saved, string status) => new()
+    internal static ContainerState Of(SavedContainer saved, ContainerStatus status) => new()
     {
         OciVersion = saved.Spec.OciVersion,
         Id = saved.Id,
@@ -51,13 +48,20 @@ internal sealed record ContainerState
     };
 }
 
-internal static class ContainerStatus
+/// <summary>The status of a container in the OCI runtime specification, and runc's <c>paused</c>.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<ContainerStatus>))]
+internal enum ContainerStatus
 {
-    internal const string Creating = "creating";
-    internal const string Created = "created";
-    internal const string Running = "running";
-    internal const string Paused = "paused";
-    internal const string Stopped = "stopped";
+    [JsonStringEnumMemberName("creating")] Creating,
+    [JsonStringEnumMemberName("created")] Created,
+    [JsonStringEnumMemberName("running")] Running,
+    [JsonStringEnumMemberName("paused")] Paused,
+    [JsonStringEnumMemberName("stopped")] Stopped,
+}
+
+internal static class ContainerStatusNames
+{
+    internal static string ToWireName(this ContainerStatus status) => status.ToString().ToLowerInvariant();
 }
 
 [JsonSourceGenerationOptions(

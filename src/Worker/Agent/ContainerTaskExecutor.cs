@@ -237,8 +237,8 @@ internal sealed class ContainerTaskExecutor(
     private static TaskHealth Health(ContainerHealth? health) => health is null ? TaskHealth.Unchecked : new(
         health.Status switch
         {
-            HealthPlan.Healthy => HealthState.Healthy,
-            HealthPlan.Unhealthy => HealthState.Unhealthy,
+            HealthStatus.Healthy => HealthState.Healthy,
+            HealthStatus.Unhealthy => HealthState.Unhealthy,
             _ => HealthState.Starting,
         },
         HealthPlan.Complaint(health));

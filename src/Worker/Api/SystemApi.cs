@@ -29,9 +29,9 @@ internal sealed class SystemApi(EngineParts parts)
         headers.Pragma = "no-cache";
         headers["Swarm"] = parts.Swarm() switch
         {
-            { LocalNodeState: "active", ControlAvailable: true } => "active/manager",
-            { LocalNodeState: "active" } => "active/worker",
-            var other => other.LocalNodeState,
+            { LocalNodeState: LocalNodeState.Active, ControlAvailable: true } => "active/manager",
+            { LocalNodeState: LocalNodeState.Active } => "active/worker",
+            var other => other.LocalNodeState.ToWireName(),
         };
         request.Http.Response.ContentType = "text/plain; charset=utf-8";
         request.Http.Response.ContentLength = 2;
@@ -77,9 +77,9 @@ internal sealed class SystemApi(EngineParts parts)
         {
             Id = parts.Id,
             Containers = containers.Count,
-            ContainersRunning = containers.Count(c => c.State == "running"),
-            ContainersPaused = containers.Count(c => c.State == "paused"),
-            ContainersStopped = containers.Count(c => c.State is not ("running" or "paused")),
+            ContainersRunning = containers.Count(c => c.State == ContainerRunState.Running),
+            ContainersPaused = containers.Count(c => c.State == ContainerRunState.Paused),
+            ContainersStopped = containers.Count(c => c.State is not (ContainerRunState.Running or ContainerRunState.Paused)),
             Images = (await parts.Images.ListAsync(stop)).Length,
             DriverStatus = [["Backing Filesystem", new DriveInfo(parts.DataRoot).DriveFormat]],
             DockerRootDir = parts.DataRoot,

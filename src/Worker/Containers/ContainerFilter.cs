@@ -63,8 +63,8 @@ internal static class ContainerFilter
         {
             "id" => values.Any(v => container.Id.StartsWith(v, StringComparison.Ordinal)),
             "label" => values.All(v => LabelFits(v, container.Config.Labels)), // Docker: labels must all hold
-            "status" => values.Any(v => v == ContainerViews.Word(state)),
-            "health" => values.Any(v => v == (state.Health?.Status ?? "none")),
+            "status" => values.Any(v => v == ContainerViews.RunState(state).ToWireName()),
+            "health" => values.Any(v => v == (state.Health?.Status ?? HealthStatus.None).ToWireName()),
             "exited" => state.Status == ContainerStatus.Exited && values.Any(v => Number(v) == state.ExitCode),
             "ancestor" => values.Any(v => AncestorFits(v, container)),
             "network" => values.Any(v => state.Endpoints.Any(e => e.NetworkId.StartsWith(v, StringComparison.Ordinal) || e.NetworkName == v)

@@ -215,7 +215,7 @@ public sealed class ContainerHost : IAsyncDisposable
     internal Task<StdioAttachment> AttachAsync(string reference, CancellationToken stop)
     {
         var life = index.Find(reference);
-        if (ContainerViews.Word(life.Snapshot.State) is "paused" or "restarting")
+        if (ContainerViews.RunState(life.Snapshot.State) is ContainerRunState.Paused or ContainerRunState.Restarting)
             life.Snapshot.RefuseUnlessUsable("attach");
         return life.AttachAsync(stop);
     }

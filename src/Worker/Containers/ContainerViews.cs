@@ -23,7 +23,7 @@ internal static class ContainerViews
             Created = container.Created.ToUnixTimeSeconds(),
             Ports = Ports(snapshot),
             Labels = container.Config.Labels,
-            State = Word(state),
+            State = RunState(state),
             Status = StatusText.Of(state.Status, state.ExitCode, state.StartedAt, state.FinishedAt, now)
                 + (snapshot.IsPaused ? " (Paused)" : state.Status == ContainerStatus.Running ? HealthPlan.Suffix(state.Health) : ""),
             HostConfig = new HostConfigSummary { NetworkMode = Mode(container) },
@@ -50,7 +50,7 @@ internal static class ContainerViews
             Args = [.. arguments.Skip(1)],
             State = new ContainerStateReply
             {
-                Status = Word(state),
+                Status = RunState(state),
                 Paused = snapshot.IsPaused,
                 Running = state.Status is ContainerStatus.Running or ContainerStatus.Restarting,
                 Restarting = state.Status == ContainerStatus.Restarting,
@@ -94,14 +94,14 @@ internal static class ContainerViews
         };
     }
 
-    internal static string Word(StoredState state) => state.Status switch
+    internal static ContainerRunState RunState(StoredState state) => state.Status switch
     {
-        ContainerStatus.Created => "created",
-        ContainerStatus.Running => state.Paused ? "paused" : "running",
-        ContainerStatus.Restarting => "restarting",
-        ContainerStatus.Exited => "exited",
-        ContainerStatus.Removing => "removing",
-        ContainerStatus.Dead => "dead",
+        ContainerStatus.Created => ContainerRunState.Created,
+        ContainerStatus.Running => state.Paused ? ContainerRunState.Paused : ContainerRunState.Running,
+        ContainerStatus.Restarting => ContainerRunState.Restarting,
+        ContainerStatus.Exited => ContainerRunState.Exited,
+        ContainerStatus.Removing => ContainerRunState.Removing,
+        ContainerStatus.Dead => ContainerRunState.Dead,
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 

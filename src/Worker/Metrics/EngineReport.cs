@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Network;
@@ -8,21 +9,19 @@ namespace Orchestrator.Worker.Metrics;
 /// <summary>Writes the engine's metrics. Those that dockerd has, too, have its names, so that its dashboards work.</summary>
 internal static class EngineReport
 {
-    private static readonly string[] healths = ["starting", "healthy", "unhealthy"];
+    private static readonly HealthStatus[] healths = [HealthStatus.Starting, HealthStatus.Healthy, HealthStatus.Unhealthy];
 
     /// <summary>The containers by state. Docker counts every container that does not run as stopped.</summary>
     internal static void Containers(MetricList to, IReadOnlyCollection<ContainerSnapshot> containers)
     {
-        var words = containers.CountBy(c => ContainerViews.Word(c.State), StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
-        var (running, paused) = (words.GetValueOrDefault("running"), words.GetValueOrDefault("paused"));
+        var running = containers.Count(c => ContainerViews.RunState(c.State) == ContainerRunState.Running);
+        var paused = containers.Count(c => ContainerViews.RunState(c.State) == ContainerRunState.Paused);
         to.Gauges("engine_daemon_container_states_containers", "The count of containers in various states", "state",
         [
             ("running", running), ("paused", paused), ("stopped", containers.Count - running - paused),
         ]);
-        var health = containers.Where(c => c.State.Health is not null && c.IsRunning)
-            .CountBy(c => c.State.Health!.Status, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
         to.Gauges("orch_checked_containers", "Running containers with a health check by their health", "health",
-            healths.Select(s => (s, (double)health.GetValueOrDefault(s))));
+            healths.Select(s => (s.ToWireName(), (double)containers.Count(c => c.IsRunning && c.State.Health?.Status == s))));
     }
 
     internal static void Actions(MetricList to, ContainerMetrics containers, ImageMetrics images) => to

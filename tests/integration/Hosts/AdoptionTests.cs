@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model;
+
 namespace Orchestrator.Tests.Integration.Hosts;
 
 /// <summary>Daemons come and go over containers that run.</summary>
@@ -25,7 +27,7 @@ public sealed class AdoptionTests
         Assert.Equal((true, before.Pid, before.StartedAt), (after.Running, after.Pid, after.StartedAt));
         Assert.Equal(shim, await world.ShimPidAsync());
         var ended = await world.EndAsync(ends);
-        Assert.Equal(("exited", 9, ""), (ended.Status, ended.ExitCode, ended.Error));
+        Assert.Equal((ContainerRunState.Exited, 9, ""), (ended.Status, ended.ExitCode, ended.Error));
         Assert.Equal("last\n", await world.OutputAsync(ends));
         await world.UntilOutputAsync(stays, "first\nsecond\n");
         // The ended one's network is taken down beside the start, not before it.

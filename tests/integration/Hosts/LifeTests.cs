@@ -29,7 +29,7 @@ public sealed class LifeTests
 
         Assert.True(await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon));
         var ended = world.Containers.Inspect(id).State;
-        Assert.Equal(("exited", 7, 0), (ended.Status, ended.ExitCode, ended.Pid));
+        Assert.Equal((ContainerRunState.Exited, 7, 0), (ended.Status, ended.ExitCode, ended.Pid));
         Assert.Equal("ready\nbye\n", await world.OutputAsync(id));
         Assert.False(HostWorld.Lives(running.State.Pid));
 
@@ -77,7 +77,7 @@ public sealed class LifeTests
         await using var world = await HostWorld.StartAsync();
         var id = await world.RunAsync(HostWorld.Script(
             "echo once; exit 3", new HostConfig { RestartPolicy = new() { Name = "on-failure", MaximumRetryCount = 2 } }));
-        var ended = await world.UntilAsync(id, "the last failure", c => c is { RestartCount: 2, State.Status: "exited" });
+        var ended = await world.UntilAsync(id, "the last failure", c => c is { RestartCount: 2, State.Status: ContainerRunState.Exited });
         Assert.Equal(3, ended.State.ExitCode);
         var output = await world.OutputAsync(id);
         Assert.True(output == "once\nonce\nonce\n", $"{output}\n{world.Said}");

@@ -21,9 +21,9 @@ public sealed class PauseTests
         await world.UntilOutputAsync(id, "up");
         await world.Containers.PauseAsync(id, HostWorld.Soon);
         var paused = world.Containers.Inspect(id).State;
-        Assert.Equal(("paused", true, true), (paused.Status, paused.Running, paused.Paused));
+        Assert.Equal((ContainerRunState.Paused, true, true), (paused.Status, paused.Running, paused.Paused));
         Assert.EndsWith("(Paused)", Row(world, id).Status);
-        Assert.Equal("paused", Row(world, id).State);
+        Assert.Equal(ContainerRunState.Paused, Row(world, id).State);
         await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.PauseAsync(id, HostWorld.Soon));
         var start = await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.StartAsync(id, HostWorld.Soon));
         Assert.Contains("try unpause instead", start.Message);
@@ -33,9 +33,9 @@ public sealed class PauseTests
 
         await world.StopDaemonAsync();
         await world.StartDaemonAsync();
-        Assert.Equal("paused", world.Containers.Inspect(id).State.Status);
+        Assert.Equal(ContainerRunState.Paused, world.Containers.Inspect(id).State.Status);
         await world.Containers.UnpauseAsync(id, HostWorld.Soon);
-        Assert.Equal(("running", false), (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
+        Assert.Equal((ContainerRunState.Running, false), (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
         await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.UnpauseAsync(id, HostWorld.Soon));
         await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon);
         Assert.Equal(3, world.Containers.Inspect(id).State.ExitCode);

@@ -36,7 +36,7 @@ public sealed class ShimDeathTests
         Assert.Equal("page\n", await world.FetchAsync(18080));
         Assert.True(await world.Containers.StopAsync(plain, Shell.Patience, null, HostWorld.Soon));
         var ended = world.Containers.Inspect(plain).State;
-        Assert.Equal(("exited", 7, ""), (ended.Status, ended.ExitCode, ended.Error));
+        Assert.Equal((ContainerRunState.Exited, 7, ""), (ended.Status, ended.ExitCode, ended.Error));
         Assert.Equal("half whole\nbye\n", await world.OutputAsync(plain));
         // The policy holds for one that was taken over.
         await HostWorld.KillAsync(before[1].Pid);
@@ -58,10 +58,10 @@ public sealed class ShimDeathTests
         (await Shell.RunAsync("sh", ["-c", $"kill -KILL {shim}; kill -TERM {ending}; kill -KILL {dying}"])).Succeeded();
 
         var end = await world.EndAsync(ends);
-        Assert.Equal(("exited", 9, ""), (end.Status, end.ExitCode, end.Error));
+        Assert.Equal((ContainerRunState.Exited, 9, ""), (end.Status, end.ExitCode, end.Error));
         Assert.Equal("first\nlast\n", await world.OutputAsync(ends));
         end = await world.EndAsync(killed);
-        Assert.Equal(("exited", 137, false, ""), (end.Status, end.ExitCode, end.OomKilled, end.Error));
+        Assert.Equal((ContainerRunState.Exited, 137, false, ""), (end.Status, end.ExitCode, end.OomKilled, end.Error));
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class ShimDeathTests
         var still = world.Containers.Inspect(runs).State;
         Assert.Equal((true, before[0]), (still.Running, still.Pid));
         var ended = await world.EndAsync(plain);
-        Assert.Equal(("exited", 255), (ended.Status, ended.ExitCode));
+        Assert.Equal((ContainerRunState.Exited, 255), (ended.Status, ended.ExitCode));
         Assert.Contains("unknown", ended.Error, StringComparison.Ordinal);
         await world.UntilAsync(again, "another start", c => c.State.Running && c.State.Pid != before[2] && HostWorld.Lives(c.State.Pid));
     }

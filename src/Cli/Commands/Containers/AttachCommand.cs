@@ -18,7 +18,7 @@ internal static class AttachCommand
             shell, [keys, noStdin, proxy, name], async (call, stop) =>
         {
             var container = await InspectAsync(call, call.Get(name), stop);
-            if (container.State.Status == "paused")
+            if (container.State.Status == ContainerRunState.Paused)
                 throw new CommandException("cannot attach to a paused container, unpause it first");
             if (container.State.Restarting)
                 throw new CommandException("cannot attach to a restarting container, wait until it is running");

@@ -18,7 +18,7 @@ internal static class ContainerRow
             new("Command", "COMMAND", c => Command(c.Command, noTrunc)),
             new("CreatedAt", "CREATED AT", c => Texts.Time(DateTimeOffset.FromUnixTimeSeconds(c.Created))),
             new("RunningFor", "CREATED", c => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(c.Created), now)),
-            new("State", "STATE", c => c.State),
+            new("State", "STATE", c => c.State.ToWireName()),
             new("Status", "STATUS", c => c.Status),
             new("Ports", "PORTS", c => Ports(c.Ports)),
             new("Names", "NAMES", c => string.Join(',', c.Names.Select(n => n.TrimStart('/')).Where(n => noTrunc || !n.Contains('/')))),

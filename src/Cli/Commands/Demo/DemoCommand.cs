@@ -79,7 +79,7 @@ internal static class DemoCommand
     {
         if (running)
         {
-            var services = await call.Client.GetAsync<InfoReply>("/info", stop) is { Swarm.LocalNodeState: "active" }
+            var services = await call.Client.GetAsync<InfoReply>("/info", stop) is { Swarm.LocalNodeState: LocalNodeState.Active }
                 ? await call.ServicesAsync(Flags.Filters(null, ("name", ServiceName)), stop) : [];
             var used = services.SelectMany(s => s.Endpoint.Ports).FirstOrDefault(p => p.TargetPort == 80)?.PublishedPort;
             if (used is > 0 && (wanted is null || wanted == used))
@@ -102,7 +102,7 @@ internal static class DemoCommand
     {
         var shell = call.Shell;
         var info = await call.Client.GetAsync<InfoReply>("/info", stop);
-        if (info.Swarm.LocalNodeState != "active")
+        if (info.Swarm.LocalNodeState != LocalNodeState.Active)
         {
             await SayAsync(shell, "Initializing a swarm on this host");
             await call.Client.SendAsync<SwarmInitRequest, string>(

@@ -88,7 +88,7 @@ internal sealed class LabJoining(LabPlace place, LabState state, Shell shell)
 
     private Task<bool> IsMemberAsync(string host, CancellationToken stop) => WithAsync(
         host, async client => (await client.GetJsonAsync("/info", stop)).GetProperty("Swarm").GetProperty("LocalNodeState")
-            .GetString() != "inactive");
+            .GetString() != LocalNodeState.Inactive.ToWireName());
 
     private static byte[] JoinRequest(string address, IEnumerable<string> managers, string token)
     {

@@ -68,7 +68,7 @@ internal static class StackDeploy
         await output.FlushAsync(stop);
         if (options.Detach)
             return 0;
-        List<string> services = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not "removed" }).Select(c => c.Id)];
+        List<string> services = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
         return await wait.EndAsync(services, $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
     }
 
@@ -90,9 +90,9 @@ internal static class StackDeploy
 
     private static string Words(StackChange change) => change.Action switch
     {
-        "created" => $"Creating {change.Kind} {change.Name}",
-        "updated" => $"Updating {change.Kind} {change.Name} (id: {change.Id})",
-        "removed" => $"Removing {change.Kind} {change.Name}",
+        StackAction.Created => $"Creating {change.Kind} {change.Name}",
+        StackAction.Updated => $"Updating {change.Kind} {change.Name} (id: {change.Id})",
+        StackAction.Removed => $"Removing {change.Kind} {change.Name}",
         _ => $"Unchanged {change.Kind} {change.Name}",
     };
 

@@ -11,9 +11,9 @@ internal static class UnlockCommands
     internal static Command Unlock(Shell shell) => new Command("unlock", "Unlock swarm").Does(shell, [], async (call, stop) =>
     {
         var info = await call.Client.GetAsync<InfoReply>("/info", stop);
-        if (info.Swarm.LocalNodeState == "inactive")
+        if (info.Swarm.LocalNodeState == LocalNodeState.Inactive)
             throw new CommandException("this node is not part of a swarm");
-        if (info.Swarm.LocalNodeState != "locked")
+        if (info.Swarm.LocalNodeState != LocalNodeState.Locked)
             throw new CommandException("swarm is not locked");
         var key = await ReadAsync(call, stop);
         await call.Client.SendAsync(HttpMethod.Post, "/swarm/unlock", new SwarmUnlockRequest { UnlockKey = key }, stop);

@@ -33,7 +33,7 @@ internal static class InfoText
              Logging Driver: {info.LoggingDriver}
              Cgroup Driver: {info.CgroupDriver}
              Cgroup Version: {info.CgroupVersion}
-             Swarm: {info.Swarm.LocalNodeState}
+             Swarm: {info.Swarm.LocalNodeState.ToWireName()}
 
             """);
         if (info.Swarm.NodeId.Length > 0)

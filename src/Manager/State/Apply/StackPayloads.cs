@@ -18,7 +18,7 @@ internal static class StackPayloads
                 draft.Refuse(RefusalKind.NotFound, $"{noun} {name} not found, and the stack gives no data to make it from", where);
             else
                 PayloadSteps.Create(draft, wanted, where);
-            return new(noun, name, wanted.Id, "created");
+            return new(noun, name, wanted.Id, StackAction.Created);
         }
 
         if (existing.Id == wanted.Id || existing.Version == draft.Version)
@@ -30,9 +30,9 @@ internal static class StackPayloads
         else if ((existing.Content.Templating?.Name ?? "") != (wanted.Content.Templating?.Name ?? ""))
             draft.Refuse(RefusalKind.Invalid, Changed(noun, name, "template driver"), where, "Templating");
         if (Same(existing.Content.Labels, wanted.Content.Labels))
-            return new(noun, name, existing.Id, "unchanged");
+            return new(noun, name, existing.Id, StackAction.Unchanged);
         draft.Put(PayloadSteps.Labelled(existing, wanted.Content.Labels));
-        return new(noun, name, existing.Id, "updated");
+        return new(noun, name, existing.Id, StackAction.Updated);
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ internal static class StackPayloads
         ];
         foreach (var payload in gone)
             draft.Remove(payload);
-        return [.. gone.Select(p => new StackChange(p.Noun, p.Content.Name, p.Id, "removed"))];
+        return [.. gone.Select(p => new StackChange(p.Noun, p.Content.Name, p.Id, StackAction.Removed))];
     }
 
     private static string Changed(string noun, string name, string what) =>

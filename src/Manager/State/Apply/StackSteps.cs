@@ -48,7 +48,7 @@ internal static class StackSteps
         if (draft.Networks.Values.FirstOrDefault(n => n.Name == wanted.Name) is not { } existing)
         {
             NetworkSteps.Create(draft, id, wanted, where);
-            return new("network", wanted.Name, id.Value, "created");
+            return new("network", wanted.Name, id.Value, StackAction.Created);
         }
 
         if (!InStack(existing.Labels, command.Name))
@@ -56,7 +56,7 @@ internal static class StackSteps
         else if (Difference(existing, wanted) is { } setting)
             draft.Refuse(RefusalKind.Conflict,
                 $"network {wanted.Name} exists with another {setting}: networks can't be changed, remove it first", where);
-        return new("network", wanted.Name, existing.Id.Value, "unchanged");
+        return new("network", wanted.Name, existing.Id.Value, StackAction.Unchanged);
     }
 
     private static IEnumerable<StackChange> Prune(Draft draft, DeployStack command)
@@ -67,7 +67,7 @@ internal static class StackSteps
         foreach (var service in gone)
         {
             draft.Put(service with { PendingDelete = true });
-            yield return new("service", service.Spec.Name, service.Id.Value, "removed");
+            yield return new("service", service.Spec.Name, service.Id.Value, StackAction.Removed);
         }
     }
 
@@ -81,7 +81,7 @@ internal static class StackSteps
             ServiceSteps.Put(draft, id, stored);
             LoginSteps.Set(draft, id, command.Registries.GetValueOrDefault(wanted.Name));
             services.Add((id, stored, where));
-            return new("service", wanted.Name, id.Value, "created");
+            return new("service", wanted.Name, id.Value, StackAction.Created);
         }
 
         services.Add((existing.Id, stored, where));
@@ -100,10 +100,10 @@ internal static class StackSteps
             LoginSteps.Update(draft, existing, stored);
         LoginSteps.Set(draft, existing.Id, command.Registries.GetValueOrDefault(wanted.Name));
         if (isSame)
-            return new("service", wanted.Name, existing.Id.Value, "unchanged");
+            return new("service", wanted.Name, existing.Id.Value, StackAction.Unchanged);
         ServiceSteps.RefuseChangedIdentity(draft, existing, stored, where);
         ServiceSteps.Replace(draft, existing, stored, status: null);
-        return new("service", wanted.Name, existing.Id.Value, "updated");
+        return new("service", wanted.Name, existing.Id.Value, StackAction.Updated);
     }
 
     internal static bool InStack(IReadOnlyDictionary<string, string> labels, string stack) =>

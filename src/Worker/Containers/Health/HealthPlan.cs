@@ -5,26 +5,22 @@ namespace Orchestrator.Worker.Containers.Health;
 /// <summary>Decides how a probe changes a container's health, and when the next probe is due (moby, <c>daemon/health.go</c>).</summary>
 internal static class HealthPlan
 {
-    internal const string Starting = "starting";
-    internal const string Healthy = "healthy";
-    internal const string Unhealthy = "unhealthy";
-
     private const int MostProbes = 5;
 
     /// <summary>The health of a container that has just started. The probes of its last run stay visible.</summary>
-    internal static ContainerHealth Begin(ContainerHealth? before) => new() { Status = Starting, Log = before?.Log ?? [] };
+    internal static ContainerHealth Begin(ContainerHealth? before) => new() { Status = HealthStatus.Starting, Log = before?.Log ?? [] };
 
     internal static ContainerHealth After(HealthCheck check, ContainerHealth before, HealthProbe probe, DateTimeOffset startedAt)
     {
         IReadOnlyList<HealthProbe> log = [.. before.Log.TakeLast(MostProbes - 1), probe];
         if (probe.ExitCode == 0)
-            return new() { Status = Healthy, FailingStreak = 0, Log = log };
+            return new() { Status = HealthStatus.Healthy, FailingStreak = 0, Log = log };
 
         // Failures in the start period do not count until the container has been healthy once.
-        if (before.Status == Starting && probe.Start - startedAt < check.StartPeriod)
+        if (before.Status == HealthStatus.Starting && probe.Start - startedAt < check.StartPeriod)
             return before with { Log = log };
         var streak = before.FailingStreak + 1;
-        return new() { Status = streak >= check.Retries ? Unhealthy : before.Status, FailingStreak = streak, Log = log };
+        return new() { Status = streak >= check.Retries ? HealthStatus.Unhealthy : before.Status, FailingStreak = streak, Log = log };
     }
 
     /// <summary>
@@ -34,7 +30,7 @@ internal static class HealthPlan
     internal static TimeSpan Pause(HealthCheck check, ContainerHealth health, DateTimeOffset startedAt, DateTimeOffset now)
     {
         var left = check.StartPeriod - (now - startedAt);
-        if (health.Status != Starting || left <= TimeSpan.Zero)
+        if (health.Status != HealthStatus.Starting || left <= TimeSpan.Zero)
             return check.Interval;
         var ordinary = left + check.Interval;
         return check.StartInterval < ordinary ? check.StartInterval : ordinary;
@@ -44,8 +40,8 @@ internal static class HealthPlan
     internal static string Suffix(ContainerHealth? health) => health?.Status switch
     {
         null => "",
-        Starting => " (health: starting)",
-        var status => $" ({status})",
+        HealthStatus.Starting => " (health: starting)",
+        { } status => $" ({status.ToWireName()})",
     };
 
     /// <summary>The output of the newest probe in one line; null when the probe succeeded.</summary>

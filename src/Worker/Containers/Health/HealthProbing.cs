@@ -122,9 +122,9 @@ internal sealed class HealthProbing(
         recorded.Keep(next);
         if (next.Status != before.Status)
         {
-            if (next.Status == HealthPlan.Unhealthy)
+            if (next.Status == HealthStatus.Unhealthy)
                 services.Log.ContainerUnhealthy(recorded.Container.Name, recorded.Id, next.FailingStreak, HealthPlan.Complaint(next) ?? "");
-            services.Events.Publish(recorded.Container, "health_status: " + next.Status);
+            services.Events.Publish(recorded.Container, "health_status: " + next.Status.ToWireName());
         }
 
         Schedule();

@@ -25,7 +25,7 @@ public sealed class StackApiTests : ShopScene
     public async Task A_stack_is_one_command_with_an_id_for_each_object()
     {
         var node = Node();
-        node.Answer = new Outcome(7, null, new StackReply { Changes = [new StackChange("service", "a_x", "id", "created")] });
+        node.Answer = new Outcome(7, null, new StackReply { Changes = [new StackChange("service", "a_x", "id", StackAction.Created)] });
         var call = await node.SendAsync(
             "PUT", "/orch/stacks/a", """{"Networks":[{"Name":"a_default"}],"Services":[{"Name":"a_x"},{"Name":"a_y"}],"Prune":true}""");
         Assert.Equal(200, call.Status);

@@ -14,11 +14,11 @@ public sealed class StackPayloadTests
     {
         var reply = Deploy(Stack("one")).Stack!;
         Assert.Equal(["secret s_key created", "config s_conf created", "service s_web created"],
-            reply.Changes.Select(c => $"{c.Kind} {c.Name} {c.Action}"));
+            reply.Changes.Select(c => $"{c.Kind} {c.Name} {c.Action.ToString().ToLowerInvariant()}"));
         var container = scene.State.Services.Values.Single().Spec.TaskTemplate.ContainerSpec!;
         Assert.Equal(scene.State.Secrets.Values.Single().Id, container.Secrets.Single().SecretId);
         Assert.Equal(scene.State.Configs.Values.Single().Id, container.Configs.Single().ConfigId);
-        Assert.All(Deploy(Stack("one")).Stack!.Changes, c => Assert.Equal("unchanged", c.Action));
+        Assert.All(Deploy(Stack("one")).Stack!.Changes, c => Assert.Equal(StackAction.Unchanged, c.Action));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class StackPayloadTests
         {
             Secrets = [new() { Name = "s_key", Labels = new Dictionary<string, string>(Label) { ["x"] = "y" } }],
         };
-        Assert.Equal("updated", Deploy(relabelled).Stack!.Changes.Single(c => c.Kind == "secret").Action);
+        Assert.Equal(StackAction.Updated, Deploy(relabelled).Stack!.Changes.Single(c => c.Kind == "secret").Action);
         var secret = scene.State.Secrets.Values.Single();
         Assert.Equal(("y", "one"), (secret.Spec.Labels["x"], Encoding.UTF8.GetString(secret.Spec.Data!)));
     }
@@ -57,7 +57,7 @@ public sealed class StackPayloadTests
         renamed = renamed with { Services = [PayloadTests.Using(Scene.Spec("s_web"), ("", "s_key_v2", "key")) with { Labels = Label }] };
         Assert.Equal(
             ["secret s_key_v2 created", "service s_web updated", "config s_conf removed"], Deploy(renamed).Stack!.Changes.Select(
-                c => $"{c.Kind} {c.Name} {c.Action}"));
+                c => $"{c.Kind} {c.Name} {c.Action.ToString().ToLowerInvariant()}"));
         Assert.Equal(["s_key", "s_key_v2"], scene.State.Secrets.Values.Select(s => s.Spec.Name).Order());
     }
 

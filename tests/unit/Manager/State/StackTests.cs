@@ -12,7 +12,7 @@ public sealed class StackTests
     public void Networks_and_services_come_in_one_entry()
     {
         var outcome = Deploy(Stack("s_web", "s_db"));
-        Assert.Equal(["created", "created", "created"], outcome.Stack!.Changes.Select(c => c.Action));
+        Assert.Equal([StackAction.Created, StackAction.Created, StackAction.Created], outcome.Stack!.Changes.Select(c => c.Action));
         var versions = scene.State.Services.Values.Select(s => s.Version.Index)
             .Concat(scene.State.Networks.Values.Where(n => !n.Ingress).Select(n => n.Version!.Index));
         Assert.All(versions, v => Assert.Equal(outcome.Index, v));
@@ -24,7 +24,7 @@ public sealed class StackTests
         Deploy(Stack("s_web"));
         scene.Settle();
         var before = scene.State.Services.Values.Single();
-        Assert.Equal(["unchanged", "unchanged"], Deploy(Stack("s_web")).Stack!.Changes.Select(c => c.Action));
+        Assert.Equal([StackAction.Unchanged, StackAction.Unchanged], Deploy(Stack("s_web")).Stack!.Changes.Select(c => c.Action));
         Assert.Same(before, scene.State.Services.Values.Single());
     }
 
@@ -34,7 +34,7 @@ public sealed class StackTests
         Deploy(Stack("s_web"));
         var id = scene.State.Services.Keys.Single();
         Assert.Null(scene.Update(id, s => s with { TaskTemplate = s.TaskTemplate with { ForceUpdate = 3 } }).Refusal);
-        Assert.Equal(["unchanged", "unchanged"], Deploy(Stack("s_web")).Stack!.Changes.Select(c => c.Action));
+        Assert.Equal([StackAction.Unchanged, StackAction.Unchanged], Deploy(Stack("s_web")).Stack!.Changes.Select(c => c.Action));
         Deploy(Stack("s_web") with { Services = [Scene.WithImage(Stack("s_web").Services[0], "web:2")] });
         Assert.Equal(3UL, scene.State.Services[id].Spec.TaskTemplate.ForceUpdate);
     }
@@ -79,7 +79,7 @@ public sealed class StackTests
     {
         Deploy(Stack("s_web", "s_db"));
         var changes = Deploy(Stack("s_web") with { Prune = true }).Stack!.Changes;
-        Assert.Contains(new StackChange("service", "s_db", changes.Single(c => c.Name == "s_db").Id, "removed"), changes);
+        Assert.Contains(new StackChange("service", "s_db", changes.Single(c => c.Name == "s_db").Id, StackAction.Removed), changes);
         Assert.True(scene.State.Services.Values.Single(s => s.Spec.Name == "s_db").PendingDelete);
     }
 

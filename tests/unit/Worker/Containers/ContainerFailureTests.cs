@@ -91,7 +91,7 @@ public sealed class ContainerFailureTests
         File.WriteAllText(Path.Combine(first.Root, "containers", forgetful, "state.json"), "{\"Status\":");
 
         await using var next = await new FakeHost(first.Root, first.Runtime).StartAsync();
-        Assert.Equal("created", next.Containers.Inspect("forgetful").State.Status);
+        Assert.Equal(ContainerRunState.Created, next.Containers.Inspect("forgetful").State.Status);
         Assert.Single(next.Containers.Snapshots());
         Assert.False(Path.Exists(Path.Combine(first.Root, "containers", empty)));
         Assert.False(Path.Exists(Path.Combine(first.Root, "unreadable")));

@@ -16,7 +16,7 @@ public sealed class ContainerHostTests
     {
         await using var host = await new FakeHost().StartAsync();
         var made = await host.Containers.CreateAsync(Request(), "web", None);
-        Assert.Equal("created", host.Containers.Inspect("web").State.Status);
+        Assert.Equal(ContainerRunState.Created, host.Containers.Inspect("web").State.Status);
         Assert.True(await host.Containers.StartAsync("web", None));
         Assert.False(await host.Containers.StartAsync(made.Id[..6], None));
         Assert.True(host.Containers.IsRunning(made.Id));
@@ -198,7 +198,7 @@ public sealed class ContainerHostTests
         Assert.Equal(127, failure.ExitCode);
         Assert.Empty(host.Networks.Attached);
         var state = host.Containers.Inspect("web").State;
-        Assert.Equal(("created", 127, failure.Message), (state.Status, state.ExitCode, state.Error));
+        Assert.Equal((ContainerRunState.Created, 127, failure.Message), (state.Status, state.ExitCode, state.Error));
         host.Runtime.Refusal = null;
         Assert.True(await host.Containers.StartAsync("web", None));
     }
@@ -211,9 +211,9 @@ public sealed class ContainerHostTests
             Request(new HostConfig { RestartPolicy = new ContainerRestartPolicy { Name = "always" } }), "web", None);
         await host.Containers.StartAsync("web", None);
         host.Runtime.Exit(made.Id, 1);
-        await FakeHost.UntilAsync(() => host.Containers.Inspect("web") is { RestartCount: 1, State.Status: "running" }, "it runs again");
+        await FakeHost.UntilAsync(() => host.Containers.Inspect("web") is { RestartCount: 1, State.Status: ContainerRunState.Running }, "it runs again");
         await host.Containers.StopAsync("web", null, null, None);
-        Assert.Equal("exited", host.Containers.Inspect("web").State.Status);
+        Assert.Equal(ContainerRunState.Exited, host.Containers.Inspect("web").State.Status);
     }
 
     [Fact]
@@ -346,7 +346,7 @@ public sealed class ContainerHostTests
         Directory.CreateDirectory(Path.Combine(first.Root, "containers", new string('e', 64), "upper"));
 
         await using var second = await new FakeHost(first.Root, first.Runtime).StartAsync();
-        Assert.Equal((pid, "running"), (second.Containers.Inspect("stays").State.Pid, second.Containers.Inspect("stays").State.Status));
+        Assert.Equal((pid, ContainerRunState.Running), (second.Containers.Inspect("stays").State.Pid, second.Containers.Inspect("stays").State.Status));
         Assert.Equal(7, (await second.Containers.WaitAsync("ends", WaitCondition.NotRunning, None)).StatusCode);
         Assert.Equal(255, second.Containers.Inspect("lost").State.ExitCode);
         Assert.True(second.Containers.TryFind("lost")!.State.ExitUnknown);

@@ -83,7 +83,7 @@ internal static class NodeAddCommand
         try
         {
             var state = (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
-            if (state.LocalNodeState != "inactive")
+            if (state.LocalNodeState != LocalNodeState.Inactive)
             {
                 if (!await IsMemberAsync(call.Client, state.NodeId, stop))
                     throw new CommandException($"{host.Name} is a node of another swarm: run 'orch swarm leave' there first");

@@ -32,7 +32,7 @@ internal static class NodeWipe
     {
         using var there = NodeAddCommand.Engine(call, host, facts);
         var state = (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
-        if (state.LocalNodeState == "inactive")
+        if (state.LocalNodeState == LocalNodeState.Inactive)
             return;
         if (!await NodeAddCommand.IsMemberAsync(call.Client, state.NodeId, stop))
             throw new CommandException(

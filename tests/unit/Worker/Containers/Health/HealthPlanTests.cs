@@ -24,31 +24,31 @@ public sealed class HealthPlanTests
         probes.Aggregate(HealthPlan.Begin(null), (health, p) => HealthPlan.After(Check, health, Probe(p.Code, p.At), Start));
 
     [Fact]
-    public void The_first_success_makes_it_healthy() => Assert.Equal(HealthPlan.Healthy, Story((0, 2)).Status);
+    public void The_first_success_makes_it_healthy() => Assert.Equal(HealthStatus.Healthy, Story((0, 2)).Status);
 
     [Fact]
     public void Failures_of_the_start_period_do_not_count()
     {
         var health = Story((1, 2), (1, 4), (1, 6), (1, 8), (1, 10));
-        Assert.Equal((HealthPlan.Starting, 0), (health.Status, health.FailingStreak));
+        Assert.Equal((HealthStatus.Starting, 0), (health.Status, health.FailingStreak));
     }
 
     [Fact]
     public void After_the_start_period_as_many_failures_as_retries_make_it_unhealthy()
     {
-        Assert.Equal((HealthPlan.Starting, 2), Seen(Story((1, 21), (1, 31))));
-        Assert.Equal((HealthPlan.Unhealthy, 3), Seen(Story((1, 21), (1, 31), (1, 41))));
+        Assert.Equal((HealthStatus.Starting, 2), Seen(Story((1, 21), (1, 31))));
+        Assert.Equal((HealthStatus.Unhealthy, 3), Seen(Story((1, 21), (1, 31), (1, 41))));
     }
 
     [Fact]
     public void Who_was_healthy_once_is_not_spared_by_the_start_period() =>
-        Assert.Equal((HealthPlan.Unhealthy, 3), Seen(Story((0, 2), (1, 4), (1, 6), (1, 8))));
+        Assert.Equal((HealthStatus.Unhealthy, 3), Seen(Story((0, 2), (1, 4), (1, 6), (1, 8))));
 
     [Fact]
     public void A_success_ends_the_streak_and_heals()
     {
-        Assert.Equal((HealthPlan.Healthy, 0), Seen(Story((1, 21), (1, 31), (1, 41), (0, 51))));
-        Assert.Equal((HealthPlan.Healthy, 2), Seen(Story((0, 21), (1, 31), (1, 41))));
+        Assert.Equal((HealthStatus.Healthy, 0), Seen(Story((1, 21), (1, 31), (1, 41), (0, 51))));
+        Assert.Equal((HealthStatus.Healthy, 2), Seen(Story((0, 21), (1, 31), (1, 41))));
     }
 
     [Fact]
@@ -60,12 +60,12 @@ public sealed class HealthPlanTests
     }
 
     [Theory]
-    [InlineData("starting", 0, 2)]
-    [InlineData("starting", 19, 2)]
-    [InlineData("starting", 20, 10)]
-    [InlineData("healthy", 5, 10)]
-    [InlineData("unhealthy", 5, 10)]
-    public void The_start_interval_holds_until_it_is_healthy_or_the_period_is_over(string status, double since, double pause) =>
+    [InlineData(HealthStatus.Starting, 0, 2)]
+    [InlineData(HealthStatus.Starting, 19, 2)]
+    [InlineData(HealthStatus.Starting, 20, 10)]
+    [InlineData(HealthStatus.Healthy, 5, 10)]
+    [InlineData(HealthStatus.Unhealthy, 5, 10)]
+    public void The_start_interval_holds_until_it_is_healthy_or_the_period_is_over(HealthStatus status, double since, double pause) =>
         Assert.Equal(
             TimeSpan.FromSeconds(pause), HealthPlan.Pause(Check, new ContainerHealth { Status = status }, Start, Start.AddSeconds(since)));
 
@@ -139,5 +139,5 @@ public sealed class HealthPlanTests
         Assert.Equal(new string('a', 4090) + "bbbbbb...", output.ToString());
     }
 
-    private static (string, int) Seen(ContainerHealth health) => (health.Status, health.FailingStreak);
+    private static (HealthStatus, int) Seen(ContainerHealth health) => (health.Status, health.FailingStreak);
 }

@@ -30,10 +30,10 @@ public sealed class ProbingTests
         Assert.Contains(
             "(health: starting)", host.Containers.List(new ContainerQuery { All = true }).Single().Status, StringComparison.Ordinal);
         (await first.Task).End(0);
-        await FakeHost.UntilAsync(() => Health(host, id).Status == "healthy", "it is healthy");
+        await FakeHost.UntilAsync(() => Health(host, id).Status == HealthStatus.Healthy, "it is healthy");
         Assert.Contains("(healthy)", host.Containers.List(Filtered("healthy")).Single().Status, StringComparison.Ordinal);
         Volatile.Write(ref code, 1);
-        await FakeHost.UntilAsync(() => Health(host, id).Status == "unhealthy", "it is unhealthy");
+        await FakeHost.UntilAsync(() => Health(host, id).Status == HealthStatus.Unhealthy, "it is unhealthy");
         var health = host.Containers.Inspect(id).State.Health!;
         Assert.Equal("said by probe me\n", health.Log[^1].Output);
         Assert.InRange(health.Log.Count, 2, 5);
@@ -58,7 +58,7 @@ public sealed class ProbingTests
         };
         var id = await RunAsync(
             host, new HealthConfig { Test = ["CMD", "hang"], Interval = Soon, Timeout = TimeSpan.FromMilliseconds(50), Retries = 1 });
-        await FakeHost.UntilAsync(() => Health(host, id).Status == "unhealthy", "it is unhealthy");
+        await FakeHost.UntilAsync(() => Health(host, id).Status == HealthStatus.Unhealthy, "it is unhealthy");
         Assert.Contains(9, (await first.Task).Signals);
         // On a busy machine a probe's time can be over before its output is read.
         const string Late = "Health check exceeded timeout (50ms)";
@@ -72,7 +72,7 @@ public sealed class ProbingTests
         await using var host = await new FakeHost().StartAsync();
         host.Runtime.OnExec = (_, _) => throw new RuntimeException("exec: \"curl\": executable file not found in $PATH") { ExitCode = 127 };
         var id = await RunAsync(host, new HealthConfig { Test = ["CMD", "curl"], Interval = Soon, Retries = 1 });
-        await FakeHost.UntilAsync(() => Health(host, id).Status == "unhealthy", "it is unhealthy");
+        await FakeHost.UntilAsync(() => Health(host, id).Status == HealthStatus.Unhealthy, "it is unhealthy");
         Assert.Contains("executable file not found", Health(host, id).Log[0].Output, StringComparison.Ordinal);
     }
 
@@ -87,14 +87,14 @@ public sealed class ProbingTests
             return Ends(new FakeExec(launch), 0, "");
         };
         var id = await RunAsync(host, new HealthConfig { Test = ["CMD", "probe"], Interval = TimeSpan.FromMilliseconds(20) });
-        await FakeHost.UntilAsync(() => Health(host, id).Status == "healthy", "it is healthy");
+        await FakeHost.UntilAsync(() => Health(host, id).Status == HealthStatus.Healthy, "it is healthy");
         await host.Containers.StopAsync(id, TimeSpan.Zero, null, CancellationToken.None);
         var before = Volatile.Read(ref probes);
         await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
         Assert.Equal(before, Volatile.Read(ref probes));
         host.Runtime.OnExec = (_, launch) => new FakeExec(launch);
         await host.Containers.StartAsync(id, CancellationToken.None);
-        Assert.Equal("starting", Health(host, id).Status);
+        Assert.Equal(HealthStatus.Starting, Health(host, id).Status);
     }
 
     [Fact]
@@ -103,14 +103,14 @@ public sealed class ProbingTests
         var host = await new FakeHost().StartAsync();
         host.Runtime.OnExec = (_, launch) => Ends(new FakeExec(launch), 0, "");
         var id = await RunAsync(host, new HealthConfig { Test = ["CMD", "probe"], Interval = Soon, Retries = 1 });
-        await FakeHost.UntilAsync(() => Health(host, id).Status == "healthy", "it is healthy");
+        await FakeHost.UntilAsync(() => Health(host, id).Status == HealthStatus.Healthy, "it is healthy");
         await host.StopDaemonAsync();
         await using var again = new FakeHost(host.Root, host.Runtime);
         again.Runtime.OnExec = (_, launch) => Ends(new FakeExec(launch), 1, "");
         await again.Containers.RecoverAsync(CancellationToken.None);
-        Assert.Equal("healthy", Health(again, id).Status);
+        Assert.Equal(HealthStatus.Healthy, Health(again, id).Status);
         await again.Containers.ResumeAsync();
-        await FakeHost.UntilAsync(() => Health(again, id).Status == "unhealthy", "it is probed again");
+        await FakeHost.UntilAsync(() => Health(again, id).Status == HealthStatus.Unhealthy, "it is probed again");
     }
 
     private static ContainerHealth Health(FakeHost host, string id) => host.Containers.TryFind(id)!.State.Health!;

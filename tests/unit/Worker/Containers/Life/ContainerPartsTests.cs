@@ -53,9 +53,9 @@ public sealed class ContainerPartsTests : IAsyncDisposable
     {
         var recorded = Record(new StoredState { Status = ContainerStatus.Running });
         var first = recorded.Snapshot.HealthChanged;
-        recorded.Keep(new ContainerHealth { Status = "healthy" });
+        recorded.Keep(new ContainerHealth { Status = HealthStatus.Healthy });
         Assert.True(first.IsCompleted);
-        Assert.Equal(("healthy", false), (recorded.Snapshot.State.Health!.Status, recorded.Snapshot.HealthChanged.IsCompleted));
+        Assert.Equal((HealthStatus.Healthy, false), (recorded.Snapshot.State.Health!.Status, recorded.Snapshot.HealthChanged.IsCompleted));
 
         recorded.EndHealthWatches();
         Assert.True(recorded.Snapshot.HealthChanged.IsCompleted);

@@ -1,0 +1,16 @@
+using System.Text.Json.Serialization;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The run state of a container in the Engine API.</summary>
+[JsonConverter(typeof(WordsAlone<ContainerRunState>))]
+public enum ContainerRunState
+{
+    [JsonStringEnumMemberName("created")] Created,
+    [JsonStringEnumMemberName("running")] Running,
+    [JsonStringEnumMemberName("paused")] Paused,
+    [JsonStringEnumMemberName("restarting")] Restarting,
+    [JsonStringEnumMemberName("removing")] Removing,
+    [JsonStringEnumMemberName("exited")] Exited,
+    [JsonStringEnumMemberName("dead")] Dead,
+}

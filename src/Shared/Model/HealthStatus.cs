@@ -1,0 +1,13 @@
+using System.Text.Json.Serialization;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The health status of a container. <c>None</c> means that it has no health check.</summary>
+[JsonConverter(typeof(WordsAlone<HealthStatus>))]
+public enum HealthStatus
+{
+    [JsonStringEnumMemberName("starting")] Starting,
+    [JsonStringEnumMemberName("healthy")] Healthy,
+    [JsonStringEnumMemberName("unhealthy")] Unhealthy,
+    [JsonStringEnumMemberName("none")] None,
+}

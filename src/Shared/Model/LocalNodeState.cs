@@ -1,0 +1,14 @@
+using System.Text.Json.Serialization;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The local node state: whether the daemon's host is a member of a cluster.</summary>
+[JsonConverter(typeof(WordsAlone<LocalNodeState>))]
+public enum LocalNodeState
+{
+    [JsonStringEnumMemberName("inactive")] Inactive,
+    [JsonStringEnumMemberName("pending")] Pending,
+    [JsonStringEnumMemberName("active")] Active,
+    [JsonStringEnumMemberName("error")] Error,
+    [JsonStringEnumMemberName("locked")] Locked,
+}

@@ -1,0 +1,13 @@
+using System.Text.Json.Serialization;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The action that a deploy or a removal takes on one object of a stack.</summary>
+[JsonConverter(typeof(WordsAlone<StackAction>))]
+public enum StackAction
+{
+    [JsonStringEnumMemberName("created")] Created,
+    [JsonStringEnumMemberName("updated")] Updated,
+    [JsonStringEnumMemberName("unchanged")] Unchanged,
+    [JsonStringEnumMemberName("removed")] Removed,
+}
