@@ -9,6 +9,12 @@ internal sealed class EngineException(int status, string message, IReadOnlyList<
 
     /// <summary>All problems of a refused request; empty for other errors.</summary>
     internal IReadOnlyList<Problem> Problems { get; } = problems;
+
+    /// <summary>The image does not exist. The Engine API has no error codes: only Docker's words tell this 404 from others.</summary>
+    internal bool IsImageNotFound { get; } = status == 404 && message.Contains("No such image", StringComparison.Ordinal);
+
+    /// <summary>The object has changed since the version in the request. Here too, only Docker's words say so.</summary>
+    internal bool IsOutOfSequence { get; } = message.Contains("update out of sequence", StringComparison.Ordinal);
 }
 
 /// <summary>No daemon answered. The message says which address was tried, what chose it, and how to start a daemon.</summary>

@@ -20,13 +20,13 @@ public static class CgroupChange
             {
                 var had = KernelFile.ReadOrNull(write.File)
                     ?? throw new RuntimeException($"The cgroup has no file {Path.GetFileName(write.File)}, so this limit cannot be set.");
-                KernelFile.Write(write.File, write.Value);
+                Write(write);
                 before.Push(write with { Value = Restorable(write.File, had) });
             }
         }
         catch (Exception error) when (error is RuntimeException or LinuxException)
         {
-            throw Undo(before, Explain(error));
+            throw Undo(before, error as RuntimeException ?? new(error.Message, error));
         }
     }
 
@@ -62,13 +62,17 @@ public static class CgroupChange
         return file.EndsWith("/memory.oom_control", StringComparison.Ordinal) ? line.Split(' ')[^1] : line;
     }
 
-    private static RuntimeException Explain(Exception error) => error switch
+    private static void Write(CgroupWrite write)
     {
-        LinuxException { Errno: Errno.EBUSY } busy when busy.Message.Contains(Memory, StringComparison.Ordinal) =>
-            new($"The container uses more memory than the new limit and cannot give it back: {busy.Message}", busy),
-        RuntimeException known => known,
-        _ => new(error.Message, error),
-    };
+        try
+        {
+            KernelFile.Write(write.File, write.Value);
+        }
+        catch (LinuxException busy) when (busy.Errno == Errno.EBUSY && write.File.EndsWith(Memory, StringComparison.Ordinal))
+        {
+            throw new RuntimeException($"The container uses more memory than the new limit and cannot give it back: {busy.Message}", busy);
+        }
+    }
 
     private static RuntimeException Undo(Stack<CgroupWrite> before, RuntimeException failure)
     {

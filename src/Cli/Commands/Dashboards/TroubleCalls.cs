@@ -63,6 +63,7 @@ internal sealed class TroubleCalls(Invocation call)
         json.WriteString("Kind", trouble.IsNode ? "node" : "service");
         json.WriteString("ID", trouble.OwnerId);
         json.WriteString("Name", trouble.Name);
+        json.WriteString("Cause", trouble.Cause.ToString());
         json.WriteString("Reason", trouble.Reason);
         json.WriteNumber("Times", trouble.Times);
         WriteTime("Since", trouble.Since);

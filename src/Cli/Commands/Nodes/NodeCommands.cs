@@ -175,7 +175,7 @@ internal static class NodeCommands
                     EngineClient.Query($"/nodes/{node.Id.Value}/update", ("version", $"{node.Version.Index}")), spec, stop);
                 return true;
             }
-            catch (EngineException raced) when (attempt < 5 && raced.Message.Contains("update out of sequence", StringComparison.Ordinal))
+            catch (EngineException raced) when (attempt < 5 && raced.IsOutOfSequence)
             {
                 // Read again.
             }

@@ -18,6 +18,8 @@ internal sealed record Trouble(string OwnerId, string Name, string Reason, DateT
 
     internal bool IsNode { get; init; }
 
+    internal TroubleCause Cause { get; init; }
+
     /// <summary>The newest task of each place that fails for this reason; empty for a node or an update.</summary>
     internal IReadOnlyList<TaskId> Tasks { get; init; } = [];
 
@@ -66,27 +68,39 @@ internal static class TroublePlan
 
     private static IEnumerable<Trouble> OfNode(Node node)
     {
-        var reason = node switch
+        var (cause, reason) = node switch
         {
-            { Status: { State: NodeState.Down, SilentSince: null } } => "the node has left the cluster",
-            { Status.State: NodeState.Down } => "the node is down: the managers no longer hear from it",
-            { Status.State: NodeState.Disconnected } => "the node has lost its connection to the managers",
-            { Status.State: NodeState.Unknown } => "the node has not connected to the leader yet",
-            { ManagerStatus.Reachability: Reachability.Unreachable } => "the other managers do not reach this manager",
-            _ => null,
+            { Status: { State: NodeState.Down, SilentSince: null } } => (TroubleCause.NodeLeft, "the node has left the cluster"),
+            { Status.State: NodeState.Down } => (TroubleCause.NodeUnreachable, "the node is down: the managers no longer hear from it"),
+            { Status.State: NodeState.Disconnected } => (TroubleCause.NodeUnreachable, "the node has lost its connection to the managers"),
+            { Status.State: NodeState.Unknown } => (TroubleCause.NodeUnreachable, "the node has not connected to the leader yet"),
+            { ManagerStatus.Reachability: Reachability.Unreachable } =>
+                (TroubleCause.ManagerUnreachable, "the other managers do not reach this manager"),
+            _ => default((TroubleCause, string?)),
         };
         var (id, name) = (node.Id.Value, ClusterSight.NameOf(node));
         if (reason is not null)
-            yield return new(id, name, reason, node.Status.SilentSince) { Owner = name, IsNode = true };
+            yield return new(id, name, reason, node.Status.SilentSince) { Owner = name, IsNode = true, Cause = cause };
         foreach (var condition in node.Status.State == NodeState.Down ? [] : node.Status.Conditions)
-            yield return new(id, name, $"{condition.Type}: {condition.Message}", condition.Since) { Owner = name, IsNode = true };
+        {
+            yield return new(id, name, $"{condition.Type}: {condition.Message}", condition.Since)
+            {
+                Owner = name, IsNode = true, Cause = TroubleCause.NodeCondition,
+            };
+        }
     }
 
     private static IEnumerable<Trouble> OfService(Service service, IEnumerable<ServiceTask> tasks, DateTimeOffset now)
     {
         var (id, name) = (service.Id.Value, service.Spec.Name);
         if (OfUpdate(service.UpdateStatus, now) is { } update)
-            yield return new(id, name, update, service.UpdateStatus!.CompletedAt ?? service.UpdateStatus.StartedAt) { Owner = name };
+        {
+            yield return new(id, name, update, service.UpdateStatus!.CompletedAt ?? service.UpdateStatus.StartedAt)
+            {
+                Owner = name, Cause = service.UpdateStatus.IsPaused ? TroubleCause.UpdatePaused : TroubleCause.Rollback,
+            };
+        }
+
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
         // Of thousands of places, few have a task that failed or waits.
@@ -150,7 +164,7 @@ internal static class TroublePlan
 
     /// <summary>
     /// A node that cannot get an image names the time of its next attempt. It differs from task to task, and <see cref="Trouble.Next"/> has
-    /// it.
+    /// it. Released nodes put the time into the error text, so it is cut from there.
     /// </summary>
     private static string WithoutTime(string reason) =>
         reason.IndexOf("; next attempt at ", StringComparison.Ordinal) is > 0 and var end ? reason[..end] : reason;

@@ -5,13 +5,17 @@ import { count } from './words.js';
 
 const pause = 3_000;
 
-/** What helps, by the words of the manager or the node. The first that matches is shown. */
+/** Advice by the cause that the server found (TroubleCause.cs). */
+const adviceByCause = {
+    NodeCondition: '', // it names its remedy itself
+    NodeLeft: 'If it is gone for good, remove it: orch node rm.',
+    NodeUnreachable: 'Start its daemon, or the host. If it is gone for good, remove the node: its tasks run elsewhere.',
+    ManagerUnreachable: 'Check the network between the managers: most of them must reach each other.',
+    UpdatePaused: 'Roll back to the version before it, or deploy a mended one.',
+};
+
+/** Advice by a task's error, which managers and nodes of every release report only as text. The first that matches is shown. */
 const advices = [
-    [/^[A-Z][a-z]+([A-Z][a-z]+)+: /, ''], // a node's condition names its remedy itself
-    [/^the node has left/, 'If it is gone for good, remove it: orch node rm.'],
-    [/^the node/, 'Start its daemon, or the host. If it is gone for good, remove the node: its tasks run elsewhere.'],
-    [/^the other managers/, 'Check the network between the managers: most of them must reach each other.'],
-    [/^the (update|rollback) is paused/, 'Roll back to the version before it, or deploy a mended one.'],
     [/no such image|pull|manifest unknown/i, 'Check the image’s name. If its registry needs a login, log in and deploy with --with-registry-auth.'],
     [/out of memory/i, 'Raise the service’s memory limit, or find out why the program needs so much.'],
     [/insufficient resources/i, 'Lower what each task reserves, free some room, or add a node.'],
@@ -27,7 +31,7 @@ const advices = [
     [/non-zero exit/i, 'The program ended by itself with an error: its last log lines tell why.'],
 ];
 
-const adviceFor = reason => advices.find(([words]) => words.test(reason))?.[1] ?? '';
+const adviceFor = trouble => adviceByCause[trouble.Cause] ?? advices.find(([words]) => words.test(trouble.Reason))?.[1] ?? '';
 
 let troubles = [];
 let byTask = new Map();
@@ -68,7 +72,7 @@ export async function followTroubles() {
 /** All problems, the worst first: { id, owner, subject, href, text, reason, advice, since, next, givenUp, logs }. */
 export const problems = () => troubles.map(trouble => ({
     id: `${trouble.ID} ${trouble.Reason}`, owner: trouble.ID, subject: trouble.Name, href: hrefOf(trouble), text: textOf(trouble),
-    reason: `${trouble.Reason}${trouble.Times > 1 ? ` (${trouble.Times} times)` : ''}`, advice: adviceFor(trouble.Reason),
+    reason: `${trouble.Reason}${trouble.Times > 1 ? ` (${trouble.Times} times)` : ''}`, advice: adviceFor(trouble),
     since: trouble.Since, next: trouble.Next, givenUp: trouble.GivenUp, logs: trouble.Ended,
 }));
 

@@ -119,7 +119,7 @@ function fileOf(view, file, isNew) {
 
 /** A manager before release 0.6.0 cannot tell, but it can deploy. */
 function unforeseen(failure) {
-    if (!/page not found/.test(failure.message))
+    if (!failure.isUnknownRoute)
         throw failure;
     return { isUnknown: true };
 }

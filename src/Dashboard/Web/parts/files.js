@@ -61,7 +61,7 @@ async function load(view, container, path, state) {
     } catch (failure) {
         if (view.signal.aborted)
             return;
-        state.problem = /page not found/.test(failure.message)
+        state.problem = failure.isUnknownRoute
             ? 'This container’s node cannot list files: it has a release before 0.6.0. "orch cp" works.' : failure.message;
     }
     view.refresh();

@@ -20,7 +20,7 @@ export function stored(view, types) {
         isAsked = true;
         readOtherNodes(found.here.id, view.signal).then(others => found.others = others, failure => {
             if (live.isKnown) // a worker does not know the others
-                found.problem = `What other nodes have is not known: ${/page not found/.test(failure.message) ? 'this manager has a release before 0.6.0' : failure.message}.`;
+                found.problem = `What other nodes have is not known: ${failure.isUnknownRoute ? 'this manager has a release before 0.6.0' : failure.message}.`;
         }).then(view.refresh);
     });
     return found;

@@ -40,8 +40,7 @@ internal static class ContainerCreation
         {
             return await call.Client.SendAsync<ContainerCreateRequest, ContainerCreateReply>(HttpMethod.Post, path, request.Body, stop);
         }
-        catch (EngineException e) when (e.Status == 404 && request.Pull == "missing"
-            && e.Message.Contains("No such image", StringComparison.Ordinal))
+        catch (EngineException e) when (e.IsImageNotFound && request.Pull == "missing")
         {
             if (!request.Quiet)
                 await call.Shell.Error.WriteLineAsync($"Unable to find image '{request.Body.Image}' locally");

@@ -18,7 +18,7 @@ public sealed class TroubleCallsTests
 
         Assert.Equal(
             """
-            [{"Kind":"node","ID":"two-id","Name":"two","Reason":"the node is down: the managers no longer hear from it","Times":0,"Since":"2026-01-01T11:58:00+00:00","Tasks":[]},{"Kind":"service","ID":"web-id","Name":"web.1","Reason":"exit code 1","Times":1,"Since":"2026-01-01T11:59:40+00:00","Next":"2026-01-01T12:00:09+00:00","Ended":"web-1-20","Tasks":["web-1-5"]}]
+            [{"Kind":"node","ID":"two-id","Name":"two","Cause":"NodeUnreachable","Reason":"the node is down: the managers no longer hear from it","Times":0,"Since":"2026-01-01T11:58:00+00:00","Tasks":[]},{"Kind":"service","ID":"web-id","Name":"web.1","Cause":"Task","Reason":"exit code 1","Times":1,"Since":"2026-01-01T11:59:40+00:00","Next":"2026-01-01T12:00:09+00:00","Ended":"web-1-20","Tasks":["web-1-5"]}]
 
             """,
             Encoding.UTF8.GetString(line));
