@@ -2,11 +2,11 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Cli.Client;
 using Orchestrator.Daemon;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Daemon;
 
@@ -68,7 +68,7 @@ public sealed class ApiTlsTests : IDisposable
         var files = new TlsFiles(Root(), Path.Combine(folder, "cert.pem"), Path.Combine(folder, "key.pem"));
         File.CreateSymbolicLink(files.Certificate, certificate);
         File.CreateSymbolicLink(files.Key, key);
-        var certificates = new ApiCertificates(files, files.Read([], Now)!, new SetClock { Now = Now }, NullLogger.Instance);
+        var certificates = new ApiCertificates(files, files.Read([], Now)!, new FakeTimeProvider(Now), NullLogger.Instance);
         string Subject() => certificates.Current.Own.TargetCertificate.Subject;
         Assert.Equal("CN=first", Subject());
 

@@ -1,7 +1,7 @@
 using System.Net;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Http;
-using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Dashboard;
 
@@ -12,7 +12,7 @@ public sealed class AdmissionTests
     private static readonly IPAddress User = new([10, 0, 0, 1]);
     private static readonly IPAddress Guesser = new([10, 0, 0, 2]);
 
-    private readonly SetClock clock = new();
+    private readonly FakeTimeProvider clock = new();
 
     [Fact]
     public void A_key_admits_one_browser_once()
@@ -49,7 +49,7 @@ public sealed class AdmissionTests
         Assert.Contains("Try again in a second", Refusal(admission, Password, Guesser), StringComparison.Ordinal);
         Assert.True(admission.Knows(admission.LogIn(Password, User)));
 
-        clock.Now += Guesses.Pause;
+        clock.Advance(Guesses.Pause);
         Assert.True(admission.Knows(admission.LogIn(Password, Guesser)));
     }
 
@@ -63,7 +63,7 @@ public sealed class AdmissionTests
         Assert.Contains("in 60 seconds", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
         Assert.True(admission.Knows(admission.LogIn(Password, User)));
 
-        clock.Now += Guesses.LongPause;
+        clock.Advance(Guesses.LongPause);
         Assert.Contains("in a second", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
     }
 

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class CompletionTests
@@ -20,20 +22,13 @@ public sealed class CompletionTests
     public async Task Names_are_asked_of_the_daemon()
     {
         await using var engine = await FakeEngine.StartAsync();
-        var patient = new Patient();
+        var patient = new FakeTimeProvider(); // no deadline passes
         engine.On("GET /services", """[{"ID":"a","Spec":{"Name":"hello_web"}},{"ID":"b","Spec":{"Name":"other"}}]""");
         engine.On("GET /containers/json", """[{"Id":"c","Names":["/one"]},{"Id":"d","Names":["/two"]}]""");
         Assert.Equal("hello_web\t\n", (await engine.RunAsync(patient, "__complete", "--", "service", "rm", "hel")).Out);
         Assert.Equal("one\t\ntwo\t\n", (await engine.RunAsync(patient, "__complete", "--", "stop", "one", "")).Out);
         Assert.Equal(
             "two\t\n", (await engine.RunAsync(patient, "__complete", "--", "container", "inspect", "--format", "{{.Id}}", "t")).Out);
-    }
-
-    /// <summary>A clock by which no deadline passes.</summary>
-    private sealed class Patient : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     [Fact]

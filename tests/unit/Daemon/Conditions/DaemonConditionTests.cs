@@ -2,11 +2,11 @@ using System.Net;
 using System.Reflection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.Conditions;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Architecture;
 
 namespace Orchestrator.Tests.Unit.Daemon.Conditions;
@@ -35,7 +35,7 @@ public sealed class DaemonConditionTests
     [Fact]
     public void Work_that_keeps_failing_is_a_condition_until_it_is_quiet_whatever_the_log_level()
     {
-        var clock = new SteppedClock();
+        var clock = new FakeTimeProvider();
         using var logs = new LoggedFaults(NullLoggerFactory.Instance, clock);
         var work = new LoopWork("agent", clock, logs.CreateLogger("test"));
         work.Bear("making networks", new IOException("no memory"));

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.State;
@@ -19,7 +20,7 @@ public sealed class SecurityTests
 
     public SecurityTests()
     {
-        service = new(cluster, new SetClock { Now = Now }, NullLogger.Instance);
+        service = new(cluster, new FakeTimeProvider(Now), NullLogger.Instance);
         cluster.Do(new InitSwarm(new() { Id = "cluster" },
             new() { Id = new("first"), Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = "a:1" } })
         {

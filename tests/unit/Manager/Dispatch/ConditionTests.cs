@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
@@ -65,7 +65,7 @@ public sealed class ConditionTests
         var cluster = new Cluster(1);
         var manager = Node with { Description = new() { Engine = new() { EngineVersion = release } } };
         cluster.Apply(1, EntryCodec.Write(default, new InitSwarm(new() { Id = "swarm" }, manager) { At = Scene.Start }));
-        var sessions = new SessionTable(cluster, () => null, new(RandomNumberGenerator.Fill), new SetClock());
+        var sessions = new SessionTable(cluster, () => null, new(RandomNumberGenerator.Fill), new FakeTimeProvider());
         sessions.Begin(TestContext.Current.CancellationToken);
         using var session = sessions.Open(new() { NodeId = Node.Id, Description = new() }, TestContext.Current.CancellationToken);
         var hostile = Port with { Message = "\e[2J" + new string('x', 5000) };

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
@@ -11,7 +11,7 @@ public sealed class SessionTableTests : IDisposable
 {
     private static readonly Node Node = Scene.NodeOf(1, NodeRole.Manager);
     private readonly CancellationTokenSource term = new();
-    private readonly SteppedClock clock = new();
+    private readonly FakeTimeProvider clock = new();
     private readonly SessionTable sessions;
 
     public SessionTableTests()

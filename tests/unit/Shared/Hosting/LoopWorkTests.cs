@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Doubles;
 
@@ -6,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Shared.Hosting;
 public sealed class LoopWorkTests
 {
     private readonly ToldLog<LoopWork> log = new();
-    private readonly TurnedClock clock = new();
+    private readonly FakeTimeProvider clock = new();
 
     [Fact]
     public async Task A_failed_piece_reports_its_reason_and_the_next_piece_runs()
@@ -38,7 +39,7 @@ public sealed class LoopWorkTests
             work.Try("closing", () => throw new IOException("full"));
         work.Try("closing", () => throw new TimeoutException("late"));
         Assert.Equal(2, log.Lines.Count);
-        clock.Turn(TimeSpan.FromMinutes(2));
+        clock.Advance(TimeSpan.FromMinutes(2));
         work.Try("closing", () => throw new IOException("full"));
         Assert.Equal("carrier: closing still fails, 999 more times since the last such line; other work goes on: full", log.Lines.Last());
     }
@@ -102,16 +103,5 @@ public sealed class LoopWorkTests
         var time = TimeSpan.Parse(wanted, System.Globalization.CultureInfo.InvariantCulture).Held();
         using var timer = new CancellationTokenSource(time);
         Assert.Equal(TimeSpan.Parse(held, System.Globalization.CultureInfo.InvariantCulture), time);
-    }
-
-    private sealed class TurnedClock : TimeProvider
-    {
-        private long now;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => now;
-
-        internal void Turn(TimeSpan by) => now += by.Ticks;
     }
 }

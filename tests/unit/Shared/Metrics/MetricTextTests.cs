@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Tests.Unit.Shared.Metrics;
@@ -47,25 +48,16 @@ public sealed class MetricTextTests
     [Fact]
     public async Task Work_that_fails_is_not_measured()
     {
-        var time = new TurnedClock();
+        var time = new FakeTimeProvider();
         var actions = new Actions(time, "start", "stop");
         await actions.MeasureAsync("start", () =>
         {
-            time.Now += 3;
+            time.Advance(TimeSpan.FromSeconds(3));
             return Task.FromResult(true);
         });
         await Assert.ThrowsAsync<IOException>(() => actions.MeasureAsync<bool>("stop", () => throw new IOException()));
         var text = MetricText.Of(new MetricList().Histograms("a_seconds", "A", "action", actions));
         Assert.Contains("a_seconds_sum{action=\"start\"} 3\n", text, StringComparison.Ordinal);
         Assert.Contains("a_seconds_count{action=\"stop\"} 0\n", text, StringComparison.Ordinal);
-    }
-
-    private sealed class TurnedClock : TimeProvider
-    {
-        internal long Now { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Now;
     }
 }

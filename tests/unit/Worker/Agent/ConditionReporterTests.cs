@@ -1,6 +1,6 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Agent;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
@@ -27,19 +27,19 @@ public sealed class ConditionReporterTests
     [Fact]
     public void A_wrong_clock_is_reported_until_a_leader_sends_no_time()
     {
-        var clock = new SetClock();
+        var clock = new FakeTimeProvider();
         var reporter = new ConditionReporter(new(clock), clock);
-        reporter.CompareClocks(clock.Now, clock.Now.AddSeconds(45));
+        reporter.CompareClocks(clock.GetUtcNow(), clock.GetUtcNow().AddSeconds(45));
         Assert.StartsWith("the clock is 45 s behind the leader's", Assert.Single(reporter.Current).Message, StringComparison.Ordinal);
         Assert.Same(reporter.Current, reporter.Current);
-        reporter.CompareClocks(clock.Now, leader: null);
+        reporter.CompareClocks(clock.GetUtcNow(), leader: null);
         Assert.Empty(reporter.Current);
     }
 
     [Fact]
     public void A_node_without_a_manager_says_so_itself_and_does_not_report_it_later()
     {
-        var clock = new SteppedClock();
+        var clock = new FakeTimeProvider();
         var conditions = new NodeConditions(clock);
         var reporter = new ConditionReporter(conditions, clock);
         reporter.SessionFailed("no answer");

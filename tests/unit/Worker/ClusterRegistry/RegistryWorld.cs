@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -23,7 +24,7 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
     private readonly PlayedCluster cluster = new() { Rules = ApplyRules.Newest };
     private readonly Dictionary<NodeId, (RegistryServer Server, ImageStore Images)> nodes = [];
 
-    internal TurnedClock Time { get; } = new();
+    internal FakeTimeProvider Time { get; } = new(DateTimeOffset.UnixEpoch.AddYears(50));
 
     internal RegistryTable Table { get; private set; } = new();
 
@@ -187,19 +188,6 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
         if (parts.Length > 1)
             http.Request.QueryString = new("?" + parts[1]);
         return http;
-    }
-
-    internal sealed class TurnedClock : TimeProvider
-    {
-        private TimeSpan ahead;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(50) + ahead;
-
-        public override long GetTimestamp() => ahead.Ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        internal void Advance(TimeSpan by) => ahead += by;
     }
 
     internal sealed record Answer(int Status, IHeaderDictionary Headers, byte[] Body)

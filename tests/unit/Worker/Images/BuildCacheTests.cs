@@ -1,4 +1,4 @@
-using Orchestrator.Tests.Doubles;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.Images;
@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Unit.Worker.Images;
 public sealed class BuildCacheTests : IDisposable
 {
     private readonly string root = Directory.CreateTempSubdirectory("orch-cache-").FullName;
-    private readonly SetClock clock = new() { Now = DateTimeOffset.UnixEpoch.AddYears(60) }; // files have today's date
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch.AddYears(60)); // files have today's date
 
     public void Dispose() => Directory.Delete(root, recursive: true);
 
@@ -14,16 +14,16 @@ public sealed class BuildCacheTests : IDisposable
     public void A_step_that_was_used_lately_is_not_old_also_after_a_restart()
     {
         var cache = Open();
-        cache.Put("used", new() { Created = clock.Now });
-        cache.Put("old", new() { Created = clock.Now });
-        var begin = clock.Now;
-        clock.Now += TimeSpan.FromHours(1);
+        cache.Put("used", new() { Created = clock.GetUtcNow() });
+        cache.Put("old", new() { Created = clock.GetUtcNow() });
+        var begin = clock.GetUtcNow();
+        clock.Advance(TimeSpan.FromHours(1));
         Assert.NotNull(cache.Find("used"));
         cache = Open();
         cache.Clear((_, step) => step.Used <= begin);
         Assert.Null(cache.Find("old"));
         Assert.Equal(begin, cache.Find("used")?.Created);
-        cache.Clear((_, step) => step.Used <= clock.Now);
+        cache.Clear((_, step) => step.Used <= clock.GetUtcNow());
         Assert.Empty(Directory.GetFiles(root));
     }
 

@@ -1,4 +1,4 @@
-using Orchestrator.Tests.Doubles;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.Images;
@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Unit.Worker.Images;
 public sealed class KeptContextsTests : IDisposable
 {
     private readonly string root = Directory.CreateTempSubdirectory("orch-kept-").FullName;
-    private readonly SetClock time = new();
+    private readonly FakeTimeProvider time = new(DateTimeOffset.UnixEpoch);
 
     [Fact]
     public void The_last_used_ones_are_kept_as_far_as_their_sizes_allow()
@@ -28,8 +28,8 @@ public sealed class KeptContextsTests : IDisposable
         var contexts = new KeptContexts(root, time, 100);
         Use(contexts, "old", 10);
         Use(contexts, "used", 20);
-        var until = time.Now;
-        time.Now += TimeSpan.FromHours(1);
+        var until = time.GetUtcNow();
+        time.Advance(TimeSpan.FromHours(1));
         Use(contexts, "new", 30);
         using (contexts.Take("used"))
             Assert.Equal(10, contexts.Clear(until));

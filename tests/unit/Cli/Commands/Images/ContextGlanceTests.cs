@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Images;
 
@@ -27,7 +28,7 @@ public sealed partial class ContextGlanceTests : IAsyncLifetime
     public async Task Files_that_the_daemon_still_has_are_not_sent()
     {
         engine.On("POST /orch/build", Built);
-        Assert.Equal([("/orch/build", 0)], await BuildAsync(new Later()));
+        Assert.Equal([("/orch/build", 0)], await BuildAsync(CreateLaterClock()));
     }
 
     [Fact]
@@ -51,12 +52,12 @@ public sealed partial class ContextGlanceTests : IAsyncLifetime
         Assert.DoesNotContain("contextmark", engine.Calls[^1].Call, StringComparison.Ordinal);
         for (var i = 0; i < 200; i++)
             File.Delete(Path.Combine(folder, $"{i}"));
-        Assert.Equal(["/build"], (await BuildAsync(new Later())).Select(c => c.Path));
+        Assert.Equal(["/build"], (await BuildAsync(CreateLaterClock())).Select(c => c.Path));
     }
 
     private async Task<string> MarkAsync()
     {
-        var calls = await BuildAsync(new Later());
+        var calls = await BuildAsync(CreateLaterClock());
         Assert.Equal(["/orch/build", "/build"], calls.Select(c => c.Path));
         Assert.True(calls[1].Length > 300 * 512);
         return Assert.Single(engine.Calls[^2..].Select(c => Mark().Match(c.Call).Value).Distinct());
@@ -73,9 +74,6 @@ public sealed partial class ContextGlanceTests : IAsyncLifetime
     [GeneratedRegex("contextmark=[0-9a-f]{64}")]
     private static partial Regex Mark();
 
-    /// <summary>All files of the test are old.</summary>
-    private sealed class Later : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddMinutes(1);
-    }
+    /// <summary>A clock by which all files of the test are old.</summary>
+    private static FakeTimeProvider CreateLaterClock() => new(TimeProvider.System.GetUtcNow().AddMinutes(1));
 }

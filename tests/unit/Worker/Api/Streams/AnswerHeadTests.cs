@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Api.Streams;
 
@@ -48,16 +49,8 @@ public sealed class AnswerHeadTests : IDisposable
     {
         var connection = await ConnectAsync();
         await connection.SendHeadAsync("head"u8.ToArray());
-        await AnswerHead.WaitUntilReadAsync(connection, new LeapingClock());
+        await AnswerHead.WaitUntilReadAsync(connection, new FakeTimeProvider { AutoAdvanceAmount = AnswerHead.Patience });
         Assert.Equal(4, client.Available);
         connection.Socket!.Dispose();
-    }
-
-    /// <summary>Every look at it is a second later.</summary>
-    private sealed class LeapingClock : TimeProvider
-    {
-        private long now;
-
-        public override long GetTimestamp() => now += TimestampFrequency;
     }
 }

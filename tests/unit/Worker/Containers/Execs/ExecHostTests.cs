@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Containers;
@@ -157,7 +158,7 @@ public sealed class ExecHostTests
     [Fact]
     public void An_ended_exec_is_forgotten_some_minutes_later_and_a_running_one_is_not()
     {
-        var clock = new StepClock();
+        var clock = new FakeTimeProvider();
         using var registry = new ExecRegistry(clock);
         var (ended, open) = (new Exec("ended", "c", Request("a")), new Exec("open", "c", Request("b")));
         registry.Add(ended);
@@ -168,44 +169,5 @@ public sealed class ExecHostTests
         clock.Advance(ExecRegistry.Memory + TimeSpan.FromSeconds(2));
         Assert.Throws<ExecNotFoundException>(() => registry.Find("ended"));
         Assert.Same(open, registry.Find("open"));
-    }
-
-    /// <summary>A clock with one timer, which it rings when its time has come.</summary>
-    private sealed class StepClock : TimeProvider
-    {
-        private DateTimeOffset now = DateTimeOffset.UnixEpoch;
-        private (Action Ring, TimeSpan Period, DateTimeOffset Due) timer;
-
-        public override DateTimeOffset GetUtcNow() => now;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            timer = (() => callback(state), period, now + dueTime);
-            return new Handle();
-        }
-
-        internal void Advance(TimeSpan span)
-        {
-            var until = now + span;
-            while (timer.Due <= until)
-            {
-                now = timer.Due;
-                timer.Due += timer.Period;
-                timer.Ring();
-            }
-
-            now = until;
-        }
-
-        private sealed class Handle : ITimer
-        {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => true;
-
-            public void Dispose()
-            {
-            }
-
-            public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-        }
     }
 }

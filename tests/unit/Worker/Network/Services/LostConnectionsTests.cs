@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Linux;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Network.Services;
@@ -8,7 +9,7 @@ public sealed class LostConnectionsTests : IDisposable
 {
     private readonly NamespaceThread thread = new("test network");
     private readonly ToldLog<LostConnections> log = new();
-    private readonly HeldTime time = new();
+    private readonly FakeTimeProvider time = new();
 
     [Fact]
     public async Task Losses_within_the_time_for_an_answer_are_forgotten_together()
@@ -21,11 +22,11 @@ public sealed class LostConnectionsTests : IDisposable
         }, time, log);
         await thread.RunAsync(lost.ForgetSoon);
         await thread.RunAsync(lost.ForgetSoon);
-        time.Ring(LostConnections.AnswerTime);
+        time.Advance(LostConnections.AnswerTime);
         while (await thread.RunAsync(() => turns) == 0)
             await Task.Yield();
         await thread.RunAsync(lost.ForgetSoon);
-        time.Ring(LostConnections.AnswerTime);
+        time.Advance(LostConnections.AnswerTime);
         while (await thread.RunAsync(() => turns) == 1)
             await Task.Yield();
         Assert.Equal(2, turns);
@@ -36,7 +37,7 @@ public sealed class LostConnectionsTests : IDisposable
     {
         var lost = new LostConnections(thread, () => throw new IOException("no socket"), time, log);
         await thread.RunAsync(lost.ForgetSoon);
-        time.Ring(LostConnections.AnswerTime);
+        time.Advance(LostConnections.AnswerTime);
         while (log.Lines.IsEmpty)
             await Task.Yield();
         await thread.RunAsync(lost.ForgetSoon);
@@ -45,37 +46,4 @@ public sealed class LostConnectionsTests : IDisposable
     }
 
     public void Dispose() => thread.Dispose();
-
-    /// <summary>A clock whose one timer fires when the test says so.</summary>
-    private sealed class HeldTime : TimeProvider
-    {
-        private readonly Queue<(TimeSpan Due, Action Ring)> timers = [];
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            lock (timers)
-                timers.Enqueue((dueTime, () => callback(state)));
-            return new Silent();
-        }
-
-        internal void Ring(TimeSpan due)
-        {
-            (TimeSpan Due, Action Ring) timer;
-            lock (timers)
-                timer = timers.Dequeue();
-            Assert.Equal(due, timer.Due);
-            timer.Ring();
-        }
-
-        private sealed class Silent : ITimer
-        {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => true;
-
-            public void Dispose()
-            {
-            }
-
-            public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-        }
-    }
 }
