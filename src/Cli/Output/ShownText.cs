@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Wcwidth;
 
 namespace Orchestrator.Cli.Output;
 
@@ -62,13 +63,6 @@ internal static class ShownText
         return kept.Append(Cut).Append(' ', columns - 1 - used).ToString();
     }
 
-    /// <summary>Terminals give these ranges two columns (Unicode's East Asian Width, and pictures), and combining marks none.</summary>
-    private static int Width(Rune rune) => rune.Value switch
-    {
-        < 0x300 => 1,
-        (>= 0x1100 and <= 0x115f) or (>= 0x2e80 and <= 0xa4cf) or (>= 0xac00 and <= 0xd7a3) or (>= 0xf900 and <= 0xfaff)
-            or (>= 0xfe30 and <= 0xfe6f) or (>= 0xff00 and <= 0xff60) or (>= 0xffe0 and <= 0xffe6) or (>= 0x1f300 and <= 0x1f64f)
-            or (>= 0x1f680 and <= 0x1f6ff) or (>= 0x1f900 and <= 0x1faff) or (>= 0x20000 and <= 0x3fffd) => 2,
-        _ => Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark ? 0 : 1,
-    };
+    /// <summary>ASCII does not load Wcwidth's tables. Wcwidth returns -1 for a control character, which clean text does not have.</summary>
+    private static int Width(Rune rune) => rune.IsAscii ? 1 : Math.Max(0, UnicodeCalculator.GetWidth(rune));
 }

@@ -27,4 +27,17 @@ public sealed class ShownTextTests
         Assert.Equal(fitted, ShownText.Fit(text, columns));
         Assert.Equal(columns, ShownText.Width(fitted));
     }
+
+    [Theory]
+    [InlineData("✅")]
+    [InlineData("❌")]
+    [InlineData("⭐")]
+    [InlineData("⌛")]
+    [InlineData("🟢")]
+    [InlineData("🆗")]
+    public void An_emoji_takes_two_columns(string emoji)
+    {
+        Assert.Equal(2, ShownText.Width(emoji));
+        Assert.Equal(emoji + "… ", ShownText.Fit(emoji + emoji + emoji, 4));
+    }
 }
