@@ -21,19 +21,6 @@ public static class IdMap
         throw new RuntimeException($"{kind} {id} is not mapped in the container's user namespace, which has these ranges: {Text(map)}");
     }
 
-    /// <summary>The container's id for an id of the host; null when it is not mapped.</summary>
-    public static uint? ToContainer(ImmutableArray<OciIdMapping> map, uint id)
-    {
-        if (map.IsEmpty)
-            return id;
-        foreach (var range in map)
-        {
-            if (id >= range.HostId && id - range.HostId < range.Size)
-                return range.ContainerId + (id - range.HostId);
-        }
-        return null;
-    }
-
     /// <summary>The mapping in the format of /proc/PID/uid_map: one line for each range.</summary>
     public static string Text(ImmutableArray<OciIdMapping> map) =>
         string.Join('\n', map.Select(m => string.Create(CultureInfo.InvariantCulture, $"{m.ContainerId} {m.HostId} {m.Size}")));

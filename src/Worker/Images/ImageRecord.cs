@@ -38,9 +38,6 @@ public sealed record ImageRecord
     public ImmutableArray<string> DiffIds { get; init; } = [];
 
     public ImmutableArray<ImageHistoryEntry> History { get; init; } = [];
-
-    /// <summary>The id without algorithm, cut to twelve digits.</summary>
-    public string ShortId => ImageIds.Short(Id);
 }
 
 /// <summary>Shortens IDs for display.</summary>

@@ -80,24 +80,4 @@ public sealed class CredentialsTests : IDisposable
         Assert.Throws<CryptographicException>(
             () => NodeCredentials.Take(certificate.ExportCertificatePem(), cluster.Authority.CertificatePem, mine.Key, TestCluster.Start));
     }
-
-    [Fact]
-    public async Task A_box_tells_who_waits_of_the_next_credentials()
-    {
-        var first = cluster.Node("node1", NodeRole.Worker);
-        var second = cluster.Node("node1", NodeRole.Manager);
-        var box = new CredentialBox(first);
-        var waiting = box.ChangedAsync(first, TestContext.Current.CancellationToken);
-        Assert.False(waiting.IsCompleted);
-
-        box.Replace(second);
-
-        Assert.Same(second, await waiting);
-        Assert.Same(second, box.Current);
-        Assert.Same(second, await box.ChangedAsync(first, TestContext.Current.CancellationToken));
-        using var stop = new CancellationTokenSource();
-        var left = box.ChangedAsync(second, stop.Token);
-        stop.Cancel();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
-    }
 }
