@@ -13,8 +13,11 @@ internal sealed class AddressPool
     private readonly List<Ipv4Subnet> subnets = [];
     private readonly HashSet<uint> taken;
 
-    /// <summary>The ranges that are still to be given out, each with the prefix length of its subnet.</summary>
-    private readonly List<(ulong First, uint Last, int PrefixLength)> ahead = [];
+    /// <summary>The ranges to allocate from, each with the prefix length of its subnet.</summary>
+    private readonly List<(Ipv4Range Range, int PrefixLength)> ranges = [];
+
+    /// <summary>The parts of the ranges that are still to be searched, in their order.</summary>
+    private List<Ipv4Range> ahead = [];
 
     private AddressPool(HashSet<uint> taken) => this.taken = taken;
 
@@ -26,8 +29,8 @@ internal sealed class AddressPool
         var pool = new AddressPool([.. Held(network.Id, state)]);
         foreach (var config in network.Ipam.Config)
             pool.Widen(config);
-        if (Latest(network.Id, state) is { } latest)
-            pool.GoOnAfter(latest);
+        if (Latest(network.Id, state) is { } latest && Ipv4Range.Next(pool.ahead, latest) is { } next)
+            pool.ahead = [.. Ipv4Range.Rotate(pool.ahead, next)];
         return pool;
     }
 
@@ -49,30 +52,32 @@ internal sealed class AddressPool
         taken.UnionWith((config.AuxiliaryAddresses?.Values ?? []).Select(Ipv4Subnet.ParseAddress).OfType<uint>());
         subnets.Add(subnet);
         var given = Ipv4Subnet.Parse(config.IpRange) ?? subnet;
-        ahead.Add((given.Address, given.Last, subnet.PrefixLength));
+        var range = new Ipv4Range(given.Address, given.Last);
+        ranges.Add((range, subnet.PrefixLength));
+        ahead.Add(range);
     }
 
     /// <summary>The next free address in CIDR form; null if the pool is full.</summary>
     internal string? Peek()
     {
-        while (ahead is [var (first, last, prefixLength), ..])
+        for (; ahead.Count > 0; ahead.RemoveAt(0))
         {
-            while (first <= last && taken.Contains((uint)first))
-                first++;
-            ahead[0] = (first, last, prefixLength);
-            if (first <= last)
-                return string.Create(CultureInfo.InvariantCulture, $"{Ipv4Subnet.Format((uint)first)}/{prefixLength}");
-            ahead.RemoveAt(0);
+            if (ahead[0].FindFree(taken) is not { } free)
+                continue;
+            ahead[0] = ahead[0] with { First = free };
+            var prefixLength = ranges.First(r => r.Range.Contains(free)).PrefixLength;
+            return string.Create(CultureInfo.InvariantCulture, $"{Ipv4Subnet.Format(free)}/{prefixLength}");
         }
 
         return null;
     }
 
     /// <summary>Marks the address that <see cref="Peek"/> returned as taken.</summary>
-    internal void Take() => taken.Add((uint)ahead[0].First);
+    internal void Take() => taken.Add(ahead[0].First);
 
     /// <summary>Takes a certain address. False if it is taken already.</summary>
     internal bool TryTake(uint address) => taken.Add(address);
+
     /// <summary>
     /// A task keeps its addresses until its container is gone. One that was never placed, and is not to run any more, keeps none.
     /// </summary>
@@ -95,17 +100,5 @@ internal sealed class AddressPool
         }
 
         return latest?.Address;
-    }
-
-    private void GoOnAfter(uint address)
-    {
-        var at = ahead.FindIndex(range => range.First <= address && address <= range.Last);
-        if (at < 0)
-            return;
-        var (first, last, prefixLength) = ahead[at];
-        var before = ahead[..at];
-        ahead.RemoveRange(0, at + 1);
-        ahead.Insert(0, ((ulong)address + 1, last, prefixLength));
-        ahead.AddRange([.. before, (first, address, prefixLength)]);
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Net;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Network.Plan;
 
@@ -11,10 +12,10 @@ namespace Orchestrator.Worker.Network.Plan;
 internal sealed record AddressPool
 {
     /// <summary>All addresses of hosts, which a container may request.</summary>
-    private readonly ImmutableArray<(uint First, uint Last)> hosts;
+    private readonly ImmutableArray<Ipv4Range> hosts;
 
     /// <summary>Those that containers get without a request.</summary>
-    private readonly ImmutableArray<(uint First, uint Last)> given;
+    private readonly ImmutableArray<Ipv4Range> given;
     private readonly uint next;
     private readonly ImmutableHashSet<uint> used;
 
@@ -27,22 +28,19 @@ internal sealed record AddressPool
     }
 
     internal bool Contains(IPAddress address) =>
-        Number(address) is var number && hosts.Any(range => number >= range.First && number <= range.Last);
+        Number(address) is var number && hosts.Any(range => range.Contains(number));
 
     internal bool IsUsed(IPAddress address) => used.Contains(Number(address));
 
     /// <summary>The next free address, or null when every one is used.</summary>
     internal (AddressPool Pool, IPAddress Address)? Allocate()
     {
-        var candidate = next;
-        do
+        foreach (var range in Ipv4Range.Rotate(given, next))
         {
-            var following = After(candidate);
-            if (!used.Contains(candidate))
-                return (With(used.Add(candidate), following), Address(candidate));
-            candidate = following;
+            if (range.FindFree(used) is { } free)
+                return (With(used.Add(free), Ipv4Range.Next(given, free)!.Value), Address(free));
         }
-        while (candidate != next);
+
         return null;
     }
 
@@ -54,7 +52,7 @@ internal sealed record AddressPool
     internal AddressPool Return(IPAddress address)
     {
         var number = Number(address);
-        var wasLast = given.Any(range => number >= range.First && number <= range.Last) && next == After(number);
+        var wasLast = next == Ipv4Range.Next(given, number);
         return With(used.Remove(number), wasLast ? number : next);
     }
 
@@ -63,7 +61,7 @@ internal sealed record AddressPool
         new([.. hosts, .. more.Select(subnet => Hosts(subnet.Prefix))], [.. given, .. more.Select(Given)],
             used.Union(more.SelectMany(Held)), next);
 
-    private AddressPool(ImmutableArray<(uint First, uint Last)> hosts, ImmutableArray<(uint First, uint Last)> given,
+    private AddressPool(ImmutableArray<Ipv4Range> hosts, ImmutableArray<Ipv4Range> given,
         ImmutableHashSet<uint> used, uint next)
     {
         this.hosts = hosts;
@@ -74,35 +72,23 @@ internal sealed record AddressPool
 
     private AddressPool With(ImmutableHashSet<uint> nowUsed, uint nowNext) => new(hosts, given, nowUsed, nowNext);
 
-    /// <summary>The address that is tried after another: the next in its range, or the first of the next range.</summary>
-    private uint After(uint number)
-    {
-        for (var i = 0; i < given.Length; i++)
-        {
-            if (number >= given[i].First && number <= given[i].Last)
-                return number < given[i].Last ? number + 1 : given[(i + 1) % given.Length].First;
-        }
-
-        throw new ArgumentOutOfRangeException(nameof(number), number, "the address is in none of the pool's ranges");
-    }
-
     private static IEnumerable<uint> Held(Subnet subnet) => (subnet.Reserved ?? []).Append(subnet.Gateway).Select(Number);
 
-    private static (uint First, uint Last) Given(Subnet subnet)
+    private static Ipv4Range Given(Subnet subnet)
     {
         var all = Hosts(subnet.Prefix);
         if (subnet.Range is not { } range)
             return all;
         var start = Number(range.BaseAddress);
-        return (Math.Max(start, all.First), Math.Min((uint)(start + (1UL << (32 - range.PrefixLength)) - 1), all.Last));
+        return new(Math.Max(start, all.First), Math.Min((uint)(start + (1UL << (32 - range.PrefixLength)) - 1), all.Last));
     }
 
     /// <summary>Leaves out the network and broadcast addresses, except in ranges too small to have them (RFC 3021).</summary>
-    private static (uint First, uint Last) Hosts(IPNetwork prefix)
+    private static Ipv4Range Hosts(IPNetwork prefix)
     {
         var start = Number(prefix.BaseAddress);
         var size = 1UL << (32 - prefix.PrefixLength);
-        return size > 2 ? (start + 1, (uint)(start + size - 2)) : (start, (uint)(start + size - 1));
+        return size > 2 ? new(start + 1, (uint)(start + size - 2)) : new(start, (uint)(start + size - 1));
     }
 
     private static uint Number(IPAddress address)
