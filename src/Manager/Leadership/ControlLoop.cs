@@ -24,6 +24,7 @@ internal sealed class ControlLoop(Cluster cluster, TimeProvider time, IdSource i
 
     internal async Task RunAsync(CancellationToken stop)
     {
+        var waiter = new StateWaiter(cluster, Seen, time);
         var fence = new Fence(work);
         while (true)
         {
@@ -32,7 +33,7 @@ internal sealed class ControlLoop(Cluster cluster, TimeProvider time, IdSource i
             var now = time.GetUtcNow();
             var decision = ControlTurn.Plan(state, now, ids, fence, rooms);
             if (decision.Commands.Count == 0)
-                await SleepAsync(state, decision.WakeAt - now, stop);
+                await waiter.WaitAsync(state, decision.WakeAt - now, stop);
             else
                 await ProposeAsync(new Turn(decision.Commands) { At = now }, stop);
         }
@@ -51,27 +52,6 @@ internal sealed class ControlLoop(Cluster cluster, TimeProvider time, IdSource i
         {
             log.TurnNotTaken(failure.Message);
             await Task.Delay(Pause, time, stop);
-        }
-    }
-
-    private async Task SleepAsync(ClusterState seen, TimeSpan? most, CancellationToken stop)
-    {
-        if (most is not { } limit)
-        {
-            await cluster.NewerThanAsync(seen, Seen, stop);
-            return;
-        }
-
-        using var awake = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var due = TimeSpan.FromTicks(Math.Clamp(limit.Ticks, TimeSpan.TicksPerMillisecond, TimeSpan.TicksPerDay));
-        await using var clock = time.CreateTimer(static a => ((CancellationTokenSource)a!).Cancel(), awake, due, Timeout.InfiniteTimeSpan);
-        try
-        {
-            await cluster.NewerThanAsync(seen, Seen, awake.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            // The time to wake has come.
         }
     }
 }

@@ -12,6 +12,7 @@ internal sealed class RoleLoop(Cluster cluster, IManagers managers, TimeProvider
 
     internal async Task RunAsync(CancellationToken stop)
     {
+        var waiter = new StateWaiter(cluster, StateParts.Members, time);
         var reported = ImmutableArray<string>.Empty;
         while (true)
         {
@@ -28,8 +29,8 @@ internal sealed class RoleLoop(Cluster cluster, IManagers managers, TimeProvider
                     await WriteAsync(decision.Commands, stop);
                 else if (decision.Remove is { } leaves)
                     await RemoveAsync(leaves, stop);
-                else
-                    await SleepAsync(state, view.Members.Length > 1 || !reported.IsEmpty, stop);
+                else // Raft's members can change while the state does not
+                    await waiter.WaitAsync(state, view.Members.Length > 1 || !reported.IsEmpty ? Period : null, stop);
             }
             catch (Exception failure) when (failure is ClusterUnavailableException or ManagersException)
             {
@@ -51,30 +52,5 @@ internal sealed class RoleLoop(Cluster cluster, IManagers managers, TimeProvider
         log.Removing(name);
         await managers.RemoveAsync(member.Key, stop);
         log.Removed(name);
-    }
-
-    /// <summary>
-    /// Waits until the state changes. With several members it waits for one period at most, because members can change while the state does
-    /// not.
-    /// </summary>
-    private async Task SleepAsync(ClusterState seen, bool look, CancellationToken stop)
-    {
-        if (!look)
-        {
-            await cluster.NewerThanAsync(seen, StateParts.Members, stop);
-            return;
-        }
-
-        using var awake = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        await using var clock = time.CreateTimer(
-            static a => ((CancellationTokenSource)a!).Cancel(), awake, Period, Timeout.InfiniteTimeSpan);
-        try
-        {
-            await cluster.NewerThanAsync(seen, StateParts.Members, awake.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            // The period is over.
-        }
     }
 }
