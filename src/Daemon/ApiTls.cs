@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -9,7 +8,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 
@@ -45,13 +43,8 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
             return;
         }
 
-        var body = ModelJson.Write(new ErrorReply { Message = refusal });
-        http.Response.StatusCode = 403;
-        http.Response.ContentType = "application/json";
-        http.Response.ContentLength = body.Length;
         http.Response.Headers.Connection = "close";
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await http.Response.Body.WriteAsync(body, CancellationToken.None);
+        await ErrorResponse.WriteAsync(http, StatusCodes.Status403Forbidden, refusal);
     };
 
     /// <summary>
@@ -70,12 +63,10 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
             input.AdvanceTo(plain ? read.Buffer.End : read.Buffer.Start);
             if (!plain)
                 return false;
-            var body = ModelJson.Write(new ErrorReply { Message = "this port accepts only TLS, and the client used plain HTTP: start the client with --tlsverify (or DOCKER_TLS_VERIFY=1) and its certificate" });
-            await connection.Transport.Output.WriteAsync((byte[])
-            [
-                .. Encoding.ASCII.GetBytes($"HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n"),
-                .. body,
-            ]);
+            await connection.Transport.Output.WriteAsync(ErrorResponse.Encode(
+                StatusCodes.Status400BadRequest,
+                "this port accepts only TLS, and the client used plain HTTP: "
+                + "start the client with --tlsverify (or DOCKER_TLS_VERIFY=1) and its certificate"));
             return true;
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Api;
@@ -207,7 +204,8 @@ internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, Containe
             log.ReachBroke(request.Http.Request.Method, request.Http.Request.Path, what, to.Value, why);
         if (!answered)
             await client.Output.WriteAsync(
-                NoAnswer($"the connection to {NodeLinks.Describe(state, to)} broke: {what} cannot be reached now"), CancellationToken.None);
+                ErrorResponse.Encode(503, $"the connection to {NodeLinks.Describe(state, to)} broke: {what} cannot be reached now"),
+                CancellationToken.None);
     }
 
     private static async Task<HalfCloseTlsStream> ConnectAsync(
@@ -227,13 +225,6 @@ internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, Containe
 
     private static ApiException Unreachable(NodeUnreachableException silent, string what) =>
         new(503, $"{silent.Message}: {what} runs there", inner: silent);
-
-    private static byte[] NoAnswer(string sentence)
-    {
-        var body = JsonSerializer.SerializeToUtf8Bytes(new ErrorReply { Message = sentence }, ModelJson.Of<ErrorReply>());
-        var head = string.Create(CultureInfo.InvariantCulture, $"HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n");
-        return [.. Encoding.ASCII.GetBytes(head), .. body];
-    }
 
     /// <param name="What">What is called there, for error messages.</param>
     /// <param name="Hijacks">The connection becomes a stream in both directions.</param>

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -73,7 +72,7 @@ internal sealed class ReachServer(ApiRouter engine, SharedImages images, TimePro
         if (sentence is null)
             return false;
         log.ReachRefused(http.Request.Method, http.Request.Path, http.Connection.RemoteIpAddress?.ToString() ?? "", sentence);
-        await SayAsync(http, status, sentence);
+        await ErrorResponse.WriteAsync(http, status, sentence);
         return true;
     }
 
@@ -115,15 +114,5 @@ internal sealed class ReachServer(ApiRouter engine, SharedImages images, TimePro
         {
             // The call has ended.
         }
-    }
-
-    private static async Task SayAsync(HttpContext http, int status, string sentence)
-    {
-        var body = ModelJson.Write(new ErrorReply { Message = sentence });
-        http.Response.StatusCode = status;
-        http.Response.ContentType = "application/json";
-        http.Response.ContentLength = body.Length;
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }
 }

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Http;
 
@@ -157,13 +156,6 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
             return;
         }
 
-        var body = answer.Problems.Count == 0
-            ? ModelJson.Write(new ErrorReply { Message = answer.Message })
-            : ModelJson.Write(new ProblemsReply { Message = answer.Message, Problems = answer.Problems });
-        http.Response.StatusCode = answer.Status;
-        http.Response.ContentType = "application/json";
-        http.Response.ContentLength = body.Length;
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await http.Response.Body.WriteAsync(body, CancellationToken.None);
+        await ErrorResponse.WriteAsync(http, answer.Status, answer.Message, answer.Problems);
     }
 }
