@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Output;
 
@@ -8,26 +9,7 @@ internal static class Humanized
     private static readonly string[] DecimalUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
     private static readonly string[] BinaryUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-    /// <summary><c>3 minutes</c>, <c>About an hour</c>.</summary>
-    internal static string Duration(TimeSpan d)
-    {
-        var seconds = (long)d.TotalSeconds;
-        var minutes = (long)d.TotalMinutes;
-        var hours = (long)(d.TotalHours + 0.5);
-        return seconds < 1 ? "Less than a second"
-            : seconds == 1 ? "1 second"
-            : seconds < 60 ? $"{seconds} seconds"
-            : minutes == 1 ? "About a minute"
-            : minutes < 60 ? $"{minutes} minutes"
-            : hours == 1 ? "About an hour"
-            : hours < 48 ? $"{hours} hours"
-            : hours < 24 * 7 * 2 ? $"{hours / 24} days"
-            : hours < 24 * 30 * 2 ? $"{hours / 24 / 7} weeks"
-            : hours < 24 * 365 * 2 ? $"{hours / 24 / 30} months"
-            : $"{(long)(d.TotalHours / 24 / 365)} years";
-    }
-
-    internal static string Ago(DateTimeOffset then, DateTimeOffset now) => Duration(now - then) + " ago";
+    internal static string Ago(DateTimeOffset then, DateTimeOffset now) => HumanDuration.Format(now - then) + " ago";
 
     /// <summary>As Go prints a duration: <c>1m30s</c>, <c>1.5s</c>, <c>200ms</c>.</summary>
     internal static string Span(TimeSpan span)

@@ -69,7 +69,7 @@ internal static class InfoText
         {
             var dispatcher = cluster.Spec.Dispatcher.Shown();
             text.Append($"  ClusterID: {cluster.Id}\n  Managers: {swarm.Managers}\n  Nodes: {swarm.Nodes}\n");
-            text.Append($"  Dispatcher:\n   Heartbeat Period: {Humanized.Duration(dispatcher.HeartbeatPeriod)}\n");
+            text.Append($"  Dispatcher:\n   Heartbeat Period: {HumanDuration.Format(dispatcher.HeartbeatPeriod)}\n");
             text.Append($"   Node Lost After: {Humanized.Span(dispatcher.NodeLostAfter!.Value)}\n");
         }
         text.Append($"  Node Address: {swarm.NodeAddr}\n");

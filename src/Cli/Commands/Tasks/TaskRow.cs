@@ -51,7 +51,7 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
     private static string NextAttempt(ServiceTask task, DateTimeOffset now) => task.Status switch
     {
         { GivenUp: { } why } => $"none: {why}",
-        { NextAttempt: { } next } when next > now => $"in {Humanized.Duration(next - now).ToLowerInvariant()}",
+        { NextAttempt: { } next } when next > now => $"in {HumanDuration.Format(next - now).ToLowerInvariant()}",
         _ => "",
     };
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
-using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
@@ -38,7 +37,7 @@ internal sealed record Trouble(string OwnerId, string Name, string Reason, DateT
     internal string Sentence(DateTimeOffset now) => string.Concat(
         Reason,
         Times > 1 ? $" ({Times} times)" : "",
-        Next > now ? $"; next attempt in {Humanized.Duration(Next.Value - now).ToLowerInvariant()}" : "",
+        Next > now ? $"; next attempt in {HumanDuration.Format(Next.Value - now).ToLowerInvariant()}" : "",
         GivenUp is { } why ? $"; not tried again: {why}" : "");
 }
 

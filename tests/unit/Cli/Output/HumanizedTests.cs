@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Cli.Output;
 
@@ -18,7 +19,8 @@ public sealed class HumanizedTests
     [InlineData(15 * 86400, "2 weeks")]
     [InlineData(70 * 86400, "2 months")]
     [InlineData(800 * 86400, "2 years")]
-    public void Durations_are_dockers(long seconds, string words) => Assert.Equal(words, Humanized.Duration(TimeSpan.FromSeconds(seconds)));
+    public void Durations_are_dockers(long seconds, string words) =>
+        Assert.Equal(words, HumanDuration.Format(TimeSpan.FromSeconds(seconds)));
 
     [Theory]
     [InlineData(0, "0B")]

@@ -104,21 +104,6 @@ public sealed class PlanTableTests
     }
 
     [Theory]
-    [InlineData(0.4, "Less than a second")]
-    [InlineData(1, "1 second")]
-    [InlineData(59, "59 seconds")]
-    [InlineData(61, "About a minute")]
-    [InlineData(180, "3 minutes")]
-    [InlineData(3600, "About an hour")]
-    [InlineData(3600 * 5, "5 hours")]
-    [InlineData(3600 * 24 * 3, "3 days")]
-    [InlineData(3600 * 24 * 21, "3 weeks")]
-    [InlineData(3600 * 24 * 90, "3 months")]
-    [InlineData(3600L * 24 * 365 * 3, "3 years")]
-    public void Durations_are_told_as_docker_tells_them(double seconds, string expected) =>
-        Assert.Equal(expected, StatusText.Human(TimeSpan.FromSeconds(seconds)));
-
-    [Theory]
     [InlineData("SIGTERM", 15)]
     [InlineData("term", 15)]
     [InlineData("9", 9)]
