@@ -39,6 +39,9 @@ public sealed class ImageException(ImageFault fault, string message, Exception? 
     /// <summary>How long the registry asks clients to wait; null: it did not say.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>The Dockerfile location that the message already names, as in <c>Dockerfile:3</c>; null: none.</summary>
+    public string? Location { get; init; }
+
     public static ImageException NotFound(string reference) => new(ImageFault.NotFound, $"No such image: {reference}");
     public static ImageException Invalid(string message, Exception? inner = null) => new(ImageFault.Invalid, message, inner);
     public static ImageException Conflict(string message) => new(ImageFault.Conflict, message);

@@ -88,7 +88,7 @@ internal sealed class BuildStages
         }
         catch (ImageException e)
         {
-            throw new ImageException(e.Fault, $"{session.PlaceOf(step)}: {e.Message}", e);
+            throw new ImageException(e.Fault, $"{session.PlaceOf(step)}: {e.Message}", e) { Location = session.PlaceOf(step) };
         }
     }
 }

@@ -129,8 +129,12 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
         decoder.Finish();
         if (code != 0)
         {
-            throw ImageException.Invalid(
-                $"The command '{string.Join(' ', run.Argv)}' returned a non-zero code: {code}\n{session.PlaceOf(step)}: {step.Text}{(last.Text.Length > 0 ? $"\nThe last output was:\n{last.Text}" : "")}");
+            throw new ImageException(
+                ImageFault.Invalid,
+                $"The command '{string.Join(' ', run.Argv)}' returned a non-zero code: {code}\n{session.PlaceOf(step)}: {step.Text}{(last.Text.Length > 0 ? $"\nThe last output was:\n{last.Text}" : "")}")
+            {
+                Location = session.PlaceOf(step),
+            };
         }
         log.Say($" ---> Removed intermediate container {ImageIds.Short(run.Id)}\n");
     }

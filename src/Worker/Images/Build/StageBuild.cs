@@ -38,19 +38,18 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         }
         catch (FormatException e)
         {
-            throw Failed(instruction, ImageException.Invalid($"{session.PlaceOf(instruction)}: {e.Message}"));
+            throw Failed(instruction, ImageFault.Invalid, $"{session.PlaceOf(instruction)}: {e.Message}", e);
         }
         catch (Exception e) when (e is InvalidContainerException or RuntimeException or IOException)
         {
             // The container of a RUN cannot start, or the disk is full.
-            throw Failed(instruction, ImageException.Invalid($"{e.Message}\n{session.PlaceOf(instruction)}: {instruction.Text}", e));
+            throw Failed(instruction, ImageFault.Invalid, $"{e.Message}\n{session.PlaceOf(instruction)}: {instruction.Text}", e);
         }
         catch (ImageException e)
         {
             // The sentence itself comes first and stays as it is, because scripts look for it.
-            throw Failed(instruction, e.Message.Contains($"{session.PlaceOf(instruction)}: ", StringComparison.Ordinal)
-                ? new(e.Fault, e.Message, e)
-                : new(e.Fault, $"{e.Message}\n{session.PlaceOf(instruction)}: {instruction.Text}", e));
+            var location = session.PlaceOf(instruction);
+            throw Failed(instruction, e.Fault, e.Location == location ? e.Message : $"{e.Message}\n{location}: {instruction.Text}", e);
         }
         catch (OperationCanceledException)
         {
@@ -61,10 +60,10 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         log.Say($" ---> {id}\n");
     }
 
-    private ImageException Failed(Instruction instruction, ImageException failure)
+    private ImageException Failed(Instruction instruction, ImageFault fault, string message, Exception cause)
     {
-        log.End(failure.Message, instruction);
-        return failure;
+        log.End(message, instruction);
+        return new(fault, message, cause) { Location = session.PlaceOf(instruction) };
     }
 
     private async Task FromAsync(CancellationToken stop)
