@@ -22,7 +22,7 @@ public sealed partial class WorkerHost
         var keep = new Safekeeping(options.ExecRoot, logs.CreateLogger<Safekeeping>());
         shim.Inputs = keep.Inputs;
         var runtime = new ShimRuntime(shim, keep, logs.CreateLogger<ShimRuntime>());
-        var link = new ShimLink(shim, runtime, keep);
+        var link = new ShimLink(runtime, keep);
         try
         {
             await shim.EnsureAsync(stop);
@@ -35,18 +35,9 @@ public sealed partial class WorkerHost
         }
     }
 
-    /// <summary>Replaces the running shim by this build, in the same process; containers keep running.</summary>
-    /// <exception cref="ShimException">The old shim keeps running; the message says why.</exception>
-    public Task UpgradeShimAsync(CancellationToken stop) =>
-        shimLink is ShimLink link
-            ? link.Shim.UpgradeAsync(stop)
-            : throw new ShimException("this host's runtime has no shim process to upgrade");
-
-    private sealed class ShimLink(ShimProcess shim, ShimRuntime runtime, Safekeeping keep) : IAsyncDisposable
+    private sealed class ShimLink(ShimRuntime runtime, Safekeeping keep) : IAsyncDisposable
     {
         private int disposed;
-
-        internal ShimProcess Shim { get; } = shim;
 
         /// <summary>Called by the worker host, or by its start when that fails. Later calls do nothing.</summary>
         public async ValueTask DisposeAsync()

@@ -25,7 +25,7 @@ public sealed class ShimUpgradeTests
         for (var upgrade = 0; upgrade < 3; upgrade++)
         {
             var threads = Threads(shim);
-            await world.Host.UpgradeShimAsync(HostWorld.Soon);
+            await UpgradeAsync(world);
             Assert.Equal(shim, await world.ShimPidAsync());
             Assert.DoesNotContain(Threads(shim).Where(t => t != shim), threads.Contains); // another program: the old one's threads are gone
         }
@@ -84,6 +84,20 @@ public sealed class ShimUpgradeTests
                 Build = build ?? ShimIdentity.ThisBuild,
             },
             NullLogger.Instance);
+    }
+
+    /// <summary>A daemon of another build finds the shim, and then the world's daemon comes back.</summary>
+    private static async Task UpgradeAsync(HostWorld world)
+    {
+        await world.StopDaemonAsync();
+        var command = new ShimCommand
+        {
+            Arguments = [Path.Combine(AppContext.BaseDirectory, "orch"), "shim", "--exec-root", world.ExecRoot],
+            ExecRoot = world.ExecRoot, CgroupPath = "/unused", Build = "another",
+        };
+        await using (var other = new ShimProcess(command, NullLogger.Instance))
+            await other.EnsureAsync(HostWorld.Soon);
+        await world.StartDaemonAsync();
     }
 
     private static HashSet<int> Threads(int pid) =>
