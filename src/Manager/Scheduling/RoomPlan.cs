@@ -58,7 +58,8 @@ internal static class RoomPlan
     }
 
     /// <summary>The old tasks that may make way: that of the same slot, and all if the update cannot go on otherwise.</summary>
-    private static IEnumerable<ServiceTask> Leaving(IEnumerable<ServiceTask> tasks, ServiceTask task, IReadOnlySet<ServiceId> stalled) => tasks
+    private static IEnumerable<ServiceTask> Leaving(
+        IEnumerable<ServiceTask> tasks, ServiceTask task, IReadOnlySet<ServiceId> stalled) => tasks
         .Where(old => old.Status.State is >= TaskState.Assigned and <= TaskState.Running && (PlaceOf(old) == PlaceOf(task)
             ? old.CreatedAt < task.CreatedAt
             : !ReferenceEquals(old.Spec, task.Spec) && stalled.Contains(task.ServiceId)))

@@ -155,7 +155,8 @@ internal sealed class ContainerApi(EngineParts parts)
         var (removed, bytes) = (new List<string>(), 0L);
         foreach (var container in parts.Containers.List(new ContainerQuery { All = true }))
         {
-            if (container.State is not (ContainerRunState.Created or ContainerRunState.Exited or ContainerRunState.Dead) || container.Created > until.ToUnixTimeSeconds()
+            if (container.State is not (ContainerRunState.Created or ContainerRunState.Exited or ContainerRunState.Dead)
+                || container.Created > until.ToUnixTimeSeconds()
                 || !filters.Labels("label", container.Labels) || filters["label!"].Any(l => ApiFilters.HasLabel(container.Labels, l)))
             {
                 continue;

@@ -35,7 +35,8 @@ public sealed class PauseTests
         await world.StartDaemonAsync();
         Assert.Equal(ContainerRunState.Paused, world.Containers.Inspect(id).State.Status);
         await world.Containers.UnpauseAsync(id, HostWorld.Soon);
-        Assert.Equal((ContainerRunState.Running, false), (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
+        Assert.Equal((ContainerRunState.Running, false),
+            (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
         await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.UnpauseAsync(id, HostWorld.Soon));
         await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon);
         Assert.Equal(3, world.Containers.Inspect(id).State.ExitCode);

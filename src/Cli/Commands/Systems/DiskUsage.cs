@@ -55,7 +55,8 @@ internal static class DiskUsage
     internal static IReadOnlyList<UsageRow> Rows(DiskUsageReply usage)
     {
         var imagesUsed = usage.Images.Where(i => i.Containers != 0 && i.SharedSize >= 0).Sum(i => i.Size - i.SharedSize);
-        static bool Active(ContainerSummary c) => c.State is ContainerRunState.Running or ContainerRunState.Paused or ContainerRunState.Restarting;
+        static bool Active(ContainerSummary c) =>
+            c.State is ContainerRunState.Running or ContainerRunState.Paused or ContainerRunState.Restarting;
         var containers = usage.Containers.Sum(c => c.SizeRw ?? 0);
         var volumes = usage.Volumes.Sum(v => Math.Max(v.UsageData?.Size ?? 0, 0));
         var cache = usage.BuildCache.Where(c => !c.Shared).Sum(c => c.Size);

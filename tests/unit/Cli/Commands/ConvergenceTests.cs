@@ -116,7 +116,8 @@ public sealed class ConvergenceTests
     [InlineData(UpdateState.RollbackPaused, "rollback paused", true, Outcome.Failed, "rollback paused")]
     [InlineData(UpdateState.RollbackStarted, "update rolled back", false, Outcome.Waiting, "rolling back, 1/1 running: update rolled back")]
     [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, Outcome.Failed, "update failed, rolled back")]
-    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, Outcome.Waiting, "1/1 running, verifying that they keep running")]
+    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, Outcome.Waiting,
+        "1/1 running, verifying that they keep running")]
     [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, Outcome.Running, "1/1 running")]
     [InlineData(UpdateState.Updating, "update in progress", false, Outcome.Waiting, "1/1 running, verifying that they keep running")]
     [InlineData(UpdateState.Completed, "update completed", false, Outcome.Running, "1/1 running")]
@@ -133,7 +134,7 @@ public sealed class ConvergenceTests
     {
         var service = Service(1) with
         {
-            UpdateStatus = new UpdateStatus { State = UpdateState.Updating, Message = "update waits for db to be updated (db.1 is starting)" },
+            UpdateStatus = new() { State = UpdateState.Updating, Message = "update waits for db to be updated (db.1 is starting)" },
         };
         Assert.Equal("0/1 updated, waits for db to be updated (db.1 is starting)", Judge(service, default).Text);
     }

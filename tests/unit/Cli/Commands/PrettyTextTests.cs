@@ -16,7 +16,8 @@ public sealed class PrettyTextTests
             Id = new("s1"),
             UpdateStatus = new()
             {
-                State = UpdateState.Completed, StartedAt = Now.AddMinutes(-5), CompletedAt = Now.AddMinutes(-4), Message = "update completed",
+                State = UpdateState.Completed, StartedAt = Now.AddMinutes(-5), CompletedAt = Now.AddMinutes(-4),
+                Message = "update completed",
             },
             Spec = new()
             {

@@ -211,7 +211,8 @@ public sealed class ContainerHostTests
             Request(new HostConfig { RestartPolicy = new ContainerRestartPolicy { Name = "always" } }), "web", None);
         await host.Containers.StartAsync("web", None);
         host.Runtime.Exit(made.Id, 1);
-        await FakeHost.UntilAsync(() => host.Containers.Inspect("web") is { RestartCount: 1, State.Status: ContainerRunState.Running }, "it runs again");
+        await FakeHost.UntilAsync(
+            () => host.Containers.Inspect("web") is { RestartCount: 1, State.Status: ContainerRunState.Running }, "it runs again");
         await host.Containers.StopAsync("web", null, null, None);
         Assert.Equal(ContainerRunState.Exited, host.Containers.Inspect("web").State.Status);
     }
@@ -346,7 +347,8 @@ public sealed class ContainerHostTests
         Directory.CreateDirectory(Path.Combine(first.Root, "containers", new string('e', 64), "upper"));
 
         await using var second = await new FakeHost(first.Root, first.Runtime).StartAsync();
-        Assert.Equal((pid, ContainerRunState.Running), (second.Containers.Inspect("stays").State.Pid, second.Containers.Inspect("stays").State.Status));
+        Assert.Equal((pid, ContainerRunState.Running),
+            (second.Containers.Inspect("stays").State.Pid, second.Containers.Inspect("stays").State.Status));
         Assert.Equal(7, (await second.Containers.WaitAsync("ends", WaitCondition.NotRunning, None)).StatusCode);
         Assert.Equal(255, second.Containers.Inspect("lost").State.ExitCode);
         Assert.True(second.Containers.TryFind("lost")!.State.ExitUnknown);
