@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
-using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
@@ -17,6 +16,8 @@ internal sealed record Trouble(string OwnerId, string Name, string Reason, DateT
     internal required string Owner { get; init; }
 
     internal bool IsNode { get; init; }
+
+    internal TroubleCause Cause { get; init; }
 
     /// <summary>The newest task of each place that fails for this reason; empty for a node or an update.</summary>
     internal IReadOnlyList<TaskId> Tasks { get; init; } = [];
@@ -36,7 +37,7 @@ internal sealed record Trouble(string OwnerId, string Name, string Reason, DateT
     internal string Sentence(DateTimeOffset now) => string.Concat(
         Reason,
         Times > 1 ? $" ({Times} times)" : "",
-        Next > now ? $"; next attempt in {Humanized.Duration(Next.Value - now).ToLowerInvariant()}" : "",
+        Next > now ? $"; next attempt in {HumanDuration.Format(Next.Value - now).ToLowerInvariant()}" : "",
         GivenUp is { } why ? $"; not tried again: {why}" : "");
 }
 
@@ -66,27 +67,39 @@ internal static class TroublePlan
 
     private static IEnumerable<Trouble> OfNode(Node node)
     {
-        var reason = node switch
+        var (cause, reason) = node switch
         {
-            { Status: { State: NodeState.Down, SilentSince: null } } => "the node has left the cluster",
-            { Status.State: NodeState.Down } => "the node is down: the managers no longer hear from it",
-            { Status.State: NodeState.Disconnected } => "the node has lost its connection to the managers",
-            { Status.State: NodeState.Unknown } => "the node has not connected to the leader yet",
-            { ManagerStatus.Reachability: Reachability.Unreachable } => "the other managers do not reach this manager",
-            _ => null,
+            { Status: { State: NodeState.Down, SilentSince: null } } => (TroubleCause.NodeLeft, "the node has left the cluster"),
+            { Status.State: NodeState.Down } => (TroubleCause.NodeUnreachable, "the node is down: the managers no longer hear from it"),
+            { Status.State: NodeState.Disconnected } => (TroubleCause.NodeUnreachable, "the node has lost its connection to the managers"),
+            { Status.State: NodeState.Unknown } => (TroubleCause.NodeUnreachable, "the node has not connected to the leader yet"),
+            { ManagerStatus.Reachability: Reachability.Unreachable } =>
+                (TroubleCause.ManagerUnreachable, "the other managers do not reach this manager"),
+            _ => default((TroubleCause, string?)),
         };
         var (id, name) = (node.Id.Value, ClusterSight.NameOf(node));
         if (reason is not null)
-            yield return new(id, name, reason, node.Status.SilentSince) { Owner = name, IsNode = true };
+            yield return new(id, name, reason, node.Status.SilentSince) { Owner = name, IsNode = true, Cause = cause };
         foreach (var condition in node.Status.State == NodeState.Down ? [] : node.Status.Conditions)
-            yield return new(id, name, $"{condition.Type}: {condition.Message}", condition.Since) { Owner = name, IsNode = true };
+        {
+            yield return new(id, name, $"{condition.Type}: {condition.Message}", condition.Since)
+            {
+                Owner = name, IsNode = true, Cause = TroubleCause.NodeCondition,
+            };
+        }
     }
 
     private static IEnumerable<Trouble> OfService(Service service, IEnumerable<ServiceTask> tasks, DateTimeOffset now)
     {
         var (id, name) = (service.Id.Value, service.Spec.Name);
         if (OfUpdate(service.UpdateStatus, now) is { } update)
-            yield return new(id, name, update, service.UpdateStatus!.CompletedAt ?? service.UpdateStatus.StartedAt) { Owner = name };
+        {
+            yield return new(id, name, update, service.UpdateStatus!.CompletedAt ?? service.UpdateStatus.StartedAt)
+            {
+                Owner = name, Cause = service.UpdateStatus.IsPaused ? TroubleCause.UpdatePaused : TroubleCause.Rollback,
+            };
+        }
+
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
         // Of thousands of places, few have a task that failed or waits.
@@ -115,10 +128,10 @@ internal static class TroublePlan
 
     private static string? OfUpdate(UpdateStatus? update, DateTimeOffset now) => update?.State switch
     {
-        "paused" => $"the update is paused: {update.Message}",
-        "rollback_paused" => $"the rollback is paused: {update.Message}",
-        "rollback_started" => $"the update is being rolled back: {update.Message}",
-        "rollback_completed" when now - update.CompletedAt < News => "the update was rolled back",
+        UpdateState.Paused => $"the update is paused: {update.Message}",
+        UpdateState.RollbackPaused => $"the rollback is paused: {update.Message}",
+        UpdateState.RollbackStarted => $"the update is being rolled back: {update.Message}",
+        UpdateState.RollbackCompleted when now - update.CompletedAt < News => "the update was rolled back",
         _ => null,
     };
 
@@ -150,7 +163,7 @@ internal static class TroublePlan
 
     /// <summary>
     /// A node that cannot get an image names the time of its next attempt. It differs from task to task, and <see cref="Trouble.Next"/> has
-    /// it.
+    /// it. Released nodes put the time into the error text, so it is cut from there.
     /// </summary>
     private static string WithoutTime(string reason) =>
         reason.IndexOf("; next attempt at ", StringComparison.Ordinal) is > 0 and var end ? reason[..end] : reason;
