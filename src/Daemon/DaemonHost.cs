@@ -269,6 +269,7 @@ public sealed class DaemonHost
         {
             Containers = worker.Containers,
             Images = worker.Images,
+            Builds = worker.Builds,
             Volumes = worker.Volumes,
             Networks = networks,
             Plugins = worker.Plugins,

@@ -40,7 +40,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private WorkerHost(WorkerHostOptions options, ILoggerFactory logs, Opened opened)
     {
-        var (networks, plugins, images, pulls, events, runtime, shimLink, conditions) = opened;
+        var (networks, plugins, images, builds, pulls, events, runtime, shimLink, conditions) = opened;
         this.options = options;
         settings = options.Settings;
         this.logs = logs;
@@ -50,6 +50,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         this.shimLink = shimLink;
         Conditions = conditions;
         Images = images;
+        Builds = builds;
         Events = events;
         Unreadable = new SetAside(SetAside.FolderOf(options.DataRoot), logs.CreateLogger<SetAside>());
         agentRoot = Path.Combine(options.DataRoot, "agent");
@@ -104,6 +105,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public EngineEvents Events { get; }
     public ContainerHost Containers { get; }
     public ImageStore Images { get; }
+    public BuildService Builds { get; }
     public VolumeStore Volumes { get; }
     public InstalledPlugins Plugins { get; }
     public INetworks Networks => networks;
@@ -139,10 +141,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
         InstanceRecord.Write(options.DataRoot, HostReader.CgroupRoot(options.CgroupParent, InstanceId.Of(options.DataRoot)));
         var events = new EngineEvents(options.Time);
         var backoff = new PullBackoff(options.Time, Jitter);
+        var buildStorage = new BuildStorage(options.DataRoot, options.Time);
         var images = await ImageStore.OpenAsync(new ImageStoreOptions
         {
             DataRoot = options.DataRoot, Time = options.Time, OnEvent = e =>
             {
+                buildStorage.Trimming.Wake(); // a new image takes free space, and a removed one leaves its layers to the cache
                 backoff.Forget(e.Name);
                 Publish(events, e);
             },
@@ -152,7 +156,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Options = options.Settings.Registries, Time = options.Time, Jitter = Jitter,
                 Log = logs.CreateLogger("Orchestrator.Worker.Images"),
             },
-        }, stop);
+        }, buildStorage, stop);
+        var builds = new BuildService(images, buildStorage);
         foreach (var problem in images.Damaged)
             logs.CreateLogger<WorkerHost>().NotRecovered(problem);
         var found = new PluginHost(options.Plugins, options.Time, logs.CreateLogger<PluginHost>());
@@ -166,7 +171,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 HostAddress = options.Defaults.HostAddress,
             },
             shim, options.Time, logs.CreateLogger<HostNetworks>());
-        var host = new WorkerHost(options, logs, new(opened, found, images, backoff, events, runtime, shimLink, conditions));
+        var host = new WorkerHost(options, logs, new(opened, found, images, builds, backoff, events, runtime, shimLink, conditions));
         try
         {
             await host.RecoverAsync(stop);
@@ -192,7 +197,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         settings = next;
         Images.Registries.Use(next.Registries);
-        Images.Content.Trimming.Wake();
+        Builds.Trimming.Wake();
     }
 
     /// <summary>The description of this host that its agent sends to the managers.</summary>
@@ -343,9 +348,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private Task TrimBuildCacheAsync(CancellationToken stop)
     {
         var log = logs.CreateLogger<WorkerHost>();
-        return Images.Content.Trimming.RunAsync(new("build cache", options.Time, log), async () =>
+        return Builds.Trimming.RunAsync(new("build cache", options.Time, log), async () =>
         {
-            if (settings.BuildCache is { } limits && await Images.TrimBuildCacheAsync(limits, stop) is > 0 and var freed)
+            if (settings.BuildCache is { } limits && await Builds.TrimBuildCacheAsync(limits, stop) is > 0 and var freed)
                 log.BuildCacheTrimmed(freed);
         }, stop);
     }
@@ -380,6 +385,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>What a host opens before it can exist.</summary>
     private sealed record Opened(
-        HostNetworks Networks, PluginHost Plugins, ImageStore Images, PullBackoff Pulls, EngineEvents Events, IRuntime Runtime,
-        IAsyncDisposable? ShimLink, NodeConditions Conditions);
+        HostNetworks Networks, PluginHost Plugins, ImageStore Images, BuildService Builds, PullBackoff Pulls, EngineEvents Events,
+        IRuntime Runtime, IAsyncDisposable? ShimLink, NodeConditions Conditions);
 }

@@ -21,7 +21,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
     /// <summary>The loop that starts these builds on a manager.</summary>
     internal static BuildWatchLoop Loop(ManagerHost manager, SwarmParts parts) => new(
         manager.Cluster, () => manager.Managers.View,
-        new(parts.Worker.Images.CommitOfAsync, async (watch, commit, stop) =>
+        new(parts.Worker.Builds.CommitOfAsync, async (watch, commit, stop) =>
         {
             var build = new WatchedBuild(parts);
             return (await build.RunAsync(watch, commit, stop), build.Log);
@@ -43,7 +43,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
     {
         try
         {
-            return await parts.Worker.Images.WithFetchedAsync(watch.Source, commit, async folder =>
+            return await parts.Worker.Builds.WithFetchedAsync(watch.Source, commit, async folder =>
             {
                 if (!await OrchAsync(folder, stop, "build", "--tag", watch.Tag, "."))
                     return "failed to build";

@@ -15,6 +15,7 @@ internal sealed class BuildApi(EngineParts parts)
         var buildKit = new BuildKitApi(new()
         {
             Images = parts.Images,
+            Builds = parts.Builds,
             Runner = parts.BuildRunner,
             HistoryRoot = Path.Combine(parts.DataRoot, "build-history"),
             Version = parts.Version,
@@ -27,15 +28,15 @@ internal sealed class BuildApi(EngineParts parts)
             var request = BuildQuery.Read(r, parts.BuildRunner.Check);
             return BuildQuery.HasSession(r)
                 ? buildKit.Builds.RunAsync(r, request)
-                : ProgressLines.RunAsync(r, progress => parts.Images.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
+                : ProgressLines.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
         router.Map("POST", "/orch/build", async r =>
         {
-            using var kept = parts.Images.TakeContext(r.Query(BuildExtras.Mark) ?? "")
+            using var kept = parts.Builds.TakeContext(r.Query(BuildExtras.Mark) ?? "")
                 ?? throw new ApiException(404, "the daemon does not have these files: send them with POST /build");
             var request = BuildQuery.Read(r, parts.BuildRunner.Check);
             request = request with { Client = new SentClient(request, kept) };
-            await ProgressLines.RunAsync(r, progress => parts.Images.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
+            await ProgressLines.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
         router.Map("POST", "/build/prune", async r =>
         {
@@ -52,7 +53,7 @@ internal sealed class BuildApi(EngineParts parts)
                     400, $"invalid filter 'until={text}': write a time or a duration such as 24h"),
                 _ => throw new ApiException(400, "the filter 'until' takes one value"),
             };
-            var report = await parts.Images.PruneBuildCacheAsync(
+            var report = await parts.Builds.PruneBuildCacheAsync(
                 filters["label"].Count > 0 ? DateTimeOffset.MinValue : until, r.Stop, limits);
             await r.ReplyAsync(
                 new BuildPruneReply

@@ -31,7 +31,7 @@ internal sealed class DiskUsageApi(EngineParts parts)
                 })],
                 Containers = Wants("container") ? await parts.Containers.Content.WithSizesAsync(containers, request.Stop) : [],
                 Volumes = Wants("volume") ? await VolumesAsync(request.Stop) : [],
-                BuildCache = Wants("build-cache") ? [.. parts.Images.BuildCache().Select(Row)] : [],
+                BuildCache = Wants("build-cache") ? [.. parts.Builds.BuildCache().Select(Row)] : [],
             });
     }
 

@@ -17,6 +17,7 @@ public sealed record EngineParts
 {
     public required ContainerHost Containers { get; init; }
     public required ImageStore Images { get; init; }
+    public required BuildService Builds { get; init; }
     public required VolumeStore Volumes { get; init; }
     public required IHostNetworks Networks { get; init; }
     public required InstalledPlugins Plugins { get; init; }

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images.Archives;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.Api;
 
@@ -105,6 +106,7 @@ internal sealed class FileApi(EngineParts parts)
         var layer = await parts.Containers.Content.LayerOfAsync(reference, request.Stop);
         // The body is the container's config with the client's changes. Without a body, or with null, nothing is changed.
         var changed = await request.BodyOrNullAsync<ContainerCreateRequest>();
+        var changes = request.Queries("changes").SelectMany(c => c.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         var id = await parts.Images.CommitAsync(
             new Images.CommitRequest
             {
@@ -117,7 +119,7 @@ internal sealed class FileApi(EngineParts parts)
                 Reference = name,
                 Comment = request.Query("comment") ?? "",
                 Author = request.Query("author") ?? "",
-                Changes = [.. request.Queries("changes").SelectMany(c => c.Split('\n', StringSplitOptions.RemoveEmptyEntries))],
+                ChangeConfig = config => ConfigChanges.Parse([.. changes], config),
             },
             request.Stop);
         parts.Events.Publish(

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.Api;
 
@@ -47,7 +48,8 @@ internal sealed class ImageArchiveApi(EngineParts parts)
         return ProgressLines.RunAsync(request, async progress =>
         {
             var id = await parts.Images.ImportAsync(
-                request.Http.Request.Body, reference, [.. request.Queries("changes")], request.Query("message"), request.Stop, platform);
+                request.Http.Request.Body, reference, () => ConfigChanges.Parse([.. request.Queries("changes")]), request.Query("message"),
+                request.Stop, platform);
             progress.Report(ProgressMessage.State(id));
         });
     }

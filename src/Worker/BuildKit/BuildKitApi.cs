@@ -19,7 +19,7 @@ internal sealed class BuildKitApi
         var jobs = new BuildJobs(parts.Time);
         var frontend = new DockerfileFrontend(parts, sessions);
         var rpc = new RpcServer(parts.Time, parts.Logs.CreateLogger("Orchestrator.Worker.BuildKit"));
-        var files = new RemoteFiles(parts.Images);
+        var files = new RemoteFiles(parts.Builds);
         var history = new BuildHistory(parts.HistoryRoot);
         new ControlService(parts, jobs, frontend, files, history).Map(rpc);
         new HistoryService(history, jobs, parts.Time).Map(rpc);

@@ -8,6 +8,7 @@ namespace Orchestrator.Worker.BuildKit;
 internal sealed record BuilderParts
 {
     public required ImageStore Images { get; init; }
+    public required BuildService Builds { get; init; }
     public required IBuildRunner Runner { get; init; }
 
     /// <summary>The folder with the records of ended builds.</summary>

@@ -18,7 +18,7 @@ internal sealed class CacheUsage(BuilderParts parts)
     {
         RefuseFilters(request.Filter);
         var before = Records();
-        await parts.Images.PruneBuildCacheAsync(
+        await parts.Builds.PruneBuildCacheAsync(
             parts.Time.GetUtcNow() - TimeSpan.FromTicks(request.KeepDuration / TimeSpan.NanosecondsPerTick), stop,
             new(request.ReservedSpace, request.MaxUsedSpace, request.MinFreeSpace));
         var left = Records().Select(r => r.Id).ToHashSet(StringComparer.Ordinal);
@@ -35,7 +35,7 @@ internal sealed class CacheUsage(BuilderParts parts)
 
     private List<UsageRecord> Records() =>
     [
-        .. parts.Images.BuildCache().Select(e => new UsageRecord
+        .. parts.Builds.BuildCache().Select(e => new UsageRecord
         {
             Id = e.Id,
             Size = e.Size,

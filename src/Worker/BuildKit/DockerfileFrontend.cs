@@ -59,7 +59,7 @@ internal sealed class DockerfileFrontend(BuilderParts parts, ClientSessions sess
             HasPolicy = solve.PolicySession.Length > 0,
             Caches = new SessionCaches(session, manifest => job.Results["cache.manifest"] = manifest),
         };
-        var id = await parts.Images.BuildAsync(
+        var id = await parts.Builds.BuildAsync(
             attributes.ToRequest(solve.Allowed) with
             {
                 Client = client, Events = job.Status, Outputs = outputs.Outputs, CacheTo = outputs.Caches, Hold = job.Keep,

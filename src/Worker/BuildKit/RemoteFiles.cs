@@ -6,13 +6,13 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>Files of a Git repository or URL that a client reads before it builds: buildx looks there for a policy.</summary>
-internal sealed class RemoteFiles(ImageStore images)
+internal sealed class RemoteFiles(BuildService builds)
 {
     private const string Prefix = "remote:";
 
@@ -61,7 +61,7 @@ internal sealed class RemoteFiles(ImageStore images)
         foreach (var key in folders.Keys.Where(k => k.Job == job))
         {
             if (folders.TryRemove(key, out var fetched) && fetched.IsValueCreated)
-                await ImageStore.DeleteFetchedAsync(fetched.Value);
+                await BuildService.DeleteFetchedAsync(fetched.Value);
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class RemoteFiles(ImageStore images)
         var url = reference[Prefix.Length..];
         try
         {
-            var folder = await folders.GetOrAdd((job, url), _ => new(() => images.FetchAsync(url, job.Ended))).Value.WaitAsync(stop);
+            var folder = await folders.GetOrAdd((job, url), _ => new(() => builds.FetchAsync(url, job.Ended))).Value.WaitAsync(stop);
             return new LayeredView([folder]).Find(path) ?? throw new RpcException(RpcStatus.NotFound, $"{path}: no such file or directory");
         }
         catch (ImageException e)

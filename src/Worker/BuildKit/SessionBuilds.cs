@@ -57,7 +57,7 @@ internal sealed class SessionBuilds(BuilderParts parts, ClientSessions sessions)
     {
         try
         {
-            status.Image = await parts.Images.BuildAsync(request, parts.Runner, NoProgress.Progress, stop);
+            status.Image = await parts.Builds.BuildAsync(request, parts.Runner, NoProgress.Progress, stop);
             return null;
         }
         catch (ImageException e)

@@ -22,9 +22,9 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
 
     public ICacheFolders Caches { get; init; } = new SentCaches([]);
 
-    public async Task<BuildContext> ContextAsync(BuildRequest request, string folder, ImageContent content, CancellationToken stop)
+    public async Task<BuildContext> ContextAsync(
+        BuildRequest request, string folder, BlobStore blobs, KeptContexts contexts, CancellationToken stop)
     {
-        var blobs = content.Blobs;
         var (remote, source) = request.Remote is null ? default : await RemoteAsync(request, request.Remote, folder, blobs, stop);
         var named = await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop);
         foreach (var (name, local) in folders.Named)
@@ -42,7 +42,7 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
             var read = await folders.ReadAsync(wish, folder, events, stop);
             return new() { Files = new([read.Path], null), Dockerfile = text, Named = BuildContext.FoldersOf(named) };
         }
-        var kept = content.Contexts.Take($"{folders.Key}/{folders.Context}");
+        var kept = contexts.Take($"{folders.Key}/{folders.Context}");
         try
         {
             var read = await folders.ReadAsync(wish with { Into = kept.Folder }, folder, events, stop);

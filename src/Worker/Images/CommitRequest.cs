@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orchestrator.Files.Archives;
 
 namespace Orchestrator.Worker.Images;
@@ -27,6 +26,6 @@ internal sealed record CommitRequest
     public string Comment { get; init; } = "";
     public string Author { get; init; } = "";
 
-    /// <summary>Dockerfile instructions that change the config.</summary>
-    public ImmutableArray<string> Changes { get; init; } = [];
+    /// <summary>Changes <see cref="Config"/> for the new image (<c>commit --change</c>).</summary>
+    public Func<ImageConfig, ImageConfig> ChangeConfig { get; init; } = config => config;
 }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
 
@@ -13,7 +12,7 @@ internal sealed class ContainerCommit(ImageContent content)
     internal async Task<string> RunAsync(CommitRequest request, CancellationToken stop)
     {
         ImmutableArray<ImageReference> names = request.Reference is null ? [] : [ImageReference.Parse(request.Reference)];
-        var config = ConfigChanges.Parse(request.Changes, request.Config);
+        var config = request.ChangeConfig(request.Config);
         using var scope = content.Pins.Open();
         if (!content.Catalog.State.Images.TryGetValue(request.ImageId, out var below))
             throw ImageException.Conflict($"the image {ImageIds.Short(request.ImageId)} of this container was removed by force, so its layers cannot be used for a new image");

@@ -2,9 +2,6 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Archives;
-using Orchestrator.Worker.Images.Build;
-using Orchestrator.Worker.Images.Build.Caches;
-using Orchestrator.Worker.Images.Build.Remote;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;
 
@@ -54,13 +51,15 @@ public sealed class ImageStore : IImageLayers, IDisposable
     });
 
     /// <summary>Reads what is on disk and removes what a crash left.</summary>
-    internal static Task<ImageStore> OpenAsync(ImageStoreOptions options, CancellationToken stop) => Task.Run(
-        () =>
-        {
-            var opened = new ImageContent(options.DataRoot, options.Unreadable, options.Time, options.OnEvent);
-            return new ImageStore(opened, options, opened.Load());
-        },
-        stop);
+    /// <param name="references">All other references to content in this data root. Content without a reference is deleted.</param>
+    internal static Task<ImageStore> OpenAsync(ImageStoreOptions options, IContentReferences references, CancellationToken stop) =>
+        Task.Run(
+            () =>
+            {
+                var opened = new ImageContent(options.DataRoot, references, options.Unreadable, options.Time, options.OnEvent);
+                return new ImageStore(opened, options, opened.Load());
+            },
+            stop);
 
     public ValueTask<ImageRecord?> ResolveAsync(string reference, CancellationToken stop)
     {
@@ -254,74 +253,14 @@ public sealed class ImageStore : IImageLayers, IDisposable
 
     /// <summary>Creates an image with one layer from a root file system's tar, plain or compressed, and returns its ID.</summary>
     /// <param name="reference">The image's name; null: it gets only an ID.</param>
-    /// <param name="changes">Dockerfile instructions (CMD, ENV, …) for the config.</param>
+    /// <param name="createConfig">Creates the image's config. If it throws, the import fails before the tar is read.</param>
     /// <param name="message">The comment of the only step in the image's history.</param>
     /// <param name="platform">Null: this host's.</param>
     internal Task<string> ImportAsync(
-        Stream rootfs, string? reference, ImmutableArray<string> changes, string? message, CancellationToken stop,
+        Stream rootfs, string? reference, Func<ImageConfig> createConfig, string? message, CancellationToken stop,
         OciPlatform? platform = null) =>
         Metrics.Actions.MeasureAsync(ImageMetrics.Import, () => content.CollectOnFailureAsync(
-            () => new RootfsImporter(content, platform ?? Platforms.Host).ImportAsync(rootfs, reference, changes, message, stop)));
-
-    /// <summary>
-    /// Builds a Dockerfile and returns the image's ID. Errors in the Dockerfile and failing steps throw <see cref="ImageException"/>.
-    /// </summary>
-    internal Task<string> BuildAsync(
-        BuildRequest request, IBuildRunner runner, IProgress<ProgressMessage> progress, CancellationToken stop) =>
-        Metrics.BuildAsync(() => content.CollectOnFailureAsync(
-            () => new ImageBuilder(content, runner, progress, Registries).BuildAsync(request, stop)));
-
-    /// <summary>Takes the files that an earlier build got under this name, for <see cref="SentClient"/>; null: they are not here.</summary>
-    internal KeptContexts.Lease? TakeContext(string mark) => mark.Length == 0 ? null : content.Contexts.TakeSame(s => s.Mark == mark);
-
-    /// <summary>Fetches a Git repository, an archive or a file into a new folder, and returns the folder.</summary>
-    /// <exception cref="ImageException">It cannot be fetched.</exception>
-    internal Task<string> FetchAsync(string url, CancellationToken stop) => FetchAsync(url, RemoteSource.Demand(url), stop);
-
-    private async Task<string> FetchAsync(string url, RemoteSource source, CancellationToken stop)
-    {
-        var top = StageFolders.New(content.BuildRoot, "remote");
-        var folder = StageFolders.New(top, "files");
-        try
-        {
-            await BuildContext.FetchAsync(url, source, "Dockerfile", folder, content.Blobs, stop);
-            return folder;
-        }
-        catch
-        {
-            StageFolders.Delete(top);
-            throw;
-        }
-    }
-
-    /// <summary>Fetches one commit of a Git repository, and deletes the files after their use.</summary>
-    /// <param name="url"><c>URL#REF:FOLDER</c>. The reference may have moved on from the commit.</param>
-    /// <exception cref="ImageException">They cannot be fetched.</exception>
-    public async Task<T> WithFetchedAsync<T>(string url, string commit, Func<string, Task<T>> use, CancellationToken stop)
-    {
-        var fetched = FetchAsync(url, RemoteSource.Demand(url) with { Commit = commit, IsFetchedByCommit = true }, stop);
-        try
-        {
-            return await use(await fetched);
-        }
-        finally
-        {
-            await DeleteFetchedAsync(fetched);
-        }
-    }
-
-    /// <summary>The commit that a Git repository's branch or tag leads to now.</summary>
-    /// <param name="url"><c>URL#REF:FOLDER</c></param>
-    /// <exception cref="ImageException">It is no Git repository, it cannot be reached, or it has no such branch.</exception>
-    public Task<string> CommitOfAsync(string url, CancellationToken stop) => GitCheckout.CommitOfAsync(url, content.Blobs.Root, stop);
-
-    /// <summary>Deletes the folder of <see cref="FetchAsync(string, CancellationToken)"/>.</summary>
-    internal static async Task DeleteFetchedAsync(Task<string> fetched)
-    {
-        await ((Task)fetched).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        if (fetched.IsCompletedSuccessfully)
-            await Task.Run(async () => StageFolders.Delete(Path.GetDirectoryName(await fetched)!));
-    }
+            () => new RootfsImporter(content, platform ?? Platforms.Host).ImportAsync(rootfs, reference, createConfig, message, stop)));
 
     /// <summary>Creates an image from a container and returns its ID.</summary>
     /// <exception cref="ImageException">The name or a change is not well formed, or the container's image was removed.</exception>
@@ -336,17 +275,6 @@ public sealed class ImageStore : IImageLayers, IDisposable
     /// <summary>Removes unused images and the content that only they used.</summary>
     internal ValueTask<PruneReport> PruneAsync(PruneOptions which, CancellationToken stop) =>
         new ImageRemoval(content).PruneAsync(which, stop);
-
-    /// <inheritdoc cref="CacheSpace.Prune"/>
-    internal async ValueTask<PruneReport> PruneBuildCacheAsync(
-        DateTimeOffset until, CancellationToken stop, CacheLimits limits = default) =>
-        new([], await Task.Run(() => new CacheSpace(content).Prune(until, limits), stop));
-
-    /// <summary>Returns the freed bytes. Removes nothing while an image is damaged, because its layers would look unused.</summary>
-    internal Task<long> TrimBuildCacheAsync(CacheLimits limits, CancellationToken stop) =>
-        Task.Run(() => Damaged.IsEmpty ? new CacheSpace(content).Trim(limits) : 0, stop);
-
-    internal IReadOnlyList<CacheEntry> BuildCache() => new CacheSpace(content).List();
 
     public void Dispose()
     {

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Images;
 /// <summary>The settings of an <see cref="ImageStore"/>.</summary>
 public sealed record ImageStoreOptions
 {
-    /// <summary>The daemon's data root; the store uses <c>content/</c>, <c>layers/</c> and <c>build/</c> below it.</summary>
+    /// <summary>The daemon's data root; the store uses <c>content/</c>, <c>layers/</c> and <c>registry/</c> below it.</summary>
     public required string DataRoot { get; init; }
 
     /// <summary>Receives records that cannot be read.</summary>

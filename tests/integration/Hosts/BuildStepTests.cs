@@ -83,8 +83,8 @@ public sealed class BuildStepTests
         Assert.Contains("the step requires the secret gone", (await Assert.ThrowsAsync<ImageException>(
             () => BuildAsync(world, "bad", "FROM busybox:latest\nRUN --mount=type=secret,id=gone,required true\n"))).Message,
             StringComparison.Ordinal);
-        Assert.True((await world.Host.Images.PruneBuildCacheAsync(DateTimeOffset.MaxValue, HostWorld.Soon)).SpaceReclaimed > 0);
-        Assert.Empty(world.Host.Images.BuildCache());
+        Assert.True((await world.Host.Builds.PruneBuildCacheAsync(DateTimeOffset.MaxValue, HostWorld.Soon)).SpaceReclaimed > 0);
+        Assert.Empty(world.Host.Builds.BuildCache());
         Assert.Empty(Directory.EnumerateFileSystemEntries($"{world.DataRoot}/build"));
     }
 
@@ -117,7 +117,7 @@ public sealed class BuildStepTests
             new BuildExtras { Secrets = new Dictionary<string, byte[]> { ["token"] = System.Text.Encoding.UTF8.GetBytes(secret) } });
         var context = TestImages.Tar([TestImages.TextFile("Dockerfile", dockerfile), TestImages.TextFile("file", "the file\n")]);
         var request = new BuildRequest { Context = new MemoryStream([.. extras, .. context]), ExtrasLength = extras.Length, Tags = [tag] };
-        return world.Host.Images.BuildAsync(change?.Invoke(request) ?? request, world.Host.BuildRunner, world, HostWorld.Soon);
+        return world.Host.Builds.BuildAsync(change?.Invoke(request) ?? request, world.Host.BuildRunner, world, HostWorld.Soon);
     }
 
     /// <summary>Names in the topmost layer of an image.</summary>

@@ -24,7 +24,7 @@ public sealed class BuildLimitTests
         using var client = new LeavingClient();
         var context = TestImages.Tar([TestImages.TextFile("Dockerfile", "FROM scratch\nUSER a\nUSER leave\nUSER b\nUSER late\n")]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => store.Store.BuildAsync(new() { Context = new MemoryStream(context) }, new ChrootRunner(), client, client.Left));
+            () => store.Builds.BuildAsync(new() { Context = new MemoryStream(context) }, new ChrootRunner(), client, client.Left));
         Assert.DoesNotContain("USER late", client.Text, StringComparison.Ordinal);
     }
 

@@ -236,7 +236,7 @@ public sealed class BuildTests
         using var saved = new MemoryStream();
         await store.Store.SaveAsync(["latin"], saved, default);
         await store.Store.RemoveAsync("latin", new(), default);
-        await store.Store.PruneBuildCacheAsync(DateTimeOffset.MaxValue, default);
+        await store.Builds.PruneBuildCacheAsync(DateTimeOffset.MaxValue, default);
         await store.LoadAsync(saved.ToArray());
         Assert.Equal(" 73 fc df 0a\nx", await store.InOverlayAsync("latin", look));
     }

@@ -21,9 +21,23 @@ public sealed class CacheSpaceTests
         await store.Store.RemoveAsync("older", new(), default);
         await store.Store.RemoveAsync("newer", new(), default);
 
-        Assert.Equal(0, await store.Store.TrimBuildCacheAsync(default, default));
-        Assert.InRange(await store.Store.TrimBuildCacheAsync(new(0, 1_500_000, 0), default), 1 << 20, 1_500_000);
+        Assert.Equal(0, await store.Builds.TrimBuildCacheAsync(default, default));
+        Assert.InRange(await store.Builds.TrimBuildCacheAsync(new(0, 1_500_000, 0), default), 1 << 20, 1_500_000);
         Assert.Equal((0, 1, 0), (await RunsAsync("image"), await RunsAsync("older"), await RunsAsync("newer")));
         Assert.Equal(4, store.Store.Count); // the image has kept its ID
+    }
+
+    [Fact]
+    public async Task A_restart_keeps_a_layer_that_only_the_build_cache_references()
+    {
+        using var store = await StoreFixture.WithBusyboxAsync();
+        const string Dockerfile = "FROM busybox\nRUN touch /cached\n";
+        var runner = new ChrootRunner();
+        await store.Store.RemoveAsync(await store.BuildAsync(Dockerfile, runner), new(), default);
+
+        Assert.Empty(await store.RestartAsync());
+
+        await store.BuildAsync(Dockerfile, runner);
+        Assert.Equal(1, runner.Runs);
     }
 }

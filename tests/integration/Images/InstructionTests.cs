@@ -133,7 +133,7 @@ public sealed class InstructionTests
         using var store = await StoreFixture.WithBusyboxAsync();
         string Text(int value) => $"FROM busybox\nENV V={value}\n{instruction}\nENV V=\nRUN echo $W $PWD > /seen\n";
         await store.BuildAsync(Text(1), new ChrootRunner(), web);
-        await store.Store.PruneBuildCacheAsync(DateTimeOffset.MaxValue, default);
+        await store.Builds.PruneBuildCacheAsync(DateTimeOffset.MaxValue, default);
         var runner = new ChrootRunner();
         await store.BuildAsync(Text(2), runner, web with { CacheFrom = [new(CacheKind.Image, "web")] });
         Assert.Equal(runs, runner.Runs);

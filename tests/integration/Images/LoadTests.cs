@@ -3,6 +3,7 @@ using System.Text;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Integration.Fixtures;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Integration.Images;
 
@@ -259,7 +260,7 @@ public sealed class LoadTests
             gzip.Write(TestImages.Tar([TestImages.Folder("etc"), TestImages.TextFile("etc/hello", "hi")]));
         zipped.Position = 0;
         var id = await store.Store.ImportAsync(
-            zipped, "rootfs:1", ["CMD [\"/x\"]", "ENV A=b C=\"d e\"", "EXPOSE 80"], "made by hand", default);
+            zipped, "rootfs:1", () => ConfigChanges.Parse(["CMD [\"/x\"]", "ENV A=b C=\"d e\"", "EXPOSE 80"]), "made by hand", default);
         var record = await store.Store.InspectAsync("rootfs:1", default);
         Assert.Equal(id, record.Id);
         Assert.Equal(["A=b", "C=d e"], record.Config.Env!);
@@ -267,7 +268,7 @@ public sealed class LoadTests
         Assert.Equal("hi", await store.InOverlayAsync("rootfs:1", "cat $M/etc/hello"));
         Assert.Equal("made by hand", (await store.Store.HistoryAsync(id, default))[0].Comment);
         var refusal = await Assert.ThrowsAsync<ImageException>(
-            () => store.Store.ImportAsync(new MemoryStream(), null, ["RUN x", "CMDD y"], null, default));
+            () => store.Store.ImportAsync(new MemoryStream(), null, () => ConfigChanges.Parse(["RUN x", "CMDD y"]), null, default));
         Assert.Equal("unknown instruction: CMDD (did you mean CMD?)\nRUN is not a valid change command", refusal.Message);
     }
 

@@ -39,17 +39,17 @@ public sealed class SentContextTests
     {
         using var store = await StoreFixture.StartAsync();
         var archive = TestImages.Tar([TestImages.TextFile("Dockerfile", Dockerfile), TestImages.TextFile("a", "1")]);
-        var first = await store.Store.BuildAsync(
+        var first = await store.Builds.BuildAsync(
             new() { Context = new MemoryStream(archive), ContextMark = "files-of-today" }, new ChrootRunner(), store, default);
-        Assert.Null(store.Store.TakeContext("other-files"));
+        Assert.Null(store.Builds.TakeContext("other-files"));
         for (var times = 0; times < 2; times++)
         {
-            using var kept = store.Store.TakeContext("files-of-today");
+            using var kept = store.Builds.TakeContext("files-of-today");
             Assert.NotNull(kept);
-            Assert.Null(store.Store.TakeContext("files-of-today"));
+            Assert.Null(store.Builds.TakeContext("files-of-today"));
             var request = new BuildRequest { Context = Stream.Null, Tags = ["web"], NoCache = times == 1 };
             request = request with { Client = new SentClient(request, kept) };
-            var again = await store.Store.BuildAsync(request, new ChrootRunner(), store, default);
+            var again = await store.Builds.BuildAsync(request, new ChrootRunner(), store, default);
             Assert.Equal(times == 0, first == again);
             Assert.Equal("1", await store.InOverlayAsync("web", "cat $M/all/a"));
         }
@@ -61,7 +61,7 @@ public sealed class SentContextTests
         TestImages.TextFile("a", content), TestImages.TextFile(".dockerignore", "Dockerfile\n.dockerignore\n"));
 
     private static Task<string> SendAsync(StoreFixture store, byte[] archive) =>
-        store.Store.BuildAsync(new() { Context = new MemoryStream(archive), Tags = ["web"] }, new ChrootRunner(), store, default);
+        store.Builds.BuildAsync(new() { Context = new MemoryStream(archive), Tags = ["web"] }, new ChrootRunner(), store, default);
 
-    private static IEnumerable<CacheEntry> Contexts(StoreFixture store) => store.Store.BuildCache().Where(e => e.Type == "source.local");
+    private static IEnumerable<CacheEntry> Contexts(StoreFixture store) => store.Builds.BuildCache().Where(e => e.Type == "source.local");
 }

@@ -18,6 +18,7 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
     private StoreFixture(RegistryHost registries) => this.registries = registries;
 
     public ImageStore Store { get; private set; } = null!;
+    public BuildService Builds { get; private set; } = null!;
     public string Root => folder.Path;
     public ConcurrentQueue<ProgressMessage> Said { get; } = new();
     public ConcurrentQueue<ImageEvent> Events { get; } = new();
@@ -53,7 +54,7 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
     {
         Said.Clear();
         var context = TestImages.Tar([TestImages.TextFile("Dockerfile", dockerfile), .. files]);
-        return Store.BuildAsync(
+        return Builds.BuildAsync(
             (request ?? new() { Context = Stream.Null }) with { Context = new MemoryStream(context) }, runner, this, default);
     }
 
@@ -105,7 +106,10 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
 
     private async Task<IReadOnlyList<string>> OpenAsync()
     {
-        Store = await ImageStore.OpenAsync(new() { DataRoot = folder.Path, OnEvent = Events.Enqueue, Registries = registries }, default);
+        var storage = new BuildStorage(folder.Path, TimeProvider.System);
+        Store = await ImageStore.OpenAsync(
+            new() { DataRoot = folder.Path, OnEvent = Events.Enqueue, Registries = registries }, storage, default);
+        Builds = new(Store, storage);
         return Store.Damaged;
     }
 }

@@ -61,13 +61,13 @@ public sealed class ZstdTests
     {
         using var store = await StoreFixture.StartAsync();
         var tree = Compressed(TestImages.Tar([TestImages.TextFile("in/side", "packed")]));
-        var imported = await store.Store.ImportAsync(new MemoryStream(tree), "imported:1", [], null, default);
+        var imported = await store.Store.ImportAsync(new MemoryStream(tree), "imported:1", () => new(), null, default);
         Assert.Equal("packed", await store.InOverlayAsync(imported, "cat $M/in/side"));
 
         var context = Compressed(
             TestImages.Tar([TestImages.TextFile("Dockerfile", "FROM imported:1\nADD tree.tar.zst /added\n"),
                 TestImages.BinaryFile("tree.tar.zst", tree)]));
-        var built = await store.Store.BuildAsync(new() { Context = new MemoryStream(context) }, new ChrootRunner(), store, default);
+        var built = await store.Builds.BuildAsync(new() { Context = new MemoryStream(context) }, new ChrootRunner(), store, default);
         Assert.Equal("packed", await store.InOverlayAsync(built, "cat $M/added/in/side"));
     }
 

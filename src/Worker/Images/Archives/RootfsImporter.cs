@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Archives;
@@ -11,10 +10,10 @@ namespace Orchestrator.Worker.Images.Archives;
 internal sealed class RootfsImporter(ImageContent content, OciPlatform platform)
 {
     internal async Task<string> ImportAsync(
-        Stream rootfs, string? reference, ImmutableArray<string> changes, string? message, CancellationToken stop)
+        Stream rootfs, string? reference, Func<ImageConfig> createConfig, string? message, CancellationToken stop)
     {
         ImmutableArray<ImageReference> names = string.IsNullOrEmpty(reference) ? [] : [ImageReference.Parse(reference)];
-        var config = ConfigChanges.Parse(changes);
+        var config = createConfig();
         using var scope = content.Pins.Open();
         using var spool = await Spool.ReceiveAsync(rootfs, content.Blobs, "the root file system", stop);
         var image = await Task.Run(() => Write(spool, config, message, scope), stop);

@@ -5,14 +5,14 @@ using Orchestrator.Worker.Images.Registry;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>Finds the images that stages begin with, on this host or in their registries.</summary>
-internal sealed class BaseImages(ImageContent content, Registries registries)
+internal sealed class BaseImages(ImageContent content, Registries registries, HeldImages heldImages)
 {
     /// <summary>Null if neither this host nor the registry has the image.</summary>
     internal async Task<StoredImage?> FindAsync(
         string reference, OciPlatform? platform, BuildRequest request, IBuildClient client, IProgress<ProgressMessage> progress,
         CancellationToken stop)
     {
-        if (content.Held.Find(reference) is { } held)
+        if (heldImages.Find(reference) is { } held)
             return Demand(held, platform, reference);
         var state = content.Catalog.State;
         var known = state.Find(reference);

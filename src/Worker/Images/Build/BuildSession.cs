@@ -13,6 +13,7 @@ namespace Orchestrator.Worker.Images.Build;
 internal sealed record BuildSession
 {
     public required ImageContent Content { get; init; }
+    public required BuildStorage Storage { get; init; }
     public required IBuildRunner Runner { get; init; }
     public required BuildRequest Request { get; init; }
     public required Pins.Scope Scope { get; init; }

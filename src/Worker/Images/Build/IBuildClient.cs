@@ -18,7 +18,7 @@ internal interface IBuildClient
     /// <summary>Gets the build context and the Dockerfile.</summary>
     /// <param name="folder">The build's temporary folder.</param>
     /// <exception cref="ImageException">The context cannot be read or fetched, or has no Dockerfile.</exception>
-    Task<BuildContext> ContextAsync(BuildRequest request, string folder, ImageContent content, CancellationToken stop);
+    Task<BuildContext> ContextAsync(BuildRequest request, string folder, BlobStore blobs, KeptContexts contexts, CancellationToken stop);
 
     /// <summary>A secret; null: the client has none with this name.</summary>
     Task<byte[]?> SecretAsync(string name, CancellationToken stop);

@@ -4,33 +4,35 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>Runs a build: reads the context and the Dockerfile, builds the stages, and names the image.</summary>
-internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IProgress<ProgressMessage> progress, Registries registries)
+internal sealed class ImageBuilder(
+    ImageStore images, BuildStorage storage, HeldImages held, IBuildRunner runner, IProgress<ProgressMessage> progress)
 {
-    private readonly BaseImages bases = new(content, registries);
+    private readonly ImageContent content = images.Content;
+    private readonly BaseImages bases = new(images.Content, images.Registries, held);
 
     internal async Task<string> BuildAsync(BuildRequest request, CancellationToken stop)
     {
         var tags = request.Tags.Select(ImageReference.Parse).ToImmutableArray();
         CheckCaches(request);
         using var scope = content.Pins.Open();
-        var folder = StageFolders.New(content.BuildRoot, "build");
+        var folder = StageFolders.New(storage.BuildRoot, "build");
         try
         {
             var started = content.Now;
             var client = request.Client ?? new SentClient(request);
-            var context = await client.ContextAsync(request, folder, content, stop);
+            var context = await client.ContextAsync(request, folder, content.Blobs, storage.Contexts, stop);
             using var kept = context.Kept;
             var dockerfile = Parsed(context.Dockerfile, request);
             var (globals, stages) = StageChecks.Divide(dockerfile.Instructions);
-            var caches = new CacheTransfers(registries, client, request.Events, Say(request)) { Content = content, Scope = scope };
+            var caches = new CacheTransfers(images.Registries, client, request.Events, Say(request)) { Content = content, Scope = scope };
             var session = new BuildSession
             {
                 Content = content,
+                Storage = storage,
                 Runner = runner,
                 Request = request,
                 Scope = scope,
@@ -56,7 +58,7 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
         }
         finally
         {
-            content.Trimming.Wake();
+            storage.Trimming.Wake();
             await Task.Run(() => StageFolders.Delete(folder), CancellationToken.None);
         }
     }
@@ -89,7 +91,7 @@ internal sealed class ImageBuilder(ImageContent content, IBuildRunner runner, IP
         var request = session.Request;
         if (request.Outputs is null)
             await Task.Run(() => BuildDelivery.Publish(content, image, tags), stop);
-        request.Hold?.Invoke(content.Held.Hold(image));
+        request.Hold?.Invoke(held.Hold(image));
         if (request.Outputs is { } outputs)
             await new BuildDelivery(content, session.Client, request.Events).RunAsync(image, outputs, stop);
         progress.Report(ProgressMessage.Built(image.Id));

@@ -80,7 +80,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
         var (step, argv, script, host, args, wanted) = run;
         if (state.IsForeign && Emulation.Problem(state.Platform, path => session.View(state).Find(path) is not null) is { } problem)
             throw new FormatException(problem);
-        var folder = StageFolders.New(session.Content.BuildRoot, "run");
+        var folder = StageFolders.New(session.Storage.BuildRoot, "run");
         try
         {
             string Made(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;

@@ -19,9 +19,9 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
 
     public ICacheFolders Caches { get; private set; } = new SentCaches([]);
 
-    public async Task<BuildContext> ContextAsync(BuildRequest request, string folder, ImageContent content, CancellationToken stop)
+    public async Task<BuildContext> ContextAsync(
+        BuildRequest request, string folder, BlobStore blobs, KeptContexts contexts, CancellationToken stop)
     {
-        var blobs = content.Blobs;
         if (earlier is { Sent: SentArchive sent } kept)
         {
             var fetched = await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop);
@@ -33,7 +33,7 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
         if (request.Remote is null && extras.Folders.Count == 0)
         {
             var others = await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop);
-            return await SentAsync(extras.Dockerfile, content, stop) with { Named = BuildContext.FoldersOf(others) };
+            return await SentAsync(extras.Dockerfile, blobs, contexts, stop) with { Named = BuildContext.FoldersOf(others) };
         }
 
         var top = StageFolders.New(folder, "context");
@@ -56,22 +56,22 @@ internal sealed class SentClient(BuildRequest request, KeptContexts.Lease? earli
     /// go into thousands of small files.
     /// </summary>
     /// <param name="dockerfile">The Dockerfile, if it is not in the context.</param>
-    private async Task<BuildContext> SentAsync(string? dockerfile, ImageContent content, CancellationToken stop)
+    private async Task<BuildContext> SentAsync(string? dockerfile, BlobStore blobs, KeptContexts contexts, CancellationToken stop)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var archive = await Spool.ReceiveAsync(request.Context, content.Blobs, "the build context", stop, hash);
+        using var archive = await Spool.ReceiveAsync(request.Context, blobs, "the build context", stop, hash);
         ReadOnlySpan<string> chosen = dockerfile is null ? [request.DockerfilePath] : [request.DockerfilePath, dockerfile];
         var digest = BuildCache.Key(Convert.ToHexStringLower(hash.GetHashAndReset()), chosen);
         return await Task.Run(
             () =>
             {
-                if (content.Contexts.TakeSame(s => s.Digest == digest) is { Sent: SentArchive before } same)
+                if (contexts.TakeSame(s => s.Digest == digest) is { Sent: SentArchive before } same)
                 {
                     same.Sent = request.ContextMark is null ? before : before with { Mark = request.ContextMark };
                     return Of(same, before) with { Kept = same };
                 }
 
-                var kept = content.Contexts.New(string.Join('\n', [request.ContextMark is null ? "sent" : "marked", .. request.Tags]));
+                var kept = contexts.New(string.Join('\n', [request.ContextMark is null ? "sent" : "marked", .. request.Tags]));
                 try
                 {
                     BuildContext.Unpack(archive, kept.Folder, stop);

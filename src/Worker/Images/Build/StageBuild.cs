@@ -215,7 +215,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         {
             Created = session.Content.Now, DiffId = layer?.DiffId, Blob = layer?.Blob.Digest, Size = layer?.Blob.Size ?? 0,
         };
-        session.Content.Cache.Put(key, step);
+        session.Storage.Cache.Put(key, step);
         return step;
     }
 
@@ -224,13 +224,13 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     {
         if (await session.Imported.FindAsync(key, stop) is not { } step)
             return null;
-        session.Content.Cache.Put(key, step);
+        session.Storage.Cache.Put(key, step);
         return step;
     }
 
     private CachedStep? Usable(string key)
     {
-        if (session.Content.Cache.Find(key) is not { } step)
+        if (session.Storage.Cache.Find(key) is not { } step)
             return null;
         if (step.DiffId is null)
             return step;

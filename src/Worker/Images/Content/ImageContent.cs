@@ -3,9 +3,6 @@ using System.IO.Compression;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Images.Build;
-using Orchestrator.Worker.Images.Build.Caches;
-using Orchestrator.Worker.Images.Build.Mounts;
 using Orchestrator.Worker.Images.Sharing;
 using Orchestrator.Worker.Images.Trust;
 using Orchestrator.Worker.Images.Unpack;
@@ -13,7 +10,8 @@ using Orchestrator.Worker.Images.Unpack;
 namespace Orchestrator.Worker.Images.Content;
 
 /// <summary>What the image store keeps on disk.</summary>
-internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimeProvider time, Action<ImageEvent> onEvent) : IDisposable
+internal sealed class ImageContent(
+    string dataRoot, IContentReferences references, SetAside unreadable, TimeProvider time, Action<ImageEvent> onEvent) : IDisposable
 {
     internal Pins Pins { get; } = new();
     internal BlobStore Blobs => field ??= new(Path.Combine(dataRoot, "content"), Pins);
@@ -27,17 +25,9 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
     internal LayerStore Layers => field ??= new(Path.Combine(dataRoot, "layers"), Pins);
     internal Catalog Catalog => field ??= new(Blobs, unreadable);
     internal Holders Holders => field ??= new(Path.Combine(dataRoot, "layers", "holders.log"));
-    internal BuildCache Cache => field ??= new(Path.Combine(dataRoot, "build-cache"), time);
-    internal CacheMounts CacheMounts => field ??= new(Path.Combine(dataRoot, "cache-mounts"), time);
-    internal CacheTrimLoop Trimming { get; } = new(time);
-    internal HeldImages Held => field ??= new(Pins);
-    internal KeptContexts Contexts => field ??= new(BuildRoot, time);
     internal SignedDigests Signed => field ??= new(Path.Combine(dataRoot, "content", "signed"));
     internal LayerShares Shares => field ??= new(Blobs, time);
     internal DateTimeOffset Now => time.GetUtcNow();
-
-    /// <summary>The folder with the upper directories of build steps.</summary>
-    internal string BuildRoot { get; } = Path.Combine(dataRoot, "build");
 
     public void Dispose() => Holders.Dispose();
 
@@ -49,8 +39,7 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
         Blobs.Prepare();
         Layers.Prepare();
         Holders.Load();
-        Cache.Load();
-        StageFolders.Clear(BuildRoot);
+        references.Load();
         var problems = Catalog.Load();
         // It is unknown which content a damaged image uses, so nothing is deleted if there is one.
         if (problems.IsEmpty)
@@ -133,11 +122,7 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
             return names == state.Names && all == state.Images ? state : new(names, all);
         });
 
-    internal void Tell(string action, string id, string name)
-    {
-        Trimming.Wake(); // a new image takes free space, and a removed one leaves its layers to the cache
-        onEvent(new(action, id, name, Now));
-    }
+    internal void Tell(string action, string id, string name) => onEvent(new(action, id, name, Now));
 
     /// <summary>Every image, newest first.</summary>
     internal ImmutableArray<ImageRecord> List()
@@ -174,10 +159,10 @@ internal sealed class ImageContent(string dataRoot, SetAside unreadable, TimePro
     {
         Layers.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds)
             .Concat(Holders.All.SelectMany(h => h.DiffIds))
-            .Concat(Cache.DiffIds)
+            .Concat(references.DiffIds)
             .ToHashSet(StringComparer.Ordinal));
         return Blobs.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Blobs)
-            .Concat(Cache.Blobs)
+            .Concat(references.Blobs)
             .ToHashSet(StringComparer.Ordinal));
     }
 

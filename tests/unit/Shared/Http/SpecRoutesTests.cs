@@ -68,7 +68,7 @@ public sealed class SpecRoutesTests
         EngineApi.Map(router, new EngineParts
         {
             Containers = null!, Images = null!, Volumes = null!, Networks = null!, Plugins = null!, Events = null!, BuildRunner = null!,
-            Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
+            Builds = null!, Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
         });
         ClusterApi.Map(
             router, Cluster(), new(Cluster(), (_, _, _) => Task.FromResult<string?>(null)), TimeProvider.System,

@@ -11,6 +11,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.ClusterRegistry;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.ClusterRegistry;
 
@@ -47,8 +48,10 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
         };
         foreach (var node in world.Table.Nodes)
         {
+            var dataRoot = Path.Combine(world.root, node.Id.Value);
             var images = await ImageStore.OpenAsync(
-                new() { DataRoot = Path.Combine(world.root, node.Id.Value), Time = world.Time }, TestContext.Current.CancellationToken);
+                new() { DataRoot = dataRoot, Time = world.Time }, new BuildStorage(dataRoot, world.Time),
+                TestContext.Current.CancellationToken);
             world.nodes[node.Id] = (new(images, new()
             {
                 Self = node.Id, Book = new RegistryBook(world.cluster, world.Time), Peers = world, Table = () => world.Table,

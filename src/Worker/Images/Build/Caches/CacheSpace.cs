@@ -3,7 +3,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Build.Caches;
 
 /// <summary>Lists and prunes the build cache: results of steps, folders of <c>RUN --mount=type=cache</c>, and build contexts.</summary>
-internal sealed class CacheSpace(ImageContent content)
+internal sealed class CacheSpace(ImageContent content, BuildStorage storage)
 {
     /// <summary>The oldest step first.</summary>
     internal IReadOnlyList<CacheEntry> List()
@@ -19,12 +19,12 @@ internal sealed class CacheSpace(ImageContent content)
             {
                 Created = context.Used, Used = context.Used,
             };
-        var steps = content.Cache.Steps.Where(s => s.Value.DiffId is not null);
+        var steps = storage.Cache.Steps.Where(s => s.Value.DiffId is not null);
         return
         [
             .. steps.OrderBy(s => s.Value.Created).ThenBy(s => s.Key, StringComparer.Ordinal).Select(s => Step(s.Key, s.Value)),
-            .. content.CacheMounts.All,
-            .. content.Contexts.All.Select(Context),
+            .. storage.CacheMounts.All,
+            .. storage.Contexts.All.Select(Context),
         ];
     }
 
@@ -43,8 +43,8 @@ internal sealed class CacheSpace(ImageContent content)
             (until, staying) = (fitting < until ? fitting : until, PartsOfImages());
         }
 
-        content.Cache.Clear((key, step) => step.Used <= until && !staying.Contains(key) && !staying.Contains(step.DiffId ?? ""));
-        return content.Contexts.Clear(until) + content.CacheMounts.Clear(until) + content.Collect();
+        storage.Cache.Clear((key, step) => step.Used <= until && !staying.Contains(key) && !staying.Contains(step.DiffId ?? ""));
+        return storage.Contexts.Clear(until) + storage.CacheMounts.Clear(until) + content.Collect();
     }
 
     /// <summary>Prunes to the daemon's limits, or to the usual ones if it has none.</summary>

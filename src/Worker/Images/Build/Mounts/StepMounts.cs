@@ -85,7 +85,7 @@ internal sealed class StepMounts : IDisposable
                 break;
             case RunMountKind.Cache:
                 // Two overlays cannot write to the same folder, so a cache that begins with files is used by one step at a time.
-                var cache = await session.Content.CacheMounts.TakeAsync(
+                var cache = await session.Storage.CacheMounts.TakeAsync(
                     files is null ? mount : mount with { Sharing = CacheSharing.Locked }, files?.Key ?? "", stop);
                 held.Add(cache);
                 mounts.Add(
