@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Client;
 
 /// <summary>
-/// Services, tasks and nodes that a command waits for or shows. One request (<c>GET /orch/watch</c>) keeps them up to date. Daemons before
-/// release 0.3.0 do not have it, and are asked for the lists again and again.
+/// Services, tasks and nodes that a command waits for or shows. One request (<c>GET /orch/watch</c>) keeps them up to date. Daemons of
+/// release 0.1.0 do not have it, and are asked for the lists again and again.
 /// </summary>
 /// <param name="client">Sends the request.</param>
 /// <param name="services">The filters of <c>GET /services</c>; null: no services.</param>

@@ -52,7 +52,7 @@ internal sealed class StorageApi(ISwarmNode node, Func<NodeReach?> reach, TimePr
             return answer.Status switch
             {
                 StatusCodes.Status200OK => node with { Usage = ModelJson.Read<DiskUsageReply>(answer.Body) },
-                StatusCodes.Status404NotFound => node with { Problem = "its release is older than 0.6.0 and does not report this" },
+                StatusCodes.Status404NotFound => node with { Problem = "its release is older than 0.10.0 and does not report this" },
                 _ => node with { Problem = ModelJson.Read<ErrorReply>(answer.Body).Message },
             };
         }

@@ -56,10 +56,9 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
             return "has no subnet: the default address pools are used up";
         if (!ChosenRanges.Are(state.Swarm!, network))
             return $"has no free address: its subnet {have[0]} is full";
-        var older = state.Nodes.Values.Where(n => Features.IsOlder(n, ChosenRanges.SeveralSince)).Select(n => n.Description!.Hostname)
-            .Order(StringComparer.Ordinal).ToList();
-        if (older.Count > 0)
-            return $"has no free address: it gets more when every node runs orch {ChosenRanges.SeveralSince} or later; upgrade {string.Join(", ", older)}";
+        var ranges = ClusterCapabilities.MultipleRanges;
+        if (ranges.ListOutdated(state.Nodes.Values) is { } outdated)
+            return $"has no free address: it gets more when every node runs orch {ranges.Release} or later; upgrade {outdated}";
         if ((free ??= FreeRanges.Of(state)).TakeAfter(have) is not { } more)
             return "has no free address, and the default address pools are used up";
         var config = NetworkPlan.Gated(new(), more);

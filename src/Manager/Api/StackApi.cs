@@ -119,7 +119,8 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
         var spec = await request.WholeBodyAsync<StackSpec>();
         await door.FreshAsync(request.Stop);
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(door.State, n)));
-        spec = spec with { Services = [.. spec.Services.Select(s => Features.Fit(s, [.. door.State.Nodes.Values], warnings))] };
+        List<Node> nodes = [.. door.State.Nodes.Values];
+        spec = spec with { Services = [.. spec.Services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
         return new DeployStack(
             name,
             spec,

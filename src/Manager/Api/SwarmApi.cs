@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
@@ -96,11 +95,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterDoor door)
         var (old, next) = (before.Shown().NodeLostAfter, wanted.NodeLostAfter);
         if (next is null || next == old)
             return wanted with { NodeLostAfter = before.NodeLostAfter };
-        const string Where = "Dispatcher.NodeLostAfter";
-        return ApplyRules.InForce(state) >= 3
-            ? wanted
-            : throw ClusterDoor.Refused(
-                new(RefusalKind.Invalid,
-                    [new(Where, "the time until a silent node's tasks are replaced needs orch 0.4.0 on every manager")]));
+        var problems = ClusterCapabilities.NodeLossTimeout.Check(state.Nodes.Values, "Dispatcher.NodeLostAfter");
+        return problems.Count == 0 ? wanted : throw ClusterDoor.Refused(new(RefusalKind.Invalid, [.. problems]));
     }
 }

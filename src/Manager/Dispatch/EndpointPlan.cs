@@ -16,7 +16,7 @@ internal static class EndpointPlan
     internal static EndpointTable Part(EndpointTable whole, ulong version, Node? node, IReadOnlySet<NetworkId> networks) => new()
     {
         Version = version,
-        Ports = node is not null && Features.IsOlder(node, Features.PortsOnOneAddress.Since)
+        Ports = node is not null && !ClusterCapabilities.PortsOnOneAddress.IsSupportedBy(node)
             ? [.. whole.Ports.Where(p => p.HostIp is null)]
             : whole.Ports,
         Names = [.. whole.Names.Where(n => networks.Contains(n.NetworkId))],

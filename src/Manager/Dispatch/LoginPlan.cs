@@ -6,9 +6,6 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>Decides which registry logins a node gets: for each task that has not ended, the login for its image's registry.</summary>
 internal static class LoginPlan
 {
-    /// <summary>An older node uses any login of a service for all tasks of that service, whatever their registry.</summary>
-    private static readonly Version BoundSince = new(0, 11, 0);
-
     /// <param name="tasks">The tasks of one node.</param>
     internal static List<RegistryLogin> Plan(ClusterState state, IReadOnlyList<ServiceTask> tasks) => state.RegistryLogins.IsEmpty
         ? []
@@ -20,7 +17,7 @@ internal static class LoginPlan
         if (!state.RegistryLogins.TryGetValue(tasks[0].ServiceId, out var login)
             || !state.Services.TryGetValue(login.ServiceId, out var service))
             return [];
-        if (!state.Nodes.TryGetValue(tasks[0].NodeId, out var node) || !Features.IsOlder(node, BoundSince))
+        if (!state.Nodes.TryGetValue(tasks[0].NodeId, out var node) || ClusterCapabilities.LoginsPerRegistry.IsSupportedBy(node))
             return Logins(tasks).OfType<RegistryLogin>();
         // An older node gets a login only while it is the right one for every task that may still download its image.
         return Logins(tasks.Where(t => t.Status.State <= TaskState.Preparing)) is [{ } only] ? [only] : [];

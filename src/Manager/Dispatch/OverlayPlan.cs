@@ -34,8 +34,6 @@ internal static class OverlayPlan
     /// <summary>Each node probes this many others, and as many probe it. So every node's path is checked at a constant cost.</summary>
     private const int ProbedPeers = 2;
 
-    private static readonly Version AnswersProbes = new(0, 11, 0);
-
     /// <summary>The part that a node gets.</summary>
     /// <param name="standing">The networks that the node's tasks use.</param>
     internal static OverlayTable Part(Placements all, NodeId node, IReadOnlyCollection<Network> standing)
@@ -88,7 +86,7 @@ internal static class OverlayPlan
         return new((int)(state.Swarm?.DataPathPort ?? 0), addresses, [.. keys], tasks.ToImmutable())
         {
             Responders = [.. addresses.Keys.Where(
-                id => state.Nodes[id] is { Status.State: NodeState.Ready } node && !Features.IsOlder(node, AnswersProbes))],
+                id => state.Nodes[id] is { Status.State: NodeState.Ready } node && ClusterCapabilities.TunnelProbes.IsSupportedBy(node))],
         };
     }
 

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -64,7 +63,7 @@ internal sealed class Registration(Cluster cluster, SessionTable sessions, TimeP
     }
 
     /// <summary>Whether all managers know conditions.</summary>
-    internal static bool StoresConditions(ClusterState state) => ApplyRules.InForce(state) >= 8;
+    internal static bool StoresConditions(ClusterState state) => ClusterCapabilities.NodeConditions.IsAvailable(state.Nodes.Values);
 
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }

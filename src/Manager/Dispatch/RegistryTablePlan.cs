@@ -7,8 +7,6 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>Makes the table by which nodes serve the cluster's registry. It is the same for all nodes.</summary>
 internal static class RegistryTablePlan
 {
-    private static readonly Version First = new(0, 5, 0);
-
     /// <param name="before">Its table is returned again if the content is the same, so that nodes are not sent it again.</param>
     /// <returns>Null if the registry was never used.</returns>
     internal static RegistryTable? Of(ClusterState state, EndpointMap? before)
@@ -22,7 +20,7 @@ internal static class RegistryTablePlan
         {
             Spec = setup.Spec,
             Tokens = setup.Tokens,
-            Nodes = [.. state.Nodes.Values.Where(n => n.Description is not null && !Features.IsOlder(n, First)).Select(Node)],
+            Nodes = [.. state.Nodes.Values.Where(ClusterCapabilities.RegistryServer.IsSupportedBy).Select(Node)],
         };
         return before?.Registry is { } former && ModelJson.Digest(former) == ModelJson.Digest(table) ? former : table;
     }

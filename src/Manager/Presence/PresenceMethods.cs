@@ -42,7 +42,7 @@ internal sealed record PresenceHello
     /// <summary>Whether the sender has joined a circle, so that others can join through it.</summary>
     public bool Joined { get; init; }
 
-    /// <summary>Whether the sender's circle has the receiver's life. Managers before release 0.7.0 do not say.</summary>
+    /// <summary>Whether the sender's circle has the receiver's life.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Sees { get; init; }
 }

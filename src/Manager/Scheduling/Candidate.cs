@@ -13,8 +13,8 @@ internal sealed class Candidate(Node node, NetworkFit networks)
     internal long FreeNanoCpus { get; private set; } = node.Description?.Resources.NanoCpus ?? 0;
     internal long FreeMemory { get; private set; } = node.Description?.Resources.MemoryBytes ?? 0;
 
-    /// <summary>The node's release lacks a feature that some service may need.</summary>
-    internal bool IsOlder { get; } = Features.OfServices.Any(f => Features.IsOlder(node, f.Since));
+    /// <summary>The node's release lacks a capability that some service may need.</summary>
+    internal bool IsOlder { get; } = !ServiceCapabilities.AreSupportedBy(node);
 
     /// <summary>Tasks meant to run here.</summary>
     internal int Tasks { get; private set; }

@@ -14,7 +14,7 @@ internal sealed class NetworkFit(ClusterState state)
 
     /// <summary>Whether the host's release supports the network: older ones do not know networks with several ranges.</summary>
     internal bool Knows(Node node, NetworkId network) =>
-        !Features.IsOlder(node, ChosenRanges.SeveralSince) || state.Networks.GetValueOrDefault(network)?.Ipam.Config.Count is not > 1;
+        state.Networks.GetValueOrDefault(network)?.Ipam.Config.Count is not > 1 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node);
 
     internal bool CanEncrypt(Node node, NetworkId network) =>
         !state.Networks.TryGetValue(network, out var known) || EncryptedNetworks.CanHave(state, node, known);

@@ -18,9 +18,6 @@ internal static class ChosenRanges
     /// <summary>Used when nothing in the default pool is free: many hosts have a route to all of it.</summary>
     private const string NextPool = "172.16.0.0/12";
 
-    /// <summary>The first release whose workers let a network have several ranges.</summary>
-    internal static Version SeveralSince { get; } = new(0, 2, 0);
-
     /// <summary>The pools that ranges are chosen from, in this order.</summary>
     internal static IReadOnlyList<Ipv4Subnet> Pools(Swarm swarm) =>
         [.. (swarm.DefaultAddrPool is [] or [DefaultPool] ? [DefaultPool, NextPool] : swarm.DefaultAddrPool).Select(Ipv4Subnet.Parse)

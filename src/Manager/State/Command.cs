@@ -61,7 +61,7 @@ public abstract record Command
 
     /// <summary>
     /// The client whose request it is: a user of the manager's host, such as <c>root</c>, or the subject of a certificate, such as
-    /// <c>CN=alice</c>. Null: the cluster's own work. Releases before 0.5.0 do not read it.
+    /// <c>CN=alice</c>. Null: the cluster's own work. Release 0.1.0 does not read it.
     /// </summary>
     public string? By { get; init; }
 

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>Finds the node on which a slot of a replicated service or job has its local volumes.</summary>
-/// <remarks>Apply depends on the results, so a change here needs a new number in <see cref="Apply.ApplyRules"/>.</remarks>
+/// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
 internal static class LocalVolumes
 {
     /// <summary>Types of the local driver whose data is on a server, or does not outlive its container.</summary>

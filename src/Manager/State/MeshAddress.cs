@@ -9,15 +9,10 @@ namespace Orchestrator.Manager.State;
 /// </summary>
 internal static class MeshAddress
 {
-    /// <summary>
-    /// Leaders of earlier releases do not replace a task without an address when its service starts to publish a port. So while there is
-    /// such a manager, every task without a network gets one.
-    /// </summary>
-    private static readonly Version ReplacedSince = new(0, 2, 0);
-
+    /// <summary>While a manager could not replace a task that lacks an address, every task without a network gets one.</summary>
     internal static bool IsNeeded(ClusterState state, ServiceTask task) => task.Spec.Networks.Count == 0
         && ((state.Services.TryGetValue(task.ServiceId, out var service) && IsPublished(service))
-            || state.Nodes.Values.Any(n => n.ManagerStatus is not null && Features.IsOlder(n, ReplacedSince)));
+            || !ClusterCapabilities.IngressOnDemand.IsAvailable(state.Nodes.Values));
 
     /// <summary>
     /// The service had no published port when the task was attached, and has one now. A task cannot get an address later, so it has to be

@@ -23,7 +23,7 @@ internal static class Preflight
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             DeployStack deploy => Stack(state, deploy),
-            SetRegistry set => Registry(state, set.Spec is { } spec ? [.. Mirrors(state, spec), .. RegistryValidation.Check(spec)] : []),
+            SetRegistry set => Registry(state, set.Spec is { } spec ? RegistryValidation.Check(spec) : []),
             CreateRegistryToken create => Registry(state, RegistryValidation.Check(create.Token)),
             RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],
@@ -40,27 +40,21 @@ internal static class Preflight
 
     private static List<Problem> Network(ClusterState state, NetworkCreateRequest spec)
     {
-        List<Problem> problems = [.. NetworkValidation.Check(spec), .. HostRanges.Refuse(state, spec),
-            .. Features.MissingForNetwork(spec, state.Nodes.Values)];
         var config = spec.Ipam?.Config ?? [];
-        (string Where, bool Asked)[] since3 =
-            [("Ingress", spec.Ingress), ("IPAM.Config", config.Count > 1),
-                ("IPAM.Config.AuxiliaryAddresses", config.Any(c => c.AuxiliaryAddresses?.Count > 0))];
-        if (ApplyRules.InForce(state) < 3)
-            problems.AddRange(since3.Where(s => s.Asked)
-                .Select(s => new Problem(s.Where, "this setting needs orch 0.4.0 or later on every manager: upgrade them first")));
-        return problems;
+        (ClusterCapability Capability, string Where, bool IsUsed)[] settings =
+        [
+            (ClusterCapabilities.EncryptedNetworks, $"Options.{NetworkEncryption.Option}", NetworkEncryption.IsOn(spec.Options)),
+            (ClusterCapabilities.CustomIngress, "Ingress", spec.Ingress),
+            (ClusterCapabilities.CustomIpam, "IPAM.Config", config.Count > 1),
+            (ClusterCapabilities.CustomIpam, "IPAM.Config.AuxiliaryAddresses", config.Any(c => c.AuxiliaryAddresses?.Count > 0)),
+        ];
+        return [.. NetworkValidation.Check(spec), .. HostRanges.Refuse(state, spec),
+            .. settings.Where(s => s.IsUsed).SelectMany(s => s.Capability.Check(state.Nodes.Values, s.Where))];
     }
 
     /// <summary>An older manager could not read the entry, and would remember another outcome for it.</summary>
     private static IReadOnlyList<Problem> Registry(ClusterState state, IReadOnlyList<Problem> others) =>
-        ApplyRules.InForce(state) < RegistrySteps.Since ? [new("", RegistrySteps.NeedsRelease), .. others] : others;
-
-    /// <summary>An older manager would leave the mirrors out of its state.</summary>
-    private static IReadOnlyList<Problem> Mirrors(ClusterState state, RegistrySpec spec) =>
-        spec.Mirrors.Count > 0 && ApplyRules.InForce(state) < 5
-            ? [new("Mirrors", "mirrors need orch 0.6.0 or later on every manager: upgrade them first")]
-            : [];
+        [.. ClusterCapabilities.Registry.Check(state.Nodes.Values), .. others];
 
     private static string? Difference(IReadOnlyDictionary<string, string> existing, IReadOnlyDictionary<string, string> wanted)
     {
@@ -72,7 +66,7 @@ internal static class Preflight
     }
 
     private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec) =>
-        [.. ServiceSpecValidation.Check(spec), .. Features.Missing(spec, state.Nodes.Values)];
+        [.. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.Nodes.Values)];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)
     {

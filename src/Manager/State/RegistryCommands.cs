@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
 
-// Commands about the cluster's registry. Releases before 0.5.0 do not know them, so they need rules 4.
+// Commands about the cluster's registry. Release 0.1.0 does not know them, so they need ClusterCapabilities.Registry.
 
 /// <summary>Switches the registry on, changes its settings, or switches it off.</summary>
 /// <param name="Spec">Null: off. The repositories stay.</param>

@@ -106,13 +106,13 @@ public sealed record NodeDescription
 
     /// <summary>
     /// The address ranges that the host itself uses, which the cluster's networks have to avoid. Not in Docker's API, and not reported
-    /// by nodes before release 0.2.0.
+    /// by nodes of release 0.1.0.
     /// </summary>
     public IReadOnlyList<UsedRange> UsedRanges { get; init => field = value ?? []; } = [];
 
     /// <summary>
     /// The host's public key for encrypted tunnels, base64; null: the host has no encrypted tunnels. Not in Docker's API, and not reported
-    /// by nodes before release 0.5.0.
+    /// by nodes of release 0.1.0.
     /// </summary>
     public string? TunnelKey { get; init; }
 }

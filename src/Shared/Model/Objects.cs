@@ -10,7 +10,7 @@ public sealed record Problem(string Where, string Message)
 {
     /// <summary>
     /// If <see cref="Where"/> names only an object, its member that the problem is about, such as <c>TaskTemplate.Networks</c>. Managers
-    /// before release 0.4.0 do not send it.
+    /// of release 0.1.0 do not send it.
     /// </summary>
     public string? Member { get; init; }
 

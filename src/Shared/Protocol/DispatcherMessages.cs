@@ -71,7 +71,7 @@ public sealed record Assignments
     /// not issued under the newest root.
     /// </summary>
     public string? TrustedRoots { get; init; }
-    /// <summary>The cluster's registry; null: unchanged. Releases before 0.5.0 do not read it.</summary>
+    /// <summary>The cluster's registry; null: unchanged. Release 0.1.0 does not read it.</summary>
     public RegistryTable? Registry { get; init; }
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];

@@ -23,7 +23,7 @@ public sealed record OverlayTable
     public IReadOnlyList<string> Probed { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// The public keys of the other nodes, if the node has an encrypted network. Managers before release 0.5.0 know none.
+    /// The public keys of the other nodes, if the node has an encrypted network. Managers of release 0.1.0 know none.
     /// </summary>
     public IReadOnlyList<PeerKey> Keys { get; init => field = value ?? []; } = [];
 

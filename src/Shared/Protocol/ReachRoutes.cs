@@ -18,7 +18,7 @@ public static class ReachRoutes
         new("HEAD", "/containers/{id}/archive"),
         new("GET", "/containers/{id}/archive"),
         new("PUT", "/containers/{id}/archive"),
-        new("GET", "/orch/containers/{id}/files"), // nodes before release 0.6.0 answer 404
+        new("GET", "/orch/containers/{id}/files"), // nodes of release 0.1.0 answer 404
         new("POST", "/containers/{id}/wait"),
         new("POST", "/containers/{id}/kill"), // what an attached client's Ctrl-C becomes
         new("POST", "/containers/{id}/resize"),
@@ -37,7 +37,7 @@ public static class ReachRoutes
     /// <summary>Routes for the node itself. Managers ask every node, and the answers are put together.</summary>
     public static IReadOnlyList<ReachRoute> Node { get; } =
     [
-        new("GET", "/system/df"), // nodes before release 0.6.0 answer 404
+        new("GET", "/system/df"), // nodes of release 0.1.0 answer 404
     ];
 
     /// <summary>

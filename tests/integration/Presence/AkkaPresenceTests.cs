@@ -44,7 +44,7 @@ public sealed class AkkaPresenceTests
         Assert.Equal(CircleAnswer.Other, await again.Life.JoinAsync(one.Name.Node, TestContext.Current.CancellationToken));
         await SeesAsync(one, "m1 Reachable, m2 Unreachable, m3 Reachable");
         await SeesAsync(again, "m1 Reachable, m2 Unreachable, m3 Reachable");
-        Assert.All(one.Life.Lives, l => Assert.Equal("0.2.0", l.Release));
+        Assert.All(one.Life.Lives, l => Assert.Equal("0.11.0", l.Release));
 
         one.Life.Dismiss(three.Name);
         one.Life.Dismiss(two.Name);
@@ -111,7 +111,7 @@ public sealed class AkkaPresenceTests
         var calls = new PresenceCalls(other => node != mute && hosts.ContainsKey(other) ? Reach(other, credentials) : null);
         hosts[new(node)] = await ServeAsync(node, calls);
         var life = claims ?? new ManagerLife(new(node), TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
-        return new(life, new AkkaPresence(life, "0.2.0", calls, TimeProvider.System, NullLogger.Instance), hosts[new(node)], calls);
+        return new(life, new AkkaPresence(life, "0.11.0", calls, TimeProvider.System, NullLogger.Instance), hosts[new(node)], calls);
     }
 
     private async Task<SecureHost> ServeAsync(string node, PresenceCalls calls)

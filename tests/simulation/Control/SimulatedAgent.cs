@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -76,6 +77,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
                 Description = new()
                 {
                     Hostname = Node.Value,
+                    Engine = new() { EngineVersion = Release.Version },
                     Platform = new() { Os = "linux", Architecture = "x86_64" },
                     Resources = new() { NanoCpus = 4_000_000_000, MemoryBytes = 4L << 30 },
                 },

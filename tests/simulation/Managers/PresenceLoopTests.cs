@@ -153,6 +153,6 @@ public sealed class PresenceLoopTests
             return ValueTask.CompletedTask;
         }
 
-        private static SeenLife Seen(ManagerLife life) => new(life, Heard: true, Leaving: false, default, "0.2.0");
+        private static SeenLife Seen(ManagerLife life) => new(life, Heard: true, Leaving: false, default, "0.11.0");
     }
 }

@@ -94,7 +94,7 @@ internal sealed class SimulatedManager
             Time = new SkewedTime(world.Time, Skew, machine),
             Random = Fill,
             Step = FaultyStep.Of(plans),
-            Release = "0.2.0",
+            Release = "0.11.0",
             Presence = life => SimulatedPresence.Begin(life, this, machine, find, fabric, luck),
         };
         var voter = new RaftNodeOptions

@@ -25,7 +25,7 @@ internal sealed class SimulatedPresence(ManagerLife self, SimulatedManager host,
     public ImmutableArray<SeenLife> Lives =>
     [
         .. heard.OrderBy(h => h.Key.ToString(), StringComparer.Ordinal)
-            .Select(h => new SeenLife(h.Key, fabric.Now - h.Value.At < Silence, h.Value.Leaving, h.Value.At, "0.2.0")),
+            .Select(h => new SeenLife(h.Key, fabric.Now - h.Value.At < Silence, h.Value.Leaving, h.Value.At, "0.11.0")),
     ];
 
     public Task<string> Ended => ended.Task;

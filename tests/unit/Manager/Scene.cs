@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager;
@@ -136,6 +137,7 @@ internal sealed class Scene
         Description = new()
         {
             Hostname = $"host-{number}",
+            Engine = new() { EngineVersion = Release.Version },
             Platform = new() { Os = "linux", Architecture = "x86_64" },
             Resources = new() { NanoCpus = 2_000_000_000, MemoryBytes = 1L << 30 },
         },

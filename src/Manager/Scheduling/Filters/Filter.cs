@@ -55,8 +55,8 @@ internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<Se
     /// A service that needs a newer release is refused while there is an older node. An older node that joins later gets none of its tasks.
     /// </summary>
     private static bool KnowsFeatures(ServiceTask task, Candidate node) =>
-        !node.IsOlder
-            || !Features.Missing(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } }, [node.Node]).Any();
+        !node.IsOlder || ServiceCapabilities.AreSupportedBy(
+            node.Node, new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } });
 
     private static bool HasResources(ServiceTask task, Candidate node)
     {

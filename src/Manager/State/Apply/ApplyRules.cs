@@ -4,22 +4,29 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State.Apply;
 
 /// <summary>
-/// The numbered rules of Apply. Each entry carries the number of the newest rules that every manager knew when the leader wrote it, and
-/// every later release applies it by those. So managers of different releases agree on each outcome, and a replay repeats it.
+/// The rules number of a log entry: it names the oldest release among the managers when the leader wrote the entry. Every later release
+/// applies the entry with the capabilities of that one. So managers of different releases agree on each outcome, and a replay repeats it.
 /// </summary>
 /// <remarks>
-/// A change to what Apply makes of an entry, including a corrected exception, needs a new number, and the code asks
-/// <see cref="Draft.Rules"/> which behaviour to use. An entry without a number was written by release 0.1. Its managers stopped at an entry
-/// that threw, so none of them has another outcome for it.
+/// A change to what Apply makes of an entry, including a corrected exception, needs a <see cref="ClusterCapability"/>, and the code asks
+/// <see cref="Draft.Has"/> which behaviour to use. An entry without a number has the rules of release 0.1.0. Its managers stopped at an
+/// entry that threw, so none of them has another outcome for it.
 /// </remarks>
 internal static class ApplyRules
 {
-    /// <summary>The releases that brought new rules, in order: the first brought rules 1.</summary>
-    private static readonly Version[] Releases =
-        [new(0, 2, 0), new(0, 3, 0), new(0, 4, 0), new(0, 5, 0), new(0, 6, 0), new(0, 8, 0), new(0, 10, 0), new(0, 11, 0)];
+    /// <summary>The releases that changed Apply, in order, with their numbers. Versions that were never released used 1 to 6.</summary>
+    private static readonly (Version Release, int Number)[] Releases = [(new(0, 10, 0), 7), (new(0, 11, 0), 8)];
 
     /// <summary>The newest rules that this release knows.</summary>
-    internal static int Newest => Releases.Length;
+    internal static int Newest => Releases[^1].Number;
+
+    /// <summary>Whether only the versions between 0.1.0 and 0.10.0 knew these rules.</summary>
+    internal static bool IsUnreleased(int rules) => rules > 0 && rules < Releases[0].Number;
+
+    /// <summary>Whether an entry with this rules number is applied with the capability.</summary>
+    internal static bool Includes(int rules, ClusterCapability capability) => capability.Scope == CapabilityScope.Managers
+        ? rules >= GetNumber(capability.Release)
+        : throw new ArgumentException($"Apply cannot depend on {capability.Name}: its scope is not the managers", nameof(capability));
 
     /// <summary>The newest rules that all managers know.</summary>
     internal static int InForce(ClusterState state)
@@ -27,8 +34,8 @@ internal static class ApplyRules
         var common = Newest;
         foreach (var node in state.Nodes.Values)
         {
-            if (common > 0 && Manages(node))
-                common = Math.Min(common, Of(node));
+            if (common > 0 && ClusterCapability.CountsAsManager(node))
+                common = Math.Min(common, GetNumber(ClusterCapability.GetRelease(node)));
         }
 
         return common;
@@ -43,17 +50,24 @@ internal static class ApplyRules
         var common = InForce(state);
         foreach (var sight in sights)
         {
-            if (common > 0 && state.Nodes.TryGetValue(sight.Node, out var node) && Manages(node)
-                && Version.TryParse(sight.Release, out var runs))
-                common = Math.Min(common, Releases.Count(release => runs >= release));
+            if (common > 0 && state.Nodes.TryGetValue(sight.Node, out var node) && ClusterCapability.CountsAsManager(node)
+                && Version.TryParse(sight.Release, out var release))
+                common = Math.Min(common, GetNumber(release));
         }
 
         return common;
     }
 
-    private static bool Manages(Node node) => node.ManagerStatus is not null || node.Spec.Role == NodeRole.Manager;
+    /// <summary>The newest rules that a release knows.</summary>
+    internal static int GetNumber(Version release)
+    {
+        var number = 0;
+        foreach (var known in Releases)
+        {
+            if (release >= known.Release)
+                number = known.Number;
+        }
 
-    /// <summary>A manager that has not reported its release yet may run the oldest one.</summary>
-    private static int Of(Node node) =>
-        string.IsNullOrEmpty(node.Description?.Engine.EngineVersion) ? 0 : Releases.Count(release => !Features.IsOlder(node, release));
+        return number;
+    }
 }

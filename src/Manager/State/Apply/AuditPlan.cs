@@ -5,12 +5,9 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Records which client changed which object. Tasks are left out: the cluster itself creates and ends them.</summary>
 internal static class AuditPlan
 {
-    /// <summary>The first rules by which the state contains an audit trail.</summary>
-    private const int Since = 4;
-
     internal static ClusterState Note(ClusterState state, Command command, IEnumerable<ObjectChange> changes)
     {
-        if (command.By is not { Length: > 0 } by || command.Rules < Since)
+        if (command.By is not { Length: > 0 } by || !ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditTrail))
             return state;
         var trail = state.Audit;
         foreach (var change in changes)

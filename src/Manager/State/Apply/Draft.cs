@@ -7,6 +7,7 @@ namespace Orchestrator.Manager.State.Apply;
 internal sealed class Draft
 {
     private readonly ClusterState start;
+    private readonly int rules;
     private readonly ImmutableSortedDictionary<NodeId, Node>.Builder nodes;
     private readonly ImmutableSortedDictionary<ServiceId, Service>.Builder services;
     private readonly ImmutableSortedDictionary<TaskId, ServiceTask>.Builder tasks;
@@ -25,7 +26,7 @@ internal sealed class Draft
         this.start = start;
         Version = new(index);
         At = command.At;
-        Rules = command.Rules;
+        rules = command.Rules;
         Swarm = start.Swarm;
         Security = start.Security;
         Revocations = start.Revocations;
@@ -45,8 +46,6 @@ internal sealed class Draft
     internal ObjectVersion Version { get; }
     internal DateTimeOffset At { get; }
 
-    /// <summary>The number of the <see cref="ApplyRules"/> that hold for the entry.</summary>
-    internal int Rules { get; }
     internal Swarm? Swarm { get; private set; }
     internal ClusterSecurity? Security { get; private set; }
     internal ImmutableSortedDictionary<NodeId, Revocation> Revocations { get; private set; }
@@ -73,8 +72,11 @@ internal sealed class Draft
     internal void Refuse(RefusalKind kind, string message, string where = "", string? member = null)
     {
         Refused ??= kind;
-        problems.Add(new(where, message) { Member = Rules >= 3 ? member : null });
+        problems.Add(new(where, message) { Member = Has(ClusterCapabilities.ProblemMembers) ? member : null });
     }
+
+    /// <summary>Whether the entry is applied with the capability: every manager supported it when the leader wrote the entry.</summary>
+    internal bool Has(ClusterCapability capability) => ApplyRules.Includes(rules, capability);
 
     internal void Put(Swarm swarm)
     {
@@ -102,7 +104,7 @@ internal sealed class Draft
     /// <summary>
     /// Writes what the cluster itself found out. The version stays: a client that read the node before may still change its spec.
     /// </summary>
-    internal void Record(Node node) => Put(node, Rules < 2 ? Version : node.Version);
+    internal void Record(Node node) => Put(node, Has(ClusterCapabilities.StableVersions) ? node.Version : Version);
 
     private void Put(Node node, ObjectVersion version)
     {
@@ -117,7 +119,7 @@ internal sealed class Draft
     /// Writes what the cluster itself did for the service. The version stays: a client that read the service before may still change its
     /// spec.
     /// </summary>
-    internal void Record(Service service) => Put(service, Rules < 2 ? Version : service.Version);
+    internal void Record(Service service) => Put(service, Has(ClusterCapabilities.StableVersions) ? service.Version : Version);
 
     private void Put(Service service, ObjectVersion version)
     {

@@ -5,9 +5,6 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>The registry logins of services. They follow the specs: a service has one for its spec and one for its previous spec.</summary>
 internal static class LoginSteps
 {
-    /// <summary>Under older rules a service has one login, which a change of the spec leaves as it is.</summary>
-    private const int PreviousSince = 8;
-
     /// <summary>Null keeps the present credentials. Equal ones keep their id, so that nodes do not get them again.</summary>
     internal static void Set(Draft draft, ServiceId service, RegistryAuth? credentials)
     {
@@ -20,7 +17,7 @@ internal static class LoginSteps
     /// <param name="service">The service before its update.</param>
     internal static void Update(Draft draft, Service service, ServiceSpec next)
     {
-        if (draft.Rules >= PreviousSince && draft.Logins.TryGetValue(service.Id, out var login))
+        if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login))
             draft.Put((login.For(service, next.TaskTemplate) ?? login.Current(service)) with { Previous = login.Current(service) });
     }
 
@@ -28,7 +25,7 @@ internal static class LoginSteps
     /// <param name="service">The service before its rollback.</param>
     internal static void RollBack(Draft draft, Service service)
     {
-        if (draft.Rules >= PreviousSince && draft.Logins.TryGetValue(service.Id, out var login))
+        if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login))
             draft.Put((login.Previous ?? login.Current(service)) with { Previous = login.Current(service) });
     }
 }

@@ -8,7 +8,7 @@ internal static class NetworkSteps
     {
         if (draft.Networks.Values.Any(n => n.Name == spec.Name))
             draft.Refuse(RefusalKind.Conflict, $"network with name {spec.Name} already exists", where);
-        var ingress = spec.Ingress && MayReplaceIngress(draft);
+        var ingress = spec.Ingress && draft.Has(ClusterCapabilities.CustomIngress);
         if (ingress && draft.Networks.Values.FirstOrDefault(n => n.Ingress) is { } present)
             draft.Refuse(RefusalKind.Conflict, $"Ingress network ({present.Name}) is already present", where);
         foreach (var given in Subnets(spec.Ipam))
@@ -44,7 +44,7 @@ internal static class NetworkSteps
             return;
         }
 
-        if (network.Ingress && !MayReplaceIngress(draft))
+        if (network.Ingress && !draft.Has(ClusterCapabilities.CustomIngress))
             draft.Refuse(RefusalKind.Conflict, "network ingress carries the cluster's published ports and can't be removed");
         else if (network.Ingress)
             RefuseWhilePublished(draft, network);
@@ -73,9 +73,6 @@ internal static class NetworkSteps
                 draft.Forget(id);
         }
     }
-
-    /// <summary>Managers that know only rules 2 keep the ingress network that the cluster began with.</summary>
-    private static bool MayReplaceIngress(Draft draft) => draft.Rules >= 3;
 
     private static void RefuseWhilePublished(Draft draft, Network ingress)
     {

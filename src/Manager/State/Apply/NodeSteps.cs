@@ -62,10 +62,11 @@ internal static class NodeSteps
             var address = command.Address.Length == 0 ? node.Status.Addr : port < 0 ? command.Address : command.Address[..port]
                 .Trim('[', ']');
             var description = command.Description with { TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo };
+            var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
             draft.Record(node with
             {
                 Description = description,
-                Status = new() { State = NodeState.Ready, Addr = address, Conditions = draft.Rules >= 8 ? command.Conditions : [] },
+                Status = new() { State = NodeState.Ready, Addr = address, Conditions = conditions },
                 ClusterAddr = port < 0 ? node.ClusterAddr : command.Address,
                 DataPathAddr = string.IsNullOrEmpty(command.DataAddress) ? null : command.DataAddress,
             });
@@ -151,7 +152,7 @@ internal static class NodeSteps
     {
         if (draft.Nodes.TryGetValue(command.Id, out var node) && node.Status.State != command.State)
         {
-            var since = draft.Rules >= 3 ? command.SilentSince : null;
+            var since = draft.Has(ClusterCapabilities.NodeLossTimeout) ? command.SilentSince : null;
             draft.Record(node with { Status = node.Status with { State = command.State, Message = command.Message, SilentSince = since } });
         }
     }

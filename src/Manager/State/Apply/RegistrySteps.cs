@@ -6,15 +6,13 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Changes the settings, tokens and repositories of the cluster's registry.</summary>
 internal static class RegistrySteps
 {
-    /// <summary>The first rules by which the state contains a registry.</summary>
-    internal const int Since = 4;
-
     /// <summary>How many manifests all repositories may have together. Every manager keeps their records in memory.</summary>
     internal const int MostManifests = 50_000;
 
     internal const int MostTokens = 1000;
 
-    internal const string NeedsRelease = "the cluster's registry needs orch 0.5.0 or later on every manager: upgrade them first";
+    /// <summary>The refusal is stored in the state, so its text must stay as release 0.10.0 writes it.</summary>
+    private const string NeedsRelease = "the cluster's registry needs orch 0.5.0 or later on every manager: upgrade them first";
 
     internal static void Set(Draft draft, SetRegistry command)
     {
@@ -145,8 +143,9 @@ internal static class RegistrySteps
 
     private static bool IsTooOld(Draft draft)
     {
-        if (draft.Rules < Since)
-            draft.Refuse(RefusalKind.Invalid, NeedsRelease);
-        return draft.Rules < Since;
+        if (draft.Has(ClusterCapabilities.Registry))
+            return false;
+        draft.Refuse(RefusalKind.Invalid, NeedsRelease);
+        return true;
     }
 }

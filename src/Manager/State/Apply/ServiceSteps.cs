@@ -52,7 +52,7 @@ internal static class ServiceSteps
 
         // A client that does not know orch's extensions sends a spec without them.
         var spec = SpecReferences.Resolve(draft, KeepOwn(command.Spec, service.Spec), "");
-        if (draft.Rules >= 3)
+        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
             spec = SpecMeaning.KeepPlatforms(spec, service.Spec);
         RefuseChangedIdentity(draft, service, spec, "");
         RefuseTakenPorts(draft, service.Id, spec, "");
@@ -162,11 +162,11 @@ internal static class ServiceSteps
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
         var isKept = ReferenceEquals(template, service.Spec.TaskTemplate)
-            || (draft.Rules >= 3 && SpecMeaning.HasSameTasks(service.Spec, spec, draft.Rules));
-        if (draft.Rules >= 3)
+            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecMeaning.HasSameTasks(service.Spec, spec));
+        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
         {
             GiveTemplate(draft, service.Id, spec with { TaskTemplate = template });
-            if (SpecMeaning.HasSamePorts(service.Spec, spec, draft.Rules))
+            if (SpecMeaning.HasSamePorts(service.Spec, spec))
                 spec = spec with { EndpointSpec = service.Spec.EndpointSpec }; // the order of a task's host ports is compared with it
         }
 
@@ -185,8 +185,7 @@ internal static class ServiceSteps
     {
         var others = draft.Tasks.Values.Where(t => t.ServiceId == service && !ReferenceEquals(t.Spec, spec.TaskTemplate))
             .ToLookup(t => t.Spec, ReferenceEqualityComparer.Instance);
-        foreach (var same in others.Where(o => SpecMeaning.HasSameTasks(
-            spec, spec with { TaskTemplate = (TaskSpec)o.Key! }, draft.Rules)))
+        foreach (var same in others.Where(o => SpecMeaning.HasSameTasks(spec, spec with { TaskTemplate = (TaskSpec)o.Key! })))
         {
             foreach (var task in same)
                 draft.Put(task with { Spec = spec.TaskTemplate });

@@ -8,26 +8,22 @@ namespace Orchestrator.Manager.State.Apply;
 /// and lists without an order are sorted differently. Tasks need not be replaced for that.
 /// </summary>
 /// <remarks>
-/// Apply depends on the result: after release 0.4.0, a change here or in <see cref="ServiceDefaults"/> needs a new number in
-/// <see cref="ApplyRules"/>.
+/// Apply depends on the result: a change here or in <see cref="ServiceDefaults"/> needs a <see cref="ClusterCapability"/>.
 /// </remarks>
 internal static class SpecMeaning
 {
-    /// <summary>The rules since which a variable without a value counts, and a slash at the end of a host's path does not.</summary>
-    private const int VariablesAndPaths = 6;
-
-    internal static bool IsSame(ServiceSpec a, ServiceSpec b, int rules)
+    internal static bool IsSame(ServiceSpec a, ServiceSpec b)
     {
         (a, b) = WithoutUnknownPlatforms(a, b);
-        return StateJson.Same(a, b, StateJson.ServiceSpec) || StateJson.Same(Plain(a, rules), Plain(b, rules), StateJson.ServiceSpec);
+        return StateJson.Same(a, b, StateJson.ServiceSpec) || StateJson.Same(Plain(a), Plain(b), StateJson.ServiceSpec);
     }
 
     /// <summary>Compares only the tasks. Both specs are of one service, so their modes are of one kind.</summary>
-    internal static bool HasSameTasks(ServiceSpec a, ServiceSpec b, int rules) =>
-        IsSame(new() { Mode = a.Mode, TaskTemplate = a.TaskTemplate }, new() { Mode = a.Mode, TaskTemplate = b.TaskTemplate }, rules);
+    internal static bool HasSameTasks(ServiceSpec a, ServiceSpec b) =>
+        IsSame(new() { Mode = a.Mode, TaskTemplate = a.TaskTemplate }, new() { Mode = a.Mode, TaskTemplate = b.TaskTemplate });
 
-    internal static bool HasSamePorts(ServiceSpec a, ServiceSpec b, int rules) =>
-        IsSame(new() { EndpointSpec = a.EndpointSpec }, new() { EndpointSpec = b.EndpointSpec }, rules);
+    internal static bool HasSamePorts(ServiceSpec a, ServiceSpec b) =>
+        IsSame(new() { EndpointSpec = a.EndpointSpec }, new() { EndpointSpec = b.EndpointSpec });
 
     /// <summary>
     /// Completes the spec from a stack file by what such a file cannot say: how often an update was forced, and the image's platforms.
@@ -73,7 +69,7 @@ internal static class SpecMeaning
     /// The spec as any other one with the same meaning: with defaults filled in, lists without an order sorted, and nothing that is there
     /// but empty.
     /// </summary>
-    private static ServiceSpec Plain(ServiceSpec spec, int rules)
+    private static ServiceSpec Plain(ServiceSpec spec)
     {
         spec = ServiceDefaults.Fill(spec);
         var (task, endpoint) = (spec.TaskTemplate, spec.EndpointSpec!);
@@ -91,7 +87,7 @@ internal static class SpecMeaning
                 Networks = [.. task.Networks.Select(
                     n => n with { Aliases = Sorted(n.Aliases.Distinct(StringComparer.Ordinal)), DriverOpts = Sorted(n.DriverOpts) })],
                 LogDriver = Plain(task.LogDriver),
-                ContainerSpec = task.ContainerSpec is { } container ? Plain(container, rules) : null,
+                ContainerSpec = task.ContainerSpec is { } container ? Plain(container) : null,
             },
         };
     }
@@ -107,12 +103,10 @@ internal static class SpecMeaning
         DriverConfig = Given(given.DriverConfig) is { } driver ? driver with { Options = Sorted(driver.Options) } : null,
     };
 
-    private static ContainerSpec Plain(ContainerSpec container, int rules) => container with
+    private static ContainerSpec Plain(ContainerSpec container) => container with
     {
         Image = ImageReference.TryParse(container.Image, out var name, out _) ? name!.Canonical : container.Image,
         Labels = Sorted(container.Labels),
-        // A variable without a value removes the image's variable of that name.
-        Env = rules >= VariablesAndPaths ? container.Env : [.. container.Env.Where(e => e.Contains('='))],
         Hostname = Given(container.Hostname),
         Dir = Given(container.Dir),
         User = Given(container.User),
@@ -128,7 +122,7 @@ internal static class SpecMeaning
         Configs = [.. container.Configs.OrderBy(c => c.ConfigId, StringComparer.Ordinal).ThenBy(c => c.File?.Name, StringComparer.Ordinal)],
         Mounts = [.. container.Mounts.OrderBy(m => m.Target, StringComparer.Ordinal).Select(m => m with
         {
-            Source = rules >= VariablesAndPaths && m.Type == "bind" && m.Source is { Length: > 1 } path ? path.TrimEnd('/') : m.Source,
+            Source = m.Type == "bind" && m.Source is { Length: > 1 } path ? path.TrimEnd('/') : m.Source,
             BindOptions = Given(m.BindOptions), VolumeOptions = Plain(m.VolumeOptions), TmpfsOptions = Given(m.TmpfsOptions),
         })],
     };

@@ -78,9 +78,9 @@ internal static class SpecReferences
             ? byId
             : draft.Networks.Values.FirstOrDefault(n => n.Name == nameOrId) ?? Predefined(draft, nameOrId);
 
-    /// <summary>Managers that know only rules 1 do not accept the network <c>bridge</c> for a service.</summary>
+    /// <summary>Managers of release 0.1.0 do not accept the network <c>bridge</c> for a service.</summary>
     private static Network? Predefined(Draft draft, string name) =>
-        name == PredefinedNetworks.Bridge && draft.Rules < 2 ? null : PredefinedNetworks.Find(name);
+        name == PredefinedNetworks.Bridge && !draft.Has(ClusterCapabilities.BridgeServices) ? null : PredefinedNetworks.Find(name);
 
     /// <summary>
     /// A container on the network <c>host</c> or <c>none</c> cannot be on other networks, and no published port can lead to it.

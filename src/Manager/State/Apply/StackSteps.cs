@@ -89,12 +89,14 @@ internal static class StackSteps
             draft.Refuse(RefusalKind.Invalid, $"service {wanted.Name} is named twice in stack {command.Name}", where);
         else if (!InStack(existing.Spec.Labels, command.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
-        if (draft.Rules >= 3)
+        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
             stored = SpecMeaning.Complete(stored, existing.Spec);
 
         // A drain tells the stated order stop-first from the default one.
-        var isSameOrder = draft.Rules < 8 || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
-        var isSame = draft.Rules >= 3 ? isSameOrder && SpecMeaning.IsSame(existing.Spec, stored, draft.Rules)
+        var isSameOrder = !draft.Has(ClusterCapabilities.ExplicitUpdateOrder)
+            || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
+        var isSame = draft.Has(ClusterCapabilities.EquivalentSpecs)
+            ? isSameOrder && SpecMeaning.IsSame(existing.Spec, stored)
             : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec);
         if (!isSame)
             LoginSteps.Update(draft, existing, stored);

@@ -36,7 +36,7 @@ internal static class SwarmSteps
         if (swarm.Version.Index != command.Version)
             draft.Refuse(
                 RefusalKind.OutOfSequence, $"update out of sequence: the swarm is at version {swarm.Version.Index}, not {command.Version}");
-        else if (draft.Rules < 3 && command.Spec is { Dispatcher: { NodeLostAfter: not null } dispatcher })
+        else if (!draft.Has(ClusterCapabilities.NodeLossTimeout) && command.Spec is { Dispatcher: { NodeLostAfter: not null } dispatcher })
             draft.Put(swarm with { Spec = command.Spec with { Dispatcher = dispatcher with { NodeLostAfter = null } } });
         else
             draft.Put(swarm with { Spec = command.Spec });

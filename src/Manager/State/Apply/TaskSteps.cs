@@ -88,7 +88,7 @@ internal static class TaskSteps
     internal static void Delete(Draft draft, DeleteTasks command)
     {
         var gone = command.Ids.Distinct().Where(draft.Tasks.ContainsKey).Select(id => draft.Tasks[id]).Where(IsGone).ToList();
-        if (draft.Rules >= 8)
+        if (draft.Has(ClusterCapabilities.VolumeLocations))
             RememberVolumes(draft, gone);
         foreach (var task in gone)
             draft.Remove(task.Id);
@@ -132,7 +132,7 @@ internal static class TaskSteps
                 var listens = update.Status.Listens.Count > 0 ? update.Status.Listens : task.Status.Listens;
                 draft.Put(task with
                 {
-                    Status = draft.Rules >= 7
+                    Status = draft.Has(ClusterCapabilities.TaskNetworkStatus)
                         ? update.Status with { ContainerStatus = container, Listens = listens }
                         : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false },
                     RunningSince = task.RunningSince ?? (update.Status.State == TaskState.Running ? draft.At : null),

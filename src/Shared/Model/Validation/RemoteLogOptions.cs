@@ -73,7 +73,7 @@ public static class RemoteLogOptions
     };
 
     /// <summary>Whether the options of the syslog driver ask for TLS. Without it, Docker ignores the options about certificates.</summary>
-    internal static bool IsEncrypted(IReadOnlyDictionary<string, string> options) =>
+    private static bool IsEncrypted(IReadOnlyDictionary<string, string> options) =>
         LogAddress.Syslog(options.GetValueOrDefault("syslog-address", ""), out _)?.Scheme == LogAddress.Tls;
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed class HostForwarding(string recordPath)
 {
     private const string Global = "ipv4/ip_forward";
 
-    /// <summary>Releases before 0.4 switched ip_forward on, and left this mark on their bridges.</summary>
+    /// <summary>Release 0.1.0 switched ip_forward on, and left this mark on its bridges.</summary>
     private const string ForwardingMark = "(ip_forward was 0)";
 
     private ImmutableArray<string>? routing;

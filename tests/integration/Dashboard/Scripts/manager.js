@@ -47,7 +47,7 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
             reply({ Volumes: stored(0).Volumes });
         } else if (url.pathname === '/orch/storage') {
             reply(cluster.nodes.map((node, i) => ({ NodeID: node.ID, Hostname: node.Description.Hostname, ...(i < 3 ? { Usage: stored(i) }
-                : { Problem: i === 3 ? 'its release is older than 0.6.0 and does not report this' : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
+                : { Problem: i === 3 ? 'its release is older than 0.10.0 and does not report this' : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
         } else if (url.pathname === '/containers/json') {
             reply(containers);
         } else if (path[0] === 'containers' && path[2] === 'json') {

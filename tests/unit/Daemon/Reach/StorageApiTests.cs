@@ -10,7 +10,7 @@ public sealed class StorageApiTests
 
     [Theory]
     [InlineData(500, """{"message":"the disk is gone"}""", "the disk is gone")]
-    [InlineData(404, "page not found", "its release is older than 0.6.0 and does not report this")]
+    [InlineData(404, "page not found", "its release is older than 0.10.0 and does not report this")]
     public void A_node_that_cannot_tell_gives_its_reason(int status, string body, string problem) =>
         Assert.Equal(Node with { Problem = problem }, Read(status, body));
 

@@ -110,7 +110,7 @@ public sealed class AllocationTests
         scene.Create(Scene.Spec("before"));
         scene.Settle();
         Assert.Single(scene.Tasks[0].NetworksAttachments);
-        scene.Do(new RegisterNode(old.Id, old.Description! with { Engine = new() { EngineVersion = "0.2.0" } }, "") { At = scene.Now });
+        scene.Do(new RegisterNode(old.Id, old.Description! with { Engine = new() { EngineVersion = "0.10.0" } }, "") { At = scene.Now });
         scene.Create(Scene.Spec("after"));
         scene.Settle();
         Assert.Empty(scene.Tasks.Single(t => t.ServiceName == "after").NetworksAttachments);
@@ -170,8 +170,8 @@ public sealed class AllocationTests
     {
         var command = new CreateService(new("s"), Scene.On(Scene.Spec("web"), "bridge")) { At = scene.Now };
         Assert.Equal("network bridge not found",
-            Applying.Run(scene.State, scene.State.Index + 1, command with { Rules = 1 }).Outcome.Refusal?.Message);
-        Assert.Null(Applying.Run(scene.State, scene.State.Index + 1, command with { Rules = 2 }).Outcome.Refusal);
+            Applying.Run(scene.State, scene.State.Index + 1, command with { Rules = 0 }).Outcome.Refusal?.Message);
+        Assert.Null(Applying.Run(scene.State, scene.State.Index + 1, command with { Rules = 7 }).Outcome.Refusal);
     }
 
     [Fact]

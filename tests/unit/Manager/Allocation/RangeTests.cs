@@ -87,8 +87,8 @@ public sealed class RangeTests
         Assert.All(
             scene.Tasks.Where(t => t.Status.State == TaskState.New),
             t => Assert.Equal(
-                "network front has no free address: it gets more when every node runs orch 0.2.0 or later; upgrade host-2", t.Status.Err));
-        scene.Do(new RegisterNode(old.Id, old.Description! with { Engine = new() { EngineVersion = "0.2.0" } }, "") { At = scene.Now });
+                "network front has no free address: it gets more when every node runs orch 0.10.0 or later; upgrade host-2", t.Status.Err));
+        scene.Do(new RegisterNode(old.Id, old.Description! with { Engine = new() { EngineVersion = "0.10.0" } }, "") { At = scene.Now });
         scene.Settle();
         Assert.All(scene.Tasks, t => Assert.Equal(TaskState.Assigned, t.Status.State));
     }

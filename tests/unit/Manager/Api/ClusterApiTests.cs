@@ -194,13 +194,13 @@ public sealed class ClusterApiTests : ShopScene
     {
         var old = new Node
         {
-            Id = new("m"), Spec = new() { Role = NodeRole.Manager }, Description = new() { Engine = new() { EngineVersion = "0.3.0" } },
+            Id = new("m"), Spec = new() { Role = NodeRole.Manager }, Description = new() { Engine = new() { EngineVersion = "0.1.0" } },
         };
         var state = Cluster.State();
         var node = new FakeNode { Current = state with { Nodes = state.Nodes.Add(old.Id, old) } };
         var refused = await node.SendAsync("POST", "/swarm/update?version=0", """{"Dispatcher":{"NodeLostAfter":5000000000}}""");
         Assert.Equal(400, refused.Status);
-        Assert.Contains("needs orch 0.4.0 on every manager", refused.Text, StringComparison.Ordinal);
+        Assert.Contains("needs orch 0.10.0 on every manager", refused.Text, StringComparison.Ordinal);
         Assert.Equal(
             200, (await node.SendAsync("POST", "/swarm/update?version=0", """{"Dispatcher":{"NodeLostAfter":30000000000}}""")).Status);
         Assert.Null(Assert.IsType<UpdateSwarm>(Assert.Single(node.Proposed)).Spec.Dispatcher.NodeLostAfter);

@@ -21,7 +21,7 @@ public sealed class ManagerSightTests
         Assert.Equal(reachability, status.GetProperty("Reachability").GetString());
         Assert.Equal(seen, status.TryGetProperty("Seen", out var shown) ? shown.GetProperty("State").GetString() : null);
         if (seen is not null)
-            Assert.Equal("0.3.0", shown.GetProperty("Release").GetString());
+            Assert.Equal("0.10.0", shown.GetProperty("Release").GetString());
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class ManagerSightTests
             },
             View = new(self, self, [new(new(1), self, Votes: true, Reachable: true), new(new(2), other, Votes: true, leaderHears)])
             {
-                Sights = sight is { } state ? [new(other, state, Since, "0.3.0")] : [],
+                Sights = sight is { } state ? [new(other, state, Since, "0.10.0")] : [],
             },
         };
     }

@@ -40,7 +40,7 @@ public sealed class ListenedPlanTests
     [Fact]
     public void The_state_has_no_ports_while_a_manager_would_drop_them()
     {
-        scene.Report(scene.Tasks[0], new() { State = TaskState.Running, Listens = ["80/tcp"] }, rules: 6);
+        scene.Report(scene.Tasks[0], new() { State = TaskState.Running, Listens = ["80/tcp"] }, rules: 0);
         Assert.Empty(scene.Tasks[0].Status.Listens);
     }
 

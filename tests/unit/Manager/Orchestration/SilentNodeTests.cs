@@ -58,7 +58,7 @@ public sealed class SilentNodeTests
     public void Managers_of_older_releases_replace_at_once_and_so_do_the_others_in_their_cluster()
     {
         Run(Scene.Spec("web", 2));
-        scene.Do(new SetNodeState(Two, NodeState.Down, "", scene.Now) { At = scene.Now, Rules = 2 });
+        scene.Do(new SetNodeState(Two, NodeState.Down, "", scene.Now) { At = scene.Now, Rules = 0 });
         scene.Settle();
         Assert.Equal(2, scene.Tasks.Count(t => t.NodeId == One));
     }

@@ -70,23 +70,25 @@ public sealed class PresencePlanTests
     {
         var scene = new Scene();
         var manager = scene.State.Nodes.Values.Single(n => n.Spec.Role == NodeRole.Manager);
-        Assert.Equal(0, ApplyRules.InForce(scene.State, [new(manager.Id, SightState.Reachable, default, "9.0.0")]));
+        var silent = scene.State with { Nodes = scene.State.Nodes.SetItem(manager.Id, manager with { Description = null }) };
+        Assert.Equal(0, ApplyRules.InForce(silent, [new(manager.Id, SightState.Reachable, default, "9.0.0")]));
 
         var told = scene.State with
         {
             Nodes = scene.State.Nodes.SetItem(
-                manager.Id, manager with { Description = new() { Engine = new() { EngineVersion = "0.2.0" } } }),
+                manager.Id, manager with { Description = new() { Engine = new() { EngineVersion = "0.10.0" } } }),
         };
-        Assert.Equal(1, ApplyRules.InForce(told, []));
+        Assert.Equal(7, ApplyRules.InForce(told, []));
         Assert.Equal(
-            1, ApplyRules.InForce(told,
-                [new(manager.Id, SightState.Unreachable, default, "0.3.0"), new(new("stranger"), SightState.Reachable, default, "0.1.0")]));
-        Assert.Equal(0, ApplyRules.InForce(told, [new(manager.Id, SightState.Reachable, default, "0.1.9")]));
+            7, ApplyRules.InForce(told,
+                [new(manager.Id, SightState.Unreachable, default, "0.11.0"),
+                    new(new("stranger"), SightState.Reachable, default, "0.1.0")]));
+        Assert.Equal(0, ApplyRules.InForce(told, [new(manager.Id, SightState.Reachable, default, "0.1.0")]));
     }
 
     private static ManagerLife Life(string node, long began = 1) => new(new(node), began);
 
-    private static SeenLife Seen(ManagerLife life, bool heard = true, bool leaving = false) => new(life, heard, leaving, default, "0.2.0");
+    private static SeenLife Seen(ManagerLife life, bool heard = true, bool leaving = false) => new(life, heard, leaving, default, "0.10.0");
 
     private static void Equal(PresenceStep expected, PresenceStep actual)
     {

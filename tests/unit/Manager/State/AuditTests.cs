@@ -34,7 +34,7 @@ public sealed class AuditTests
     [Fact]
     public void Managers_of_older_releases_get_no_trail_that_they_cannot_read()
     {
-        scene.Do(new CreateService(new("web"), Scene.Spec("web")) { At = scene.Now, By = "root", Rules = 3 });
+        scene.Do(new CreateService(new("web"), Scene.Spec("web")) { At = scene.Now, By = "root", Rules = 0 });
         Assert.Empty(Trail);
     }
 

@@ -14,17 +14,17 @@ public sealed class FeatureTests
     public static TheoryData<ServiceSpec, string, string> Newer => new()
     {
         { Scene.Publishing(Scene.Spec("web"),
-            new PortConfig { TargetPort = 80, PublishedPort = 80, HostIp = "127.0.0.1" }), "a port on one address", "0.2.0" },
-        { Having(new() { Privileged = true }), "a privileged service", "0.2.0" },
-        { Having(new() { Devices = [Device] }), "a service with devices of its host", "0.2.0" },
-        { Having(new() { DeviceCgroupRules = ["c 1:* r"] }), "a service with devices of its host", "0.2.0" },
-        { Having(new() { CpusetCpus = "0" }), "a limit of swap or a choice of processors for a service", "0.2.0" },
-        { Having(new() { MemorySwappiness = 0 }), "a limit of swap or a choice of processors for a service", "0.2.0" },
-        { Having(new() { ShmSize = 1 << 20 }), "a size of /dev/shm for a service", "0.2.0" },
-        { Having(new() { PidMode = "host" }), "a service in namespaces of its host", "0.2.0" },
-        { Logging("syslog"), "a log driver that sends lines elsewhere", "0.3.0" },
-        { Logging("syslog", ("syslog-address", "tcp+tls://log:6514")), "syslog over TLS", "0.5.0" },
-        { Scene.On(Scene.Spec("web"), "bridge", "front"), "a service on its host's bridge and on a network of the cluster", "0.3.0" },
+            new PortConfig { TargetPort = 80, PublishedPort = 80, HostIp = "127.0.0.1" }), "a port on one address", "0.10.0" },
+        { Having(new() { Privileged = true }), "a privileged service", "0.10.0" },
+        { Having(new() { Devices = [Device] }), "a service with devices of its host", "0.10.0" },
+        { Having(new() { DeviceCgroupRules = ["c 1:* r"] }), "a service with devices of its host", "0.10.0" },
+        { Having(new() { CpusetCpus = "0" }), "a limit of swap or a choice of processors for a service", "0.10.0" },
+        { Having(new() { MemorySwappiness = 0 }), "a limit of swap or a choice of processors for a service", "0.10.0" },
+        { Having(new() { ShmSize = 1 << 20 }), "a size of /dev/shm for a service", "0.10.0" },
+        { Having(new() { PidMode = "host" }), "a service in namespaces of its host", "0.10.0" },
+        { Logging("syslog"), "a log driver that sends lines elsewhere", "0.10.0" },
+        { Logging("fluentd"), "a log driver that sends lines elsewhere", "0.10.0" },
+        { Scene.On(Scene.Spec("web"), "bridge", "front"), "a service on its host's bridge and on a network of the cluster", "0.10.0" },
     };
 
     [Theory]
@@ -46,14 +46,15 @@ public sealed class FeatureTests
     {
         var spec = Having(new() { ShmSize = 1 << 20, PidMode = "host", Privileged = true });
         var warnings = new List<string>();
-        Assert.Same(spec, Features.Fit(spec, [.. scene.State.Nodes.Values], warnings));
+        Assert.Same(spec, ServiceCapabilities.RemoveIgnored(spec, [.. scene.State.Nodes.Values], warnings));
         Run("0.1.0");
         Assert.Equal(new ContainerExtension { Privileged = true },
-            Features.Fit(spec, [.. scene.State.Nodes.Values], warnings).TaskTemplate.ContainerSpec!.Orch);
+            ServiceCapabilities.RemoveIgnored(spec, [.. scene.State.Nodes.Values], warnings).TaskTemplate.ContainerSpec!.Orch);
         Assert.Equal(
             [
-                "web: a size of /dev/shm for a service needs orch 0.2.0 on every node and is ignored: upgrade host-2, then deploy again",
-                "web: a service in namespaces of its host needs orch 0.2.0 on every node and is ignored: upgrade host-2, then deploy again",
+                "web: a size of /dev/shm for a service needs orch 0.10.0 on every node and is ignored: upgrade host-2, then deploy again",
+                "web: a service in namespaces of its host needs orch 0.10.0 on every node and is ignored: "
+                    + "upgrade host-2, then deploy again",
             ],
             warnings);
     }
@@ -73,19 +74,10 @@ public sealed class FeatureTests
         Assert.Equal((1, 0), (Ports("node-1"), Ports("node-2")));
     }
 
-    private static ServiceSpec Logging(string driver, params (string Name, string Value)[] options)
+    private static ServiceSpec Logging(string driver)
     {
         var spec = Scene.Spec("web");
-        return spec with
-        {
-            TaskTemplate = spec.TaskTemplate with
-            {
-                LogDriver = new LogDriver
-                {
-                    Name = driver, Options = options.ToDictionary(o => o.Name, o => o.Value, StringComparer.Ordinal),
-                },
-            },
-        };
+        return spec with { TaskTemplate = spec.TaskTemplate with { LogDriver = new() { Name = driver } } };
     }
 
     private void Run(string release)

@@ -8,8 +8,7 @@ public sealed class NetworkTests
 {
     private readonly Scene scene = new();
 
-    private Refusal? Refused(Command command) =>
-        scene.Do(command with { Rules = command.Rules == 0 ? ApplyRules.Newest : command.Rules }).Outcome.Refusal;
+    private Refusal? Refused(Command command) => scene.Do(command with { Rules = ApplyRules.Newest }).Outcome.Refusal;
 
     private Network? Ingress => scene.State.Networks.Values.SingleOrDefault(n => n.Ingress);
 
@@ -30,9 +29,6 @@ public sealed class NetworkTests
         Assert.Contains("the cluster has no ingress network",
             scene.Tasks.Single(t => t.ServiceName == "late" || t.Status.State == TaskState.New).Status.Err, StringComparison.Ordinal);
 
-        var manager = scene.State.Nodes.Values.First();
-        scene.Do(
-            new RegisterNode(manager.Id, manager.Description! with { Engine = new() { EngineVersion = "0.4.0" } }, "") { At = scene.Now });
         var spec = new NetworkCreateRequest
         {
             Name = "mesh", Ingress = true, Ipam = new() { Config = [new() { Subnet = "10.11.0.0/16", Gateway = "10.11.0.2" }] },
@@ -49,13 +45,14 @@ public sealed class NetworkTests
             StringComparison.Ordinal);
     }
 
-    /// <summary>Managers of release 0.3.0 know rules 2.</summary>
+    /// <summary>An entry without a rules number is applied as release 0.1.0 does.</summary>
     [Fact]
     public void By_the_older_rules_the_first_ingress_network_stays()
     {
         Assert.Contains(
-            "can't be removed", Refused(new RemoveNetwork(Ingress!.Id) { At = scene.Now, Rules = 2 })?.Message, StringComparison.Ordinal);
-        Assert.Null(Refused(new CreateNetwork(new("n2"), new() { Name = "mesh", Ingress = true }) { At = scene.Now, Rules = 2 }));
+            "can't be removed", scene.Do(new RemoveNetwork(Ingress!.Id) { At = scene.Now }).Outcome.Refusal?.Message,
+            StringComparison.Ordinal);
+        Assert.Null(scene.Do(new CreateNetwork(new("n2"), new() { Name = "mesh", Ingress = true }) { At = scene.Now }).Outcome.Refusal);
         Assert.False(scene.State.Networks[new("n2")].Ingress);
     }
 
@@ -106,26 +103,26 @@ public sealed class NetworkTests
     public void A_node_that_would_send_packets_as_they_are_is_in_the_way_of_an_encrypted_network()
     {
         var old = Scene.NodeOf(2);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.4.0" } } })
+        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } })
         {
             At = scene.Now,
         });
         var spec = new NetworkCreateRequest { Name = "sealed", Options = new Dictionary<string, string> { ["encrypted"] = "" } };
         var refused = Preflight.Check(scene.State, new CreateNetwork(new("n2"), spec) { At = scene.Now });
         Assert.Contains(
-            "an encrypted network needs orch 0.5.0 on every node: upgrade host-2 first", refused!.Message, StringComparison.Ordinal);
+            "an encrypted network needs orch 0.10.0 on every node: upgrade host-2 first", refused!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void An_older_manager_that_would_lead_by_other_rules_is_in_the_way_of_new_settings()
     {
         var old = Scene.NodeOf(2, NodeRole.Manager);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.3.0" } } })
+        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } })
         {
             At = scene.Now,
         });
         var refused = Preflight.Check(
             scene.State, new CreateNetwork(new("n2"), new() { Name = "mesh", Ingress = true }) { At = scene.Now });
-        Assert.Contains("needs orch 0.4.0 or later on every manager", refused!.Message, StringComparison.Ordinal);
+        Assert.Contains("needs orch 0.10.0 on every manager: upgrade host-2", refused!.Message, StringComparison.Ordinal);
     }
 }

@@ -29,10 +29,10 @@ public sealed class ServiceCommandTests
             outcome.Refusal.Message);
     }
 
-    /// <summary>Managers of release 0.2.0 count every write: rules 2 came with 0.3.0.</summary>
+    /// <summary>Managers of release 0.1.0 count every write.</summary>
     [Theory]
-    [InlineData(2, null)]
-    [InlineData(1, RefusalKind.OutOfSequence)]
+    [InlineData(7, null)]
+    [InlineData(0, RefusalKind.OutOfSequence)]
     public void What_the_cluster_writes_about_a_service_does_not_outdate_what_a_client_has_read(int rules, RefusalKind? refused)
     {
         var id = scene.Create(Scene.Spec("web"));

@@ -39,12 +39,6 @@ public sealed class SpecMeaningTests
     [InlineData("""{"ContainerSpec":{"Image":"x:1"}}""", $$$"""{"ContainerSpec":{"Image":"x:1{{{Digest}}}"}}""")]
     public void What_a_task_would_notice_counts(string one, string other) => Assert.False(AreSame(one, other));
 
-    /// <summary>Rules 6 came with release 0.7.0.</summary>
-    [Fact]
-    public void Managers_of_older_releases_overlook_a_variable_without_a_value() =>
-        Assert.True(SpecMeaning.IsSame(
-            Spec("""{"ContainerSpec":{"Env":["A=1","B"]}}"""), Spec("""{"ContainerSpec":{"Env":["A=1"]}}"""), rules: 5));
-
     [Fact]
     public void Tasks_stay_when_an_update_says_the_same_in_other_words()
     {
@@ -52,7 +46,7 @@ public sealed class SpecMeaningTests
         scene.Settle();
         scene.Obey();
         var before = scene.Tasks.Select(t => t.Id).ToList();
-        Assert.Null(Say(id, new() { Condition = RestartCondition.Any }, rules: 3).Refusal);
+        Assert.Null(Say(id, new() { Condition = RestartCondition.Any }, rules: 7).Refusal);
         scene.Settle();
         Assert.Equal(before, scene.Tasks.Select(t => t.Id));
         Assert.All(scene.Tasks, t => Assert.Same(scene.State.Services[id].Spec.TaskTemplate, t.Spec));
@@ -60,7 +54,6 @@ public sealed class SpecMeaningTests
         Assert.Equal(RestartCondition.Any, scene.State.Services[id].Spec.TaskTemplate.RestartPolicy?.Condition);
     }
 
-    /// <summary>Rules 3 came with release 0.4.0.</summary>
     [Fact]
     public void Managers_of_older_releases_replace_them()
     {
@@ -68,7 +61,7 @@ public sealed class SpecMeaningTests
         scene.Settle();
         scene.Obey();
         var before = Assert.Single(scene.Tasks).Spec;
-        Assert.Null(Say(id, new() { Condition = RestartCondition.Any }, rules: 2).Refusal);
+        Assert.Null(Say(id, new() { Condition = RestartCondition.Any }, rules: 0).Refusal);
         Assert.Same(before, scene.Tasks[0].Spec);
         Assert.NotSame(before, scene.State.Services[id].Spec.TaskTemplate);
     }
@@ -78,7 +71,7 @@ public sealed class SpecMeaningTests
     {
         var id = scene.Create(Scene.Spec("job") with { Mode = new() { ReplicatedJob = new() } });
         var run = scene.State.Services[id].JobStatus;
-        Assert.Null(Say(id, new() { Condition = RestartCondition.OnFailure }, rules: 3).Refusal);
+        Assert.Null(Say(id, new() { Condition = RestartCondition.OnFailure }, rules: 7).Refusal);
         Assert.Equal(run, scene.State.Services[id].JobStatus);
     }
 
@@ -92,7 +85,7 @@ public sealed class SpecMeaningTests
             }).Outcome;
     }
 
-    private static bool AreSame(string one, string other) => SpecMeaning.IsSame(Spec(one), Spec(other), ApplyRules.Newest);
+    private static bool AreSame(string one, string other) => SpecMeaning.IsSame(Spec(one), Spec(other));
 
     private static ServiceSpec Spec(string template)
     {

@@ -93,7 +93,7 @@ public sealed class StackTests
     private Outcome Deploy(StackSpec spec) => scene.Do(new DeployStack(
         "s", spec, [.. spec.Networks.Select(_ => new NetworkId(scene.Ids.Next()))],
         [.. spec.Services.Select(_ => new ServiceId(scene.Ids.Next()))])
-    { At = scene.Now, Rules = 3 }).Outcome;
+    { At = scene.Now, Rules = 7 }).Outcome;
 
     private static StackSpec Stack(params string[] services) => new()
     {

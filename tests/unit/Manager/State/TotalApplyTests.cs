@@ -66,12 +66,12 @@ public sealed class TotalApplyTests
         var (old, mended) = (scene.State, scene.State);
         for (var index = 2UL; index < 40; index++)
         {
-            var command = new CreateService(new($"s{index}"), Scene.Spec($"s{index}")) { At = scene.Now, Rules = index < 20 ? 1 : 2 };
+            var command = new CreateService(new($"s{index}"), Scene.Spec($"s{index}")) { At = scene.Now, Rules = index < 20 ? 0 : 7 };
             old = Applying.Run(old, index, command,
-                (draft, c) => Is(c, index) && draft.Rules < 2 ? throw new NullReferenceException() : Applying.Step(draft, c)).State;
+                (draft, c) => Is(c, index) && c.Rules == 0 ? throw new NullReferenceException() : Applying.Step(draft, c)).State;
             mended = Applying.Run(
                 mended, index, command,
-                (draft, c) => draft.Rules < 2 && Is(c, index)
+                (draft, c) => c.Rules == 0 && Is(c, index)
                     ? throw new InvalidOperationException("the former fault")
                     : Applying.Step(draft, c)).State;
             Assert.Equal(StateSnapshot.Digest(old), StateSnapshot.Digest(mended));
@@ -85,9 +85,10 @@ public sealed class TotalApplyTests
     [Fact]
     public void The_oldest_manager_decides_by_which_rules_an_entry_is_applied()
     {
+        scene.Do(Registered(""));
         Assert.Equal(0, ApplyRules.InForce(scene.State)); // it has not said what it runs
-        scene.Do(Registered("0.2.0"));
-        Assert.Equal(1, ApplyRules.InForce(scene.State));
+        scene.Do(Registered("0.10.0"));
+        Assert.Equal(7, ApplyRules.InForce(scene.State));
         scene.Do(Registered("0.1.0"));
         Assert.Equal(0, ApplyRules.InForce(scene.State));
         scene.Do(Registered("12.0.0"));
@@ -100,8 +101,8 @@ public sealed class TotalApplyTests
         var command = new DeleteServices([new("web")]) { At = scene.Now };
         var text = EntryCodec.CommandText(EntryCodec.Write(default, command)).Span;
         Assert.Equal(0, EntryCodec.ReadCommand(EntryCodec.Write(new(1, 2), text, 0)).Rules);
-        var read = Assert.IsType<DeleteServices>(EntryCodec.ReadCommand(EntryCodec.Write(new(1, 2), text, 3)));
-        Assert.Equal((3, "web"), (read.Rules, read.Ids.Single().Value));
+        var read = Assert.IsType<DeleteServices>(EntryCodec.ReadCommand(EntryCodec.Write(new(1, 2), text, 7)));
+        Assert.Equal((7, "web"), (read.Rules, read.Ids.Single().Value));
     }
 
     /// <summary>Release 0.1 left a command's empty lists out of the entry, and read them back as null.</summary>

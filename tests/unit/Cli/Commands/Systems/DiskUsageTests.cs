@@ -7,7 +7,7 @@ public sealed class DiskUsageTests
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /orch/storage", """
-            [{"NodeID":"b","Hostname":"two","Problem":"its release is older than 0.6.0 and does not report this"},
+            [{"NodeID":"b","Hostname":"two","Problem":"its release is older than 0.10.0 and does not report this"},
              {"NodeID":"a","Hostname":"one","Usage":{"LayersSize":3000000,"Images":[{"Id":"sha256:1","Size":2000000,"SharedSize":0,"Containers":1},{"Id":"sha256:2","Size":1000000,"SharedSize":0,"Containers":0}],"Volumes":[],"BuildCache":[]}}]
             """);
 
@@ -22,6 +22,6 @@ public sealed class DiskUsageTests
 
             """,
             ran.Out);
-        Assert.Equal((0, "two: not known: its release is older than 0.6.0 and does not report this\n"), (ran.Code, ran.Error));
+        Assert.Equal((0, "two: not known: its release is older than 0.10.0 and does not report this\n"), (ran.Code, ran.Error));
     }
 }
