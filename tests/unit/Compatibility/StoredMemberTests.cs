@@ -1,0 +1,108 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Tests.Unit.Compatibility;
+
+/// <summary>
+/// The stored members of this tree, compared with the lists of the releases. Readers ignore members that they do not know, so without
+/// these tests a lost or a new member would change the state without a sign.
+/// </summary>
+public sealed class StoredMemberTests
+{
+    private const string Replicated = "stored-replicated";
+    private const string Local = "stored-local";
+
+    private static readonly string Lists = Checkout.At("tests/unit/Compatibility/Released");
+
+    [Theory]
+    [InlineData(Replicated)]
+    [InlineData(Local)]
+    public void A_released_member_keeps_its_name_and_its_type(string list)
+    {
+        var current = GetCurrent(list).ToDictionary(m => m.Path);
+        AssertNone(
+            from release in GetReleases(list)
+            from member in Read(list, release).Values
+            let now = current.GetValueOrDefault(member.Path)
+            where now?.Type != member.Type
+            select $"{member.Path}: release {release} stores it as {member.Type}, and now it is {now?.Type ?? "gone"}");
+    }
+
+    [Theory]
+    [InlineData(Replicated)]
+    [InlineData(Local)]
+    public void A_released_object_requires_no_new_member(string list) => AssertNone(
+        from release in GetReleases(list)
+        let released = Read(list, release)
+        from member in GetCurrent(list)
+        where member.IsRequired && released.ContainsKey(member.Path[..member.Path.LastIndexOf('.')])
+            && released.GetValueOrDefault(member.Path) is not { IsRequired: true }
+        select $"{member.Path} is required, but release {release} may not have written it: give it a default");
+
+    [Fact]
+    public void A_new_replicated_member_has_a_capability()
+    {
+        var release = GetReleases(Replicated).Max()!;
+        var released = Read(Replicated, release);
+        var named = ClusterCapabilities.All.Where(c => c.Release > release).SelectMany(c => c.StoredMembers).ToList();
+        AssertNone(
+            from member in StoredTypes.Replicated
+            where !released.ContainsKey(member.Path) && !named.Exists(name => Covers(name, member.Path))
+            select $"{member.Path} is new since release {release}, whose managers would drop it: "
+                + "name it in the StoredMembers of a capability in ClusterCapabilities");
+    }
+
+    /// <summary>A name that covers a released member would also cover every member that is added below it.</summary>
+    [Fact]
+    public void A_capability_names_only_new_members()
+    {
+        var release = GetReleases(Replicated).Max()!;
+        var released = Read(Replicated, release);
+        AssertNone(
+            from capability in ClusterCapabilities.All
+            where capability.Release > release
+            from name in capability.StoredMembers
+            let covered = StoredTypes.Replicated.FindAll(member => Covers(name, member.Path))
+            where covered.Count == 0 || covered.Exists(member => released.ContainsKey(member.Path))
+            select $"{capability.Name}: {name} names no stored member, or one that release {release} has");
+    }
+
+    /// <summary>With <c>ORCH_WRITE_STORED=1</c> it first writes the lists of this tree's version, for its release.</summary>
+    [Theory]
+    [InlineData(Replicated)]
+    [InlineData(Local)]
+    public void The_list_of_a_released_version_is_complete(string list)
+    {
+        var path = GetPath(list, Version.Parse(Release.Version));
+        var lines = GetCurrent(list).ConvertAll(member => member.ToString());
+        if (Environment.GetEnvironmentVariable("ORCH_WRITE_STORED") == "1")
+            File.WriteAllLines(path, lines);
+        Assert.NotEmpty(GetReleases(list));
+        if (File.Exists(path))
+            AssertNone(lines.Except(File.ReadLines(path)).Select(line => $"{line}: {Release.Version} is released, so raise the version"));
+    }
+
+    /// <summary>Whether the path ends with the name, or lies below such a path.</summary>
+    private static bool Covers(string name, string path)
+    {
+        var steps = name.StartsWith('(') ? name : $".{name}";
+        return ".[{(=".Any(next => $".{path}.".Contains($"{steps}{next}", StringComparison.Ordinal));
+    }
+
+    private static List<StoredMember> GetCurrent(string list) => list == Replicated ? StoredTypes.Replicated : StoredTypes.Local;
+
+    private static string GetPath(string list, Version release) => Path.Combine(Lists, $"{list}-{release}.txt");
+
+    private static IEnumerable<Version> GetReleases(string list) =>
+        Directory.GetFiles(Lists, $"{list}-*.txt")
+            .Select(file => Version.Parse(Path.GetFileNameWithoutExtension(file)[(list.Length + 1)..]));
+
+    private static Dictionary<string, StoredMember> Read(string list, Version release) =>
+        File.ReadLines(GetPath(list, release)).Select(StoredMember.Parse).ToDictionary(member => member.Path);
+
+    private static void AssertNone(IEnumerable<string> problems)
+    {
+        var text = string.Join('\n', problems);
+        Assert.True(text.Length == 0, text);
+    }
+}

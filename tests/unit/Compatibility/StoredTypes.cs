@@ -1,0 +1,46 @@
+using Orchestrator.Daemon.Members;
+using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Backups;
+using Orchestrator.Runtime.Notes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Network.State;
+using Orchestrator.Worker.Volumes;
+
+namespace Orchestrator.Tests.Unit.Compatibility;
+
+/// <summary>The stored types: the JSON that one release writes and a later one reads. A new kind of file adds its root here.</summary>
+internal static class StoredTypes
+{
+    /// <summary>The members of log entries and snapshots, which managers of different releases exchange.</summary>
+    internal static List<StoredMember> Replicated { get; } = StoredMember.List(
+        ("entry", StateJson.Command),
+        ("snapshot", StateJson.Record));
+
+    /// <summary>The members of a node's own files, which only the same release or a later one reads.</summary>
+    internal static List<StoredMember> Local { get; } = StoredMember.List(
+        ("agent-task", ModelJson.Of<TaskAssignment>()),
+        ("backup-header", BackupJson.Default.BackupHeader),
+        ("build-cache-step", BuildJson.Default.CachedStep),
+        ("container-config", ContainerJson.Default.StoredContainer),
+        ("container-state", ContainerJson.Default.StoredState),
+        ("host-network-notes", HostNetworkNotesJson.Default.DictionaryStringHostNetworkNote),
+        ("image-index", OciContentJson.Default.OciIndex),
+        ("journal-keys", JournalKeysJson.Default.StoredKeys),
+        ("network-hold", NetworkJson.Default.Hold),
+        ("network-sandbox", NetworkJson.Default.SandboxFile),
+        ("network-services", NetworkJson.Default.ServiceTable),
+        ("network-tunnels", NetworkJson.Default.TunnelTable),
+        ("networks", NetworkJson.Default.NetworksFile),
+        ("node", NodeIdentityJson.Default.NodeIdentity),
+        ("plugin", ModelJson.Of<InstalledPlugin>()),
+        ("shim-exit", NoteJson.Default.ContainerExit),
+        ("shim-launch", NoteJson.Default.LaunchNote),
+        ("shim-started", NoteJson.Default.StartedNote),
+        ("volume", VolumeJson.Default.StoredVolume));
+}
