@@ -9,7 +9,7 @@ namespace Orchestrator.Cli;
 /// <summary>The <c>orch</c> binary.</summary>
 internal static class Program
 {
-    /// <summary>Answers <c>--version</c> before anything slow is loaded, because scripts often ask for it.</summary>
+    /// <summary>Handles <c>--version</c> before anything slow is loaded, because scripts often ask for it.</summary>
     private static int Main(string[] args)
     {
         if (args is ["--version" or "-v"])

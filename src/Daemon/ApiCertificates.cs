@@ -52,7 +52,7 @@ internal sealed class ApiCertificates(TlsFiles files, TlsParts first, TimeProvid
     private static string Look(TlsFiles files) =>
         string.Join('|', ((string[])[files.Authority, files.Certificate, files.Key]).Select(Look));
 
-    /// <summary>Looks at the target of a link, because tools that renew certificates often replace the link.</summary>
+    /// <summary>Examines the target of a link, because tools that renew certificates often replace the link.</summary>
     private static string Look(string path)
     {
         try

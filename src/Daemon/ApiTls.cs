@@ -15,8 +15,8 @@ namespace Orchestrator.Daemon;
 
 /// <summary>
 /// The Engine API over TCP: TLS 1.3 only, for clients with a certificate from the operator's CA. A client with no certificate, or an
-/// invalid one, still completes the handshake, because a TLS alert can't carry a sentence. Every call of such a client is answered with an
-/// error that explains the problem.
+/// invalid one, still completes the handshake, because a TLS alert can't carry an error message. Every call of such a client gets an error
+/// that explains the problem.
 /// </summary>
 internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, ILogger log)
 {
@@ -48,7 +48,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
     };
 
     /// <summary>
-    /// Answers a client that uses HTTP without TLS with an error. Otherwise it would only see a broken connection. False if the client uses
+    /// Sends an error to a client that uses HTTP without TLS. Otherwise it would only see a broken connection. False if the client uses
     /// TLS.
     /// </summary>
     private async Task<bool> RefusedPlainAsync(ConnectionContext connection)
@@ -75,7 +75,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
         }
     }
 
-    /// <summary>Why a client's certificate is not accepted; null if it is.</summary>
+    /// <summary>Verifies a client's certificate. Returns the reason for a refusal; null if it is accepted.</summary>
     /// <param name="own">The daemon's own certificate.</param>
     internal static string? Judge(X509Certificate2 presented, X509Chain chain, X509Certificate2 own, DateTimeOffset now)
     {

@@ -152,7 +152,7 @@ public sealed class DaemonHost
 
     private void Reload(SettingsReload reload)
     {
-        // systemd waits for the second notice, and compares the first one's time with that of its signal.
+        // systemd waits for the second notification, and compares the first one's time with that of its signal.
         Notify(string.Create(CultureInfo.InvariantCulture,
             $"RELOADING=1\nMONOTONIC_USEC={time.GetElapsedTime(0, time.GetTimestamp()).TotalMicroseconds:F0}"));
         reload.Run(time.GetUtcNow());

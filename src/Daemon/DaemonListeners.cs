@@ -17,7 +17,7 @@ namespace Orchestrator.Daemon;
 /// <param name="parts">Receives what has to be stopped.</param>
 internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, StartedParts parts, TimeProvider time, ILoggerFactory logs)
 {
-    /// <summary>How long open calls may go on when the daemon stops. After that, streams are cut.</summary>
+    /// <summary>The time that open calls get to finish when the daemon stops. After that, streams are cut.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     /// <summary>Bytes of a request before its body.</summary>

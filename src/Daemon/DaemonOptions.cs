@@ -110,12 +110,12 @@ public sealed record DaemonOptions
     /// <summary>Registries that are asked for Docker Hub's images before Docker Hub.</summary>
     public IReadOnlyList<string> RegistryMirrors { get; init; } = [];
 
-    /// <summary>How many layers are downloaded at the same time; 0: Docker's default.</summary>
+    /// <summary>The maximum number of concurrent layer downloads; 0: Docker's default.</summary>
     public int MostDownloads { get; init; }
 
     public BuildCacheOptions BuildCache { get; init; } = new();
 
-    /// <summary>How many layers of a push are uploaded at the same time; 0: Docker's default.</summary>
+    /// <summary>The maximum number of concurrent layer uploads of a push; 0: Docker's default.</summary>
     public int MostUploads { get; init; }
 
     /// <summary>The attempts of a transfer that makes no progress; 0: Docker's default.</summary>
@@ -129,7 +129,7 @@ public sealed record DaemonOptions
     public string? NoProxy { get; init; }
 
     /// <summary>
-    /// Where Prometheus and load balancers can ask without a certificate, <c>ADDRESS:PORT</c>; null: only on the API's sockets.
+    /// The address for Prometheus and load balancers, which needs no certificate, <c>ADDRESS:PORT</c>; null: only the API's sockets.
     /// </summary>
     public string? MetricsAddress { get; init; }
 
@@ -144,7 +144,7 @@ public sealed record DaemonOptions
     /// <summary>The time from one backup to the next; null: six hours.</summary>
     public TimeSpan? BackupEvery { get; init; }
 
-    /// <summary>How many backups stay in the folder; null: ten.</summary>
+    /// <summary>The number of backups to keep in the folder; null: ten.</summary>
     public int? BackupKeep { get; init; }
 
     /// <summary>The file with the passphrase that seals the backups.</summary>

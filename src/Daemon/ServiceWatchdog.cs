@@ -7,14 +7,15 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Daemon;
 
 /// <summary>
-/// Tells the service manager regularly that the daemon works, if its unit asks for that (<c>WatchdogSec=</c>, sd_watchdog_enabled(3)).
-/// Before each notice the daemon calls itself over a socket, so a daemon that hangs sends none and is restarted. Containers keep running
-/// then.
+/// Notifies the service manager regularly that the daemon works, if its unit asks for that (<c>WatchdogSec=</c>, sd_watchdog_enabled(3)).
+/// Before each notification the daemon calls itself over a socket, so a daemon that hangs sends none and is restarted. Containers keep
+/// running then.
 /// </summary>
 internal static class ServiceWatchdog
 {
     /// <summary>
-    /// How often to send a notice: twice in the time after which the service manager gives up. Null if it expects none from this process.
+    /// The interval between notifications: half the time after which the service manager gives up. Null if it expects none from this
+    /// process.
     /// </summary>
     internal static TimeSpan? Interval(string? microseconds, string? processId, int self) =>
         long.TryParse(microseconds, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
@@ -22,8 +23,8 @@ internal static class ServiceWatchdog
             ? TimeSpan.FromMicroseconds(limit / 2.0)
             : null;
 
-    /// <param name="answers">Whether the daemon answers now. Each call may take until the next one is due.</param>
-    /// <param name="notify">Sends the notice.</param>
+    /// <param name="answers">Checks whether the daemon responds now. Each call may take until the next one is due.</param>
+    /// <param name="notify">Sends the notification.</param>
     internal static async Task RunAsync(TimeSpan interval, Func<CancellationToken, Task<string?>> answers, Action notify, TimeProvider time,
         ILogger log, CancellationToken stop)
     {
@@ -49,7 +50,7 @@ internal static class ServiceWatchdog
     }
 
     /// <summary>
-    /// Asks the daemon's socket for its own node, which every daemon has. Any answer will do. Returns why there was none, or null.
+    /// Asks the daemon's socket for its own node, which every daemon has. Any response will do. Returns why there was none, or null.
     /// </summary>
     internal static async Task<string?> AskAsync(string socket, CancellationToken limit)
     {

@@ -7,8 +7,8 @@ using Orchestrator.Shared.Http;
 namespace Orchestrator.Dashboard;
 
 /// <summary>
-/// Who may use the dashboard. A key opens it once, and becomes the cookie of the browser that brought it. Keys and cookies live as long as
-/// the command runs.
+/// Authenticates the dashboard's users. A one-time key is exchanged for a session cookie of the browser that presents it. Keys and cookies
+/// are valid as long as the command runs.
 /// </summary>
 internal sealed class Admission(string? password, TimeProvider time)
 {
@@ -18,10 +18,10 @@ internal sealed class Admission(string? password, TimeProvider time)
     private readonly Guesses guesses = new(time);
     private string? key;
 
-    /// <summary>Whether users enter with a password.</summary>
+    /// <summary>Whether users log in with a password.</summary>
     internal bool HasPassword => expected is not null;
 
-    /// <summary>A new one-time key. The one before it is void.</summary>
+    /// <summary>A new one-time key. The previous key becomes invalid.</summary>
     internal string NewKey()
     {
         lock (guard)

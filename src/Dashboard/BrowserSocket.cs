@@ -5,13 +5,13 @@ using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>Joins a browser's WebSocket with a stream of the daemon, until either ends.</summary>
+/// <summary>Relays between a browser's WebSocket and a stream of the daemon, until either ends.</summary>
 internal static class BrowserSocket
 {
     private const int PieceSize = 32 << 10;
 
     /// <param name="first">A message before the output; empty: none.</param>
-    /// <param name="keys">Receives what the browser sends; null: nobody wants it.</param>
+    /// <param name="keys">Receives what the browser sends; null: the input is discarded.</param>
     internal static async Task JoinAsync(HijackedConnection browser, ReadOnlyMemory<byte> first, Stream output, Stream? keys)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(browser.Stopping);
@@ -21,7 +21,7 @@ internal static class BrowserSocket
         await typing;
     }
 
-    /// <summary>The same for an answer that is written here.</summary>
+    /// <summary>The same for a response that this process writes.</summary>
     internal static async Task TellAsync(
         HijackedConnection browser, ReadOnlyMemory<byte> first, Func<PipeWriter, CancellationToken, Task> tell)
     {
@@ -60,7 +60,7 @@ internal static class BrowserSocket
                 await browser.Output.WriteAsync(piece.AsMemory(0, count), stop);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or WebSocketException
-            or NotSupportedException) // what a stream says whose WebSocket has been closed
+            or NotSupportedException) // thrown by a stream whose WebSocket has been closed
         {
             // The browser has left, or the daemon's connection broke. Either ends the session, and the page begins another one.
         }

@@ -1,9 +1,12 @@
 namespace Orchestrator.Dashboard;
 
-/// <summary>The daemon that the dashboard shows. The command line opens it with the user's own address and credentials.</summary>
+/// <summary>
+/// The client of the daemon that the dashboard shows. The command line creates it with the user's own address and credentials.
+/// </summary>
 /// <param name="Name">The daemon's address, as the page shows it.</param>
-/// <param name="SendAsync">Sends a call and returns its answer as soon as the headers are there. An error of the daemon is an
-/// exception.</param>
+/// <param name="SendAsync">
+/// Sends a call and returns its response as soon as the headers are there. An error of the daemon is an exception.
+/// </param>
 /// <param name="TakeAsync">Sends a call after which the connection carries a program's input and output.</param>
 public sealed record DaemonDoor(
     string Name,

@@ -3,7 +3,7 @@ using System.Net.Security;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>Where the dashboard listens, and what its users may do.</summary>
+/// <summary>The dashboard's options: its listen address, and the access that its users have.</summary>
 public sealed record DashboardOptions
 {
     /// <summary>Port 0: any free port.</summary>
@@ -15,6 +15,6 @@ public sealed record DashboardOptions
     /// <summary>The server's certificate with its key; null: plain HTTP, which only loopback may have.</summary>
     public SslStreamCertificateContext? Certificate { get; init; }
 
-    /// <summary>What users type to enter; null: only the one-time key opens the page.</summary>
+    /// <summary>The login password; null: only the one-time key opens the page.</summary>
     public string? Password { get; init; }
 }

@@ -4,9 +4,7 @@ using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>
-/// The dashboard's addresses. Each is guarded: by where the call comes from, by the browser's cookie, and by <c>--read-only</c>.
-/// </summary>
+/// <summary>The dashboard's routes. Each is guarded by the request's origin, by the browser's cookie, and by <c>--read-only</c>.</summary>
 public sealed class DashboardRoutes
 {
     private readonly ApiRouter router;
@@ -26,15 +24,15 @@ public sealed class DashboardRoutes
             : throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing and shows no files");
     });
 
-    /// <summary>Maps a call whose answer goes on: lines of JSON over a WebSocket.</summary>
-    /// <param name="tell">Writes the lines, until the browser leaves. If it ends before, the page calls again.</param>
+    /// <summary>Maps a route with a streaming response: lines of JSON over a WebSocket.</summary>
+    /// <param name="tell">Writes the lines, until the browser leaves. If it ends before, the page reconnects.</param>
     public void Following(string call, Func<PipeWriter, CancellationToken, Task> tell) => Map(call, async request =>
     {
         await using var browser = await WebSocketClient.TakeAsync(request, time);
         await BrowserSocket.TellAsync(browser.Connection, "application/json"u8.ToArray(), tell);
     });
 
-    /// <summary>Maps a call for everybody: it shows nothing of the cluster.</summary>
+    /// <summary>Maps a route without authentication: it shows nothing of the cluster.</summary>
     internal void Open(string call, ApiHandler handler)
     {
         var (method, path) = (call[..call.IndexOf(' ')], call[(call.IndexOf(' ') + 1)..]);

@@ -13,7 +13,7 @@ namespace Orchestrator.Dashboard;
 /// <summary>Serves the dashboard's pages to browsers, and passes their calls on to the daemon.</summary>
 public sealed class DashboardServer : IAsyncDisposable
 {
-    /// <summary>What is longer cannot be right, and everybody may send it.</summary>
+    /// <summary>A longer password cannot be right. The limit is needed because unauthenticated clients can send one.</summary>
     private const int LongestPassword = 1024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -38,7 +38,7 @@ public sealed class DashboardServer : IAsyncDisposable
     /// <summary>A new address that opens the dashboard once. The one before it no longer does.</summary>
     public string NewEntry() => $"{Address}?key={admission.NewKey()}";
 
-    /// <param name="more">Maps the calls that the command line answers itself, below <c>/own/</c>, and translates its exceptions.</param>
+    /// <param name="more">Maps the calls that the command line serves itself, below <c>/own/</c>, and translates its exceptions.</param>
     /// <exception cref="IOException">The address is in use.</exception>
     public static async Task<DashboardServer> StartAsync(
         DashboardOptions options, DaemonDoor daemon, Action<DashboardRoutes, ApiRouter> more, TimeProvider time, ILoggerFactory logs,

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>The cookie of an admitted browser. No script can read it, and no page of another site can have it sent.</summary>
+/// <summary>The session cookie of an authenticated browser. No script can read it, and no page of another site can have it sent.</summary>
 internal static class EntryCookie
 {
     internal static string? Of(HttpContext http) => http.Request.Cookies[Name(http)];

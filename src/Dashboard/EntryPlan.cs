@@ -2,19 +2,19 @@ using System.Net;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>The parts of a request that tell where it comes from.</summary>
+/// <summary>The parts of a request that identify its origin.</summary>
 /// <param name="IsSecure">Whether it came over TLS.</param>
 /// <param name="Site">The header <c>Sec-Fetch-Site</c>, which pages cannot set.</param>
-/// <param name="OpensPage">Whether the user opens an address, as the header <c>Sec-Fetch-Dest</c> tells.</param>
+/// <param name="OpensPage">Whether the user opens an address, as the header <c>Sec-Fetch-Dest</c> says.</param>
 internal sealed record Caller(string Host, bool IsSecure, string? Origin, string? Site, bool OpensPage);
 
 /// <summary>
-/// Refuses requests that a page of another site made the browser send. Such a page could otherwise use the cookie of a user who has the
-/// dashboard open.
+/// Refuses cross-site request forgery (CSRF): requests that a page of another site made the browser send. Such a page could otherwise use
+/// the cookie of a user who has the dashboard open.
 /// </summary>
 internal static class EntryPlan
 {
-    /// <summary>The reason why the request is refused, as a sentence; null if it may go on.</summary>
+    /// <summary>The reason why the request is refused; null if it is allowed.</summary>
     internal static string? Refusal(Caller caller)
     {
         // With TLS, the browser has compared the name with the certificate. Without it, a foreign name could be made to lead here.

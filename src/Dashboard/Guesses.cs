@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Orchestrator.Dashboard;
 
 /// <summary>
-/// Slows down attempts to guess the password. After a wrong one, its address has to wait; longer, if many wrong ones came lately, from any
+/// Throttles attempts to guess the password. After a wrong one, its address has to wait; longer, if many wrong ones came lately, from any
 /// addresses. An address without a wrong password never waits, so an attacker cannot keep the right password out.
 /// </summary>
 internal sealed class Guesses(TimeProvider time)
@@ -12,7 +12,7 @@ internal sealed class Guesses(TimeProvider time)
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     internal static readonly TimeSpan LongPause = TimeSpan.FromMinutes(1);
 
-    /// <summary>So many wrong passwords within a <see cref="LongPause"/>, all addresses together, are an attack.</summary>
+    /// <summary>This many wrong passwords within <see cref="LongPause"/>, all addresses together, are an attack.</summary>
     internal const int Many = 30;
 
     /// <summary>With more, the table is emptied. An attacker with that many addresses gains one more try from each.</summary>
@@ -21,15 +21,15 @@ internal sealed class Guesses(TimeProvider time)
     private readonly Dictionary<IPAddress, DateTimeOffset> closed = [];
     private readonly Queue<DateTimeOffset> wrong = [];
 
-    /// <summary>How long the address has to wait; zero: it may try.</summary>
+    /// <summary>The time that the address still has to wait; zero: it may try.</summary>
     internal TimeSpan WaitOf(IPAddress? address)
     {
         var wait = closed.GetValueOrDefault(Sender(address)) - time.GetUtcNow();
         return wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
     }
 
-    /// <summary>Notes a wrong password.</summary>
-    /// <returns>How long the address has to wait now.</returns>
+    /// <summary>Records a wrong password.</summary>
+    /// <returns>The time that the address has to wait now.</returns>
     internal TimeSpan Add(IPAddress? address)
     {
         var now = time.GetUtcNow();

@@ -21,7 +21,7 @@ internal static class PageFiles
         await using var file = Own.GetManifestResourceStream(path) ?? throw new ApiException(404, $"the dashboard has no file '{path}'");
         var headers = http.Response.Headers;
         headers.ETag = Tag;
-        headers.CacheControl = "no-cache"; // asks each time, and is answered in a line
+        headers.CacheControl = "no-cache"; // the browser revalidates by ETag each time, and gets 304
         if (path != Index && http.Request.Headers.IfNoneMatch == Tag)
         {
             http.Response.StatusCode = StatusCodes.Status304NotModified;

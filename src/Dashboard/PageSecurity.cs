@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>The headers that tell browsers what the pages may do: run their own files, and speak with this server.</summary>
+/// <summary>The security headers, which allow the pages only to run their own files and to connect to this server.</summary>
 internal static class PageSecurity
 {
     /// <summary>No inline code and no inline style: text of users that ended up in a page would stay text.</summary>

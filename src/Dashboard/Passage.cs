@@ -6,7 +6,7 @@ using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>Passes the pages' calls on to the daemon, and its answers back as they arrive.</summary>
+/// <summary>Proxies the pages' requests to the daemon, and streams its responses back as they arrive.</summary>
 internal sealed class Passage(DaemonDoor daemon, TimeProvider time)
 {
     private const int PieceSize = 64 << 10;
@@ -28,13 +28,13 @@ internal sealed class Passage(DaemonDoor daemon, TimeProvider time)
         http.Response.ContentType = answer.Content.Headers.ContentType?.ToString();
         http.Response.ContentLength = answer.Content.Headers.ContentLength;
         await http.Response.StartAsync(request.Stop);
-        await http.Response.Body.FlushAsync(request.Stop); // the pages wait for the begin of an answer whose first line may take hours
+        await http.Response.Body.FlushAsync(request.Stop); // the pages wait for the headers of a response whose first line may take hours
         await CopyAsync(await answer.Content.ReadAsStreamAsync(request.Stop), http.Response, request.Stop);
     }
 
     /// <summary>
-    /// An answer that goes on, as a WebSocket: its first message is the content's type. A browser opens six ordinary connections to a host
-    /// for all its pages together, which a few of them would use up.
+    /// Proxies a streaming response over a WebSocket: its first message is the content's type. A browser opens six ordinary connections to
+    /// a host for all its pages together, which a few of them would use up.
     /// </summary>
     private async Task FollowAsync(ApiRequest request, HttpResponseMessage answer)
     {

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Files;
 
-/// <summary>How an archive is unpacked into a container.</summary>
+/// <summary>The options for unpacking an archive into a container.</summary>
 public sealed record ExtractOptions
 {
     /// <summary>Refuses to replace a directory by another kind of file, or the other way round.</summary>

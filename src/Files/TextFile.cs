@@ -76,7 +76,7 @@ public static class TextFile
         return Encoding.UTF8.GetString(bytes);
     }
 
-    /// <param name="at">Where the search for the first wrong byte begins.</param>
+    /// <param name="at">The offset at which the search for the first wrong byte begins.</param>
     private static TextFileException NotUtf8(ReadOnlySpan<byte> bytes, int at)
     {
         while (Rune.DecodeFromUtf8(bytes[at..], out _, out var length) == OperationStatus.Done)

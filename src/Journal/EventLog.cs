@@ -100,8 +100,8 @@ internal sealed class EventLog : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    /// <param name="question">Makes the message, given the actor that gets the answers.</param>
-    /// <param name="isLast">Called with every answer. Returning true completes the call, and an exception makes it fail.</param>
+    /// <param name="question">Makes the message, given the actor that gets the replies.</param>
+    /// <param name="isLast">Called with every reply. Returning true completes the call, and an exception makes it fail.</param>
     private async Task AskAsync(Func<IActorRef, object> question, Func<object, bool> isLast)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -117,6 +117,7 @@ internal sealed class EventLog : IAsyncDisposable
         }
     }
 
+    /// <summary>Temporary actor that receives the replies to one request.</summary>
     private sealed class Asker(Func<object, bool> isLast, TaskCompletionSource done) : UntypedActor
     {
         protected override void OnReceive(object message)

@@ -4,9 +4,9 @@ using Orchestrator.Manager.Raft.Storage.Companion;
 namespace Orchestrator.Journal;
 
 /// <summary>
-/// Computes a journal's contents from its events. Akka's journals only append events at the end and delete them at the beginning, but a
-/// transaction of Raft can also replace entries. So each transaction is one event, which is applied here to those before it. Also finds the
-/// oldest event that is still needed.
+/// Projection of the event log: computes a journal's contents from its events. Akka's journals only append events at the end and delete
+/// them at the beginning, but a transaction of Raft can also replace entries. So each transaction is one event, which is applied here to
+/// those before it. Also finds the oldest event that is still needed.
 /// </summary>
 internal sealed class Fold
 {
@@ -56,7 +56,7 @@ internal sealed class Fold
         }
     }
 
-    /// <summary>The first event of the transaction that holds a piece; null if the piece was never written.</summary>
+    /// <summary>The first event of the transaction that holds a chunk; null if the chunk was never written.</summary>
     internal long? Find(long series, int number) => pieces.TryGetValue((series, number), out var at) ? at : null;
 
     /// <summary>Returns the rows for the manager. Can be called only once, because the bytes of entries are not kept.</summary>

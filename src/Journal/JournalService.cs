@@ -5,7 +5,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Journal;
 
 /// <summary>
-/// Answers the manager's calls, one at a time. Any failure closes the journal: the manager opens it again and sees which writes succeeded.
+/// Serves the manager's calls, one at a time. Any failure closes the journal: the manager opens it again and sees which writes succeeded.
 /// </summary>
 internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
 {

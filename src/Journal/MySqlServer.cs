@@ -8,8 +8,8 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Journal;
 
 /// <summary>
-/// The database server. Beside the package's own statements, orch checks that it keeps what it acknowledged, and that only one daemon uses
-/// a journal.
+/// A MySQL or MariaDB server that stores journals. In addition to the package's own statements, orch checks that it keeps what it
+/// acknowledged, and that only one daemon uses a journal.
 /// </summary>
 internal sealed class MySqlServer(MySqlUri uri, TimeProvider time) : IAsyncDisposable
 {

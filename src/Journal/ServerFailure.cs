@@ -16,7 +16,7 @@ internal static class ServerFailure
                 new(IsTemporary(error) ? RpcStatus.Aborted : RpcStatus.FailedPrecondition, Sentence(error), failure),
             TimeoutException or IOException or OperationCanceledException => new(RpcStatus.Aborted, failure.Message, failure),
             JournalException or FormatException => new(RpcStatus.FailedPrecondition, failure.Message, failure),
-            // A failure of the package itself says nothing about the rows: the manager tries again until its patience is over.
+            // A failure of the package itself says nothing about the rows: the manager tries again until its timeout.
             _ => new(RpcStatus.Aborted, Chain(failure).Last().Message, failure),
         };
     }

@@ -72,7 +72,7 @@ internal sealed class StoredJournal : IAsyncDisposable
             forgetting = ForgetAsync(through);
     }
 
-    /// <exception cref="RpcException"><c>NotFound</c>: there is no such piece.</exception>
+    /// <exception cref="RpcException"><c>NotFound</c>: there is no such chunk.</exception>
     internal async Task<byte[]> ReadPieceAsync(long series, int number)
     {
         if (fold.Find(series, number) is not { } at)

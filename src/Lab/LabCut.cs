@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Lab;
 
-/// <summary>A cut of the network, in both directions: between two hosts, or between one host and all others.</summary>
+/// <summary>A network partition, in both directions: between two hosts, or between one host and all others.</summary>
 /// <param name="From">The other host; null: all others.</param>
 public sealed record LabCut(string Host, string? From)
 {

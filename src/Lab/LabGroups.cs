@@ -93,7 +93,7 @@ public sealed class LabGroups(CgroupLayout layout, string path, TimeProvider tim
                 return [];
             if (time.GetElapsedTime(began) > Patience)
                 return [.. refusals.Select(r => r.Message)];
-            // A killed process stays in its group until its parent has collected it.
+            // A killed process stays in its group until its parent has reaped it.
             await Task.Delay(TimeSpan.FromMilliseconds(5), time, stop);
         }
     }

@@ -41,8 +41,8 @@ public static class LabHost
                 .Where(p => p.StartsWith("/var/", StringComparison.Ordinal) || p.StartsWith("/tmp/", StringComparison.Ordinal)));
 
     /// <summary>
-    /// Leaves a program running in the background. A thread collects it when it ends, because a host is only gone when all of its processes
-    /// have been collected, also those with a parent outside. If this process ends first, the machine's first process does it.
+    /// Leaves a program running in the background. A thread reaps it when it ends, because a host is only gone when all of its processes
+    /// have been reaped, also those with a parent outside. If this process ends first, the machine's first process does it.
     /// </summary>
     public static ProcessMark Leave(LaunchedProcess process)
     {

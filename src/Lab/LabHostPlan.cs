@@ -55,7 +55,7 @@ public static class LabHostPlan
         Step.Duplicate("close stdout", Nothing, 1),
         Step.Duplicate("close stderr", Nothing, 2),
         new LaunchStep("chdir /", SystemCall.chdir, "/"),
-        // struct kernel_sigaction with SIG_IGN: the kernel collects processes whose parent has ended.
+        // struct kernel_sigaction with SIG_IGN: the kernel reaps processes whose parent has ended.
         new LaunchStep("ignore SIGCHLD", SystemCall.rt_sigaction, ChildSignal, Operand.Bytes([1, .. new byte[31]]), 0, MaskSize),
         new LaunchStep("close descriptors", SystemCall.close_range, 3, uint.MaxValue, CloseOnExec),
         new LaunchStep(

@@ -7,7 +7,7 @@ namespace Orchestrator.Linux;
 
 /// <summary>
 /// A packet socket that sends ARP probes on one link (RFC 5227) and collects the replies. The other host's kernel replies. A probe has no
-/// source address, so neither its reverse path filter nor its firewall is asked.
+/// source address, so neither its reverse path filter nor its firewall applies.
 /// </summary>
 public sealed partial class ArpProbe : IDisposable
 {

@@ -5,7 +5,7 @@ namespace Orchestrator.Linux;
 /// <summary>The terminal that a command line was started from: termios(3) and its size.</summary>
 public static unsafe partial class ConsoleMode
 {
-    // struct termios has 60 bytes in glibc and in musl; this leaves room for more.
+    // struct termios has 60 bytes in glibc and in musl; this allows for more.
     private const int TermiosSize = 128;
     private const int Now = 0;
     private const nuint GetWindowSize = 0x5413;

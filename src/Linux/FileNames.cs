@@ -66,11 +66,11 @@ public static class FileNames
     }
 }
 
-/// <summary>Passes names to the kernel as <see cref="FileNames"/> writes them.</summary>
+/// <summary>Marshals file names to the kernel in the encoding of <see cref="FileNames"/>.</summary>
 [CustomMarshaller(typeof(string), MarshalMode.ManagedToUnmanagedIn, typeof(ToKernel))]
 public static unsafe class RawName
 {
-    /// <summary>A name for the time of one call.</summary>
+    /// <summary>An encoded name that is valid during one call.</summary>
     public ref struct ToKernel
     {
         private byte* allocated;

@@ -83,7 +83,7 @@ public static partial class FileOps
     private static partial int rename(string from, string to);
 }
 
-/// <summary>What to do with a symbolic link at the end of a path.</summary>
+/// <summary>The handling of a symbolic link in the last component of a path.</summary>
 public enum LastLink
 {
     Followed,

@@ -98,7 +98,7 @@ public static partial class FileOps
         return errno is Errno.ENOENT or Errno.ENOTDIR ? null : throw new LinuxException($"statx {path}", errno);
     }
 
-    /// <summary>Where a symbolic link points, unresolved.</summary>
+    /// <summary>The target of a symbolic link, unresolved.</summary>
     public static unsafe string ReadLink(string path)
     {
         const int longest = 4096; // PATH_MAX
@@ -125,7 +125,7 @@ public static partial class FileOps
         Check(syncfs(fd), "syncfs", path);
     }
 
-    // How glibc's makedev spreads the numbers over 64 bits.
+    // The bit layout of glibc's makedev.
     private static ulong MakeDevice(uint major, uint minor) =>
         ((ulong)(major & 0xfffff000) << 32) | ((ulong)(major & 0xfff) << 8) | ((ulong)(minor & 0xffffff00) << 12) | (minor & 0xff);
 

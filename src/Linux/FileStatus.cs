@@ -7,7 +7,7 @@ public readonly record struct FileStatus(
     FileKind Kind, uint Permissions, uint Uid, uint Gid, long Size, uint Links, ulong Inode, ulong Device,
     uint Major, uint Minor, long ModifiedSeconds, uint ModifiedNanoseconds)
 {
-    /// <summary>When the content or anything in this status changed last, in seconds since 1970. Programs cannot set it.</summary>
+    /// <summary>The ctime: the last change of the content or of this status, in seconds since 1970. Programs cannot set it.</summary>
     public long ChangedSeconds { get; private init; }
 
     public uint ChangedNanoseconds { get; private init; }

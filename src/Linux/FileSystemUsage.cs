@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Orchestrator.Linux;
 
-/// <summary>The size of a file system and what an ordinary user may still take of it, from statvfs(3).</summary>
+/// <summary>The size of a file system and the space available to unprivileged users, from statvfs(3).</summary>
 /// <param name="Inodes">0 on file systems that allocate inodes as they need them, such as btrfs.</param>
 public readonly partial record struct FileSystemUsage(long Bytes, long AvailableBytes, long Inodes, long AvailableInodes, long Id)
 {

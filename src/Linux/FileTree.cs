@@ -6,8 +6,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Orchestrator.Linux;
 
 /// <summary>
-/// Directories with files that a container has made: their names may be any bytes, and their depth has no limit. <c>System.IO</c> misses
-/// some of them, and so cannot delete the directory either.
+/// Lists and deletes directory trees that a container has made: their names may be any bytes, and their depth has no limit.
+/// <c>System.IO</c> misses some of them, and so cannot delete the directory either.
 /// </summary>
 public static partial class FileTree
 {
@@ -48,7 +48,7 @@ public static partial class FileTree
     /// Call it before going a directory deeper. A program in a container decides how deep its directories are, and a stack overflow ends
     /// the process because nothing can catch it.
     /// </summary>
-    /// <exception cref="IOException">The stack has no room left.</exception>
+    /// <exception cref="IOException">The stack is nearly exhausted.</exception>
     public static void DemandDepth(string path)
     {
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
@@ -73,7 +73,7 @@ public static partial class FileTree
         FileOps.RemoveDirectory(parent, name);
     }
 
-    /// <summary>Deletes the files below whose paths fit, and the directories that fit and have become empty.</summary>
+    /// <summary>Deletes the files below whose paths match, and the directories that match and have become empty.</summary>
     public static void DeleteWhere(string folder, Func<string, bool> fits)
     {
         using var top = FileOps.OpenDirectory(folder);

@@ -1,6 +1,6 @@
 namespace Orchestrator.Linux;
 
-/// <summary>Whether another process sees this process's mounts, mount_namespaces(7).</summary>
+/// <summary>Checks whether another process sees this process's mounts, mount_namespaces(7).</summary>
 public static class MountReach
 {
     /// <summary>True when the process is in this process's mount namespace, or mounts below the path propagate to it.</summary>

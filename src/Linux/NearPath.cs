@@ -3,17 +3,17 @@ using Microsoft.Win32.SafeHandles;
 namespace Orchestrator.Linux;
 
 /// <summary>
-/// A path that the kernel takes. It refuses those above 4 KiB, which containers can make all the same, by steps. Such a path is replaced by
-/// one that begins at an open folder in its middle.
+/// A path shortened to fit PATH_MAX. The kernel refuses paths above 4 KiB, but containers can create them step by step. Such a path is
+/// replaced by one that begins at an open directory in its middle.
 /// </summary>
 internal readonly struct NearPath : IDisposable
 {
     private const int Longest = 4095; // PATH_MAX without the zero at the end
 
-    /// <summary>Room for the path of an open folder, in bytes.</summary>
+    /// <summary>The bytes reserved for the path of an open directory.</summary>
     private const int Prefix = 32;
 
-    /// <summary>How many characters are opened at once. Each has at most 3 bytes.</summary>
+    /// <summary>The number of characters that are opened at once. Each has at most 3 bytes.</summary>
     private const int Step = (Longest - Prefix) / 3 - 2;
 
     private readonly SafeFileHandle? folder;
@@ -38,14 +38,16 @@ internal readonly struct NearPath : IDisposable
             }
             catch (LinuxException)
             {
-                path = above; // whoever uses it fails at the same place, and knows what that means
+                path = above; // the caller fails at the same component, and handles that error
             }
         }
 
         return new(path, opened);
     }
 
-    /// <summary>Where a path that is too long can be divided; 0: it is not, or has a name that is too long itself.</summary>
+    /// <summary>
+    /// The index at which an overlong path can be split; 0: the path is short enough, or one of its names is too long itself.
+    /// </summary>
     internal static int Cut(string path) =>
         path.Length <= Step || FileNames.Bytes(path).Length <= Longest - Prefix ? 0 : Math.Max(0, path.LastIndexOf('/', Step));
 

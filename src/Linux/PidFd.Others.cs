@@ -45,8 +45,8 @@ public static unsafe partial class PidFd
     }
 
     /// <summary>
-    /// How a process ended that may have another parent. Until its parent collects it, /proc shows its status. After that only a descriptor
-    /// that was opened before shows it (Linux 6.15). Null: the status is lost.
+    /// The exit status of a process that may have another parent. Until its parent collects it, /proc shows its status. After that only a
+    /// descriptor that was opened before shows it (Linux 6.15). Null: the status is lost.
     /// </summary>
     public static ChildStatus? StatusOfOther(SafeFileHandle pidFd, int pid)
     {

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Linux;
 
-/// <summary>How a child ended: <see cref="Signal"/> is 0 when it exited by itself.</summary>
+/// <summary>The exit status of a child: <see cref="Signal"/> is 0 when it exited by itself.</summary>
 public readonly record struct ChildStatus(int ExitStatus, int Signal)
 {
     /// <summary>The exit code as a shell reports it.</summary>

@@ -4,13 +4,13 @@ namespace Orchestrator.Linux;
 /// <param name="burst">The allocated bytes since the last collection from which on another one is worthwhile.</param>
 public sealed class QuietSpell(long burst)
 {
-    /// <summary>A period with fewer allocated bytes than this is quiet: there are only heartbeats.</summary>
+    /// <summary>A period with fewer allocated bytes than this is idle: there are only heartbeats.</summary>
     public const long Quiet = 512 << 10;
 
     private long before;
     private long collected;
 
-    /// <summary>True once after each burst, at the first quiet period that follows.</summary>
+    /// <summary>True once after each burst, at the first idle period that follows.</summary>
     public bool IsOver(long allocated)
     {
         var quiet = allocated - before < Quiet;

@@ -7,7 +7,8 @@ using Orchestrator.Manager.State;
 namespace Orchestrator.Manager;
 
 /// <summary>
-/// Changes a journal's keys together with the cluster's members and unlock key. For a journal without keys the loops only wait.
+/// Rotates and locks a journal's keys, following changes of the cluster's members and unlock key. For a journal without keys the loops only
+/// wait.
 /// </summary>
 /// <param name="opened">The unlock key that opened the journal; null if it was not locked.</param>
 internal sealed class JournalKeys(IJournal journal, IProposer raft, Cluster cluster, byte[]? opened, TimeProvider time)

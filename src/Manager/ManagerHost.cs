@@ -124,13 +124,13 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>Receives Raft's messages from other managers; null if another network is used.</summary>
     public RpcPeerNetwork? Peers => rpc;
 
-    /// <summary>Receives the other managers' calls for this one's presence.</summary>
+    /// <summary>Receives the other managers' gossip calls.</summary>
     public PresenceCalls Calls { get; }
 
-    /// <summary>The cluster's CA, which every manager offers.</summary>
+    /// <summary>The cluster's CA, which every manager serves.</summary>
     public ICertificates Certificates { get; }
 
-    /// <summary>The names in the cluster's registry, which every manager offers.</summary>
+    /// <summary>The names in the cluster's registry, which every manager serves.</summary>
     public IRegistryBook Registry { get; }
 
     /// <summary>Hands over this manager's work before it leaves or stops.</summary>
@@ -142,7 +142,7 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>Cancelled when this manager is stopped.</summary>
     public CancellationToken Stopping { get; }
 
-    /// <summary>Why a caller with a valid certificate is refused; null if it is not.</summary>
+    /// <summary>Returns the reason why a caller with a valid certificate is refused; null if it is not.</summary>
     public string? Refuse(PeerIdentity peer, RpcAccess access) => PeerGate.Refuse(cluster.Current, peer, access);
 
     /// <summary>The control service for one caller.</summary>
@@ -162,7 +162,7 @@ public sealed class ManagerHost : IAsyncDisposable
             yield return ("journal", outage);
     }
 
-    /// <summary>Why writes wait for the journal's server; null: they do not.</summary>
+    /// <summary>The reason why writes wait for the journal's server; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;
 
     /// <summary>Counts the tasks that fail.</summary>
@@ -182,7 +182,9 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>Fails when the manager cannot go on. Otherwise it never completes.</summary>
     public Task Failed => failed.Task;
 
-    /// <summary>Why the manager has failed, if its journal's server is the cause. Another one can follow when the server is back.</summary>
+    /// <summary>
+    /// The reason why the manager has failed, if its journal's server is the cause. A new manager can start when the server is back.
+    /// </summary>
     public string? LostServer => JournalAwayException.In(failed.Task.Exception)?.Message;
 
     /// <summary>Whether there is a manager's data under this data root, so that the daemon starts the manager again.</summary>

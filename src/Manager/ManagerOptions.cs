@@ -12,7 +12,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager;
 
-/// <summary>How a manager's log begins.</summary>
+/// <summary>The way in which a manager's log is bootstrapped.</summary>
 public enum ManagerBirth
 {
     /// <summary>The cluster's first manager: it is the only voter.</summary>
@@ -51,7 +51,9 @@ public sealed record ManagerOptions
     /// </summary>
     public Action<string> SyncDirectory { get; init; } = static _ => { };
 
-    /// <summary>How this manager's log begins if there is none yet, or that it starts again with this manager alone.</summary>
+    /// <summary>
+    /// The bootstrap mode: how this manager's log begins if there is none yet, or that it starts again with this manager alone.
+    /// </summary>
     public ManagerBirth Birth { get; init; }
 
     /// <summary>The address at which other nodes reach this one, <c>host:port</c>.</summary>
@@ -70,7 +72,7 @@ public sealed record ManagerOptions
     public string Release { get; init; } = "";
 
     /// <summary>
-    /// Starts what lets the managers see each other. By default this is Akka.Cluster if <see cref="Connect"/> is set, else nothing.
+    /// Starts the gossip between managers. By default this is Akka.Cluster if <see cref="Connect"/> is set, else nothing.
     /// </summary>
     internal Func<ManagerLife, IManagerPresence>? Presence { get; init; }
 
@@ -88,7 +90,7 @@ public sealed record ManagerOptions
     /// <summary>Applies one command; by default as <see cref="Applying.Step"/>.</summary>
     internal ApplyStep? Step { get; init; }
 
-    /// <summary>The control plane's rooms; by default all of them.</summary>
+    /// <summary>The control plane's reconcilers; by default all of them.</summary>
     internal IReadOnlyList<Room>? Rooms { get; init; }
 
     public override string ToString() => $"manager {NodeId} in {DataRoot}";

@@ -8,12 +8,13 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager;
 
 /// <summary>
-/// Knows the addresses of the other managers. They come from the state, from the list that this node has stored, which is newer while its
-/// state lags, and from managers that have contacted this one, so that it can answer a new leader that neither of the two names yet.
+/// The addresses of the other managers. They come from the state, from the list that this node has stored, which is newer while its state
+/// lags, and from managers that have contacted this one, so that it can answer a new leader that neither of the two names yet.
 /// </summary>
 /// <param name="told">Returns the managers that the node has stored.</param>
-/// <param name="connect">Opens a connection to a manager's address. If a node is named, the manager has to be on that node. Null if this
-/// node is alone.</param>
+/// <param name="connect">
+/// Opens a connection to a manager's address. If a node is named, the manager has to be on that node. Null if this node is alone.
+/// </param>
 internal sealed class PeerBook(Func<ClusterState> state, Func<IReadOnlyList<ManagerPeer>> told, Func<ManagerPeer, RpcConnect>? connect,
     TimeProvider time) : IDisposable
 {
@@ -45,7 +46,9 @@ internal sealed class PeerBook(Func<ClusterState> state, Func<IReadOnlyList<Mana
     /// <param name="speaker">The node from its certificate, and the address that it sent.</param>
     internal void Heard(PeerId peer, ManagerPeer speaker) => heard[speaker.NodeId] = speaker with { Member = peer.Value };
 
-    /// <summary>How Raft reaches a peer. Each new connection uses the address that is known at that time.</summary>
+    /// <summary>
+    /// The channel options by which Raft reaches a peer. Each new connection uses the address that is known at that time.
+    /// </summary>
     internal RpcChannelOptions? Reach(PeerId peer) =>
         connect is null || Find(peer) is null
             ? null
@@ -58,7 +61,7 @@ internal sealed class PeerBook(Func<ClusterState> state, Func<IReadOnlyList<Mana
                 Time = time,
             };
 
-    /// <summary>How to reach the manager on a node, whatever its number.</summary>
+    /// <summary>The channel options for the manager on a node, whatever its number.</summary>
     internal RpcChannelOptions? Reach(NodeId node) =>
         connect is null || All.FirstOrDefault(p => p.NodeId == node) is not { } peer
             ? null

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Orchestrator.Runtime;
 
 /// <summary>
-/// What a container has used so far and uses now, as counted by its cgroups and its network namespace. A member is absent when this host
-/// does not count it.
+/// The resource usage of a container, as counted by its cgroups and its network namespace. A member is absent when this host does not count
+/// it.
 /// </summary>
 public sealed record ContainerUsage
 {
@@ -23,7 +23,7 @@ public sealed record ContainerUsage
 /// <summary>Nanoseconds of processor time, and how often a quota throttled the container.</summary>
 public sealed record CpuCount(long Total, long User, long Kernel, long Periods, long ThrottledPeriods, long ThrottledTime);
 
-/// <summary>Bytes.</summary>
+/// <summary>The memory counters of a cgroup, in bytes.</summary>
 /// <param name="Usage">In use now.</param>
 /// <param name="Most">The highest usage so far; 0 when the kernel does not report it.</param>
 /// <param name="Limit">Null: no limit.</param>
@@ -34,6 +34,7 @@ public sealed record MemoryCount(long Usage, long Most, long? Limit, long Failur
     public ImmutableDictionary<string, long> Stat { get; init => field = value ?? []; } = Stat ?? [];
 }
 
+/// <summary>The counters of the pids controller.</summary>
 /// <param name="Current">Processes and threads.</param>
 /// <param name="Limit">Null: no limit.</param>
 public sealed record ProcessCount(long Current, long? Limit);
@@ -41,5 +42,6 @@ public sealed record ProcessCount(long Current, long? Limit);
 /// <summary>Block I/O on one device: bytes and operations.</summary>
 public sealed record DeviceCount(long Major, long Minor, long ReadBytes, long WrittenBytes, long Reads, long Writes);
 
+/// <summary>The traffic counters of one network interface.</summary>
 public sealed record InterfaceCount(
     string Name, long RxBytes, long RxPackets, long RxErrors, long RxDropped, long TxBytes, long TxPackets, long TxErrors, long TxDropped);

@@ -2,7 +2,9 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Runtime;
 
-/// <summary>Another program in a running container. It joins the container's namespaces, cgroups and system call filter.</summary>
+/// <summary>
+/// A request to exec another program in a running container. It joins the container's namespaces, cgroups and system call filter.
+/// </summary>
 public sealed record ExecLaunch
 {
     /// <summary>Identifies the exec within its container. The exit in <see cref="IExecSession.Ended"/> has the same id.</summary>

@@ -1,9 +1,9 @@
 namespace Orchestrator.Runtime;
 
 /// <summary>
-/// A container's own stdio, from now on, or from the first byte if the container has not been started yet. Any number of sessions may be
-/// open. A session that does not read delays neither the container nor its log, and misses nothing. Outputs end with the container.
-/// Disposing ends the session.
+/// A session attached to a container's stdio, from now on, or from the first byte if the container has not been started yet. Any number of
+/// sessions may be open. A session that does not read delays neither the container nor its log, and misses nothing. Outputs end with the
+/// container. Disposing ends the session.
 /// </summary>
 public interface IAttachSession : IAsyncDisposable
 {

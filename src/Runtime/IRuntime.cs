@@ -52,14 +52,15 @@ public interface IRuntime
     IAsyncEnumerable<string> WatchOutOfMemoryAsync(CancellationToken stop);
 
     /// <summary>
-    /// Changes the limits of a running container; absent ones stay as they are. Returns a sentence for each limit that this host cannot
+    /// Changes the limits of a running container; absent ones stay as they are. Returns a warning for each limit that this host cannot
     /// enforce.
     /// </summary>
-    /// <exception cref="RuntimeException">The container does not exist, or the kernel refused a limit. Then no limit has
-    /// changed.</exception>
+    /// <exception cref="RuntimeException">
+    /// The container does not exist, or the kernel refused a limit. Then no limit has changed.
+    /// </exception>
     Task<IReadOnlyList<string>> UpdateAsync(string id, OciResources resources, CancellationToken stop);
 
-    /// <summary>What the container has used so far.</summary>
+    /// <summary>Reads the container's resource usage.</summary>
     /// <exception cref="RuntimeException">There is no such container, or it does not run.</exception>
     Task<ContainerUsage> ReadUsageAsync(string id, CancellationToken stop);
 

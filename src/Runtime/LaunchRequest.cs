@@ -4,7 +4,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Runtime;
 
-/// <summary>Everything the runtime needs to start a container.</summary>
+/// <summary>A request to the runtime to start a container.</summary>
 public sealed record LaunchRequest
 {
     public required string Id { get; init; }
@@ -70,7 +70,7 @@ public enum LogFormat
     None,
 }
 
-/// <summary>Where and how a container's output is kept.</summary>
+/// <summary>The path, format and rotation settings of a container's log.</summary>
 public sealed record LogTarget
 {
     public required string Path { get; init; }
@@ -79,7 +79,7 @@ public sealed record LogTarget
     /// <summary>Once the file has this size, it is rotated before the next line, as Docker does; null: never.</summary>
     public long? MaxSizeBytes { get; init; }
 
-    /// <summary>How many files are kept, the current one included (<c>x.log</c>, <c>x.log.1</c>, …).</summary>
+    /// <summary>The number of files that are kept, the current one included (<c>x.log</c>, <c>x.log.1</c>, …).</summary>
     public int MaxFiles { get => Math.Max(1, field); init; } = 1;
 
     /// <summary>Whether rotated files are compressed (<c>x.log.1.gz</c>).</summary>
@@ -99,7 +99,7 @@ public sealed record LogTarget
 /// <summary>A container whose process has been executed.</summary>
 public sealed record StartedContainer(string Id, int Pid, DateTimeOffset StartedAt);
 
-/// <summary>How a container ended.</summary>
+/// <summary>The exit status of a container.</summary>
 public sealed record ContainerExit
 {
     public required string Id { get; init; }

@@ -14,7 +14,7 @@ internal interface IShimService
     bool ReturnsAtOnce(string operation) => false;
 
     /// <summary>
-    /// Answers one request. An exception reaches the caller as <see cref="ShimException"/> with the same message. A streaming operation may
+    /// Handles one request. An exception reaches the caller as <see cref="ShimException"/> with the same message. A streaming operation may
     /// call <paramref name="reply"/> many times; the stream ends with the task.
     /// </summary>
     Task HandleAsync(string operation, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, ValueTask> reply, CancellationToken stop);

@@ -11,7 +11,7 @@ namespace Orchestrator.Shim;
 /// </summary>
 public static class ShimHost
 {
-    /// <summary>Bytes. With the former file it is twice as much.</summary>
+    /// <summary>The size limit of the log in bytes. Together with the rotated file it takes twice as much.</summary>
     private const long LongestLog = 1 << 20;
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, string version)

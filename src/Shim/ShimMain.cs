@@ -16,7 +16,7 @@ internal static class ShimMain
     private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LockLook = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Runs until it is told to shut down. Returns the exit code of the process.</summary>
+    /// <summary>Runs until a shutdown is requested. Returns the exit code of the process.</summary>
     /// <param name="execRoot">The directory with the socket and the FIFOs.</param>
     /// <param name="services">The services in addition to the one for containers.</param>
     /// <param name="version">The program's version, which daemons can query.</param>
@@ -113,7 +113,7 @@ internal static class ShimMain
         }
     }
 
-    /// <summary>Tells the process that started this one, which waits at a pipe, that the shim is ready.</summary>
+    /// <summary>Notifies the process that started this one, which waits at a pipe, that the shim is ready.</summary>
     private static void TellReady()
     {
         if (!int.TryParse(Environment.GetEnvironmentVariable(ShimPlace.ReadyVariable), out var fd))

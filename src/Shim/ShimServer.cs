@@ -6,7 +6,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Shim;
 
-/// <summary>Answers requests on the shim's socket: any number of connections, and many requests at once on each.</summary>
+/// <summary>Serves requests on the shim's socket: any number of connections, and many requests at once on each.</summary>
 internal sealed class ShimServer(string path, IReadOnlyList<IShimService> services, TimeProvider time, ILogger log)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -122,7 +122,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
         }
         catch (Exception error) when (error is OperationCanceledException or System.Threading.Channels.ChannelClosedException)
         {
-            // The client no longer waits for the answer.
+            // The client no longer waits for the reply.
         }
         catch (Exception error) when (!LoopWork.EndsProcess(error))
         {

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Orchestrator.Worker;
 
-/// <summary>Tells apart several daemons on one machine: six hex digits of the SHA-256 of the data root's canonical path.</summary>
+/// <summary>
+/// The ID that distinguishes several daemons on one machine: six hex digits of the SHA-256 of the data root's canonical path.
+/// </summary>
 internal static class InstanceId
 {
     internal static string Of(string dataRoot)

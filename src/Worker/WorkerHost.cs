@@ -22,7 +22,7 @@ using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker;
 
-/// <summary>The engine and agent of one host, put together.</summary>
+/// <summary>Composes the engine and the agent of one host.</summary>
 public sealed partial class WorkerHost : IAsyncDisposable
 {
     private readonly WorkerHostOptions options;
@@ -293,7 +293,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private Task<IReadOnlyList<string>> VolumeDriversAsync() => Volumes.DriversAsync(CancellationToken.None);
 
-    /// <summary>What keeps a managed plugin from being disabled.</summary>
+    /// <summary>The user of a managed plugin, which keeps it from being disabled.</summary>
     private async Task<string?> PluginUserAsync(string plugin)
     {
         bool Is(string driver) => Plugins.PlaceOf(driver) is not null && Plugins.Find(driver).Name == plugin;
@@ -383,7 +383,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
 
-    /// <summary>What a host opens before it can exist.</summary>
+    /// <summary>The resources that are opened before a host is constructed.</summary>
     private sealed record Opened(
         HostNetworks Networks, PluginHost Plugins, ImageStore Images, BuildService Builds, PullBackoff Pulls, EngineEvents Events,
         IRuntime Runtime, IAsyncDisposable? ShimLink, NodeConditions Conditions);

@@ -40,7 +40,7 @@ public sealed record WorkerHostOptions
     /// <summary>Wraps the services that containers use. Tests use it to stop a host at a certain step.</summary>
     internal Func<ContainerServices, ContainerServices> Wrap { get; init; } = services => services;
 
-    /// <summary>Where plugins are found.</summary>
+    /// <summary>The directories in which plugins are found.</summary>
     internal PluginFolders Plugins { get; init; } = PluginFolders.OfDocker;
 
     /// <summary>The id ranges of containers (<c>--userns-remap</c>); null: containers use the host's ids.</summary>

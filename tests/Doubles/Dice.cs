@@ -1,6 +1,8 @@
 namespace Orchestrator.Tests.Doubles;
 
-/// <summary>SplitMix64 (Steele, Lea, Flood 2014): the same seed throws the same dice on every machine.</summary>
+/// <summary>
+/// A seeded random number generator, SplitMix64 (Steele, Lea, Flood 2014): the same seed gives the same numbers on every machine.
+/// </summary>
 internal sealed class Dice(ulong seed)
 {
     private ulong state = seed;

@@ -2,8 +2,8 @@ using System.Reflection;
 
 namespace Orchestrator.Tests.Doubles;
 
-/// <summary>Stands before a thing and fails calls to one of its methods, with an exception that nobody lists.</summary>
-/// <typeparam name="T">What others know of the thing.</typeparam>
+/// <summary>A proxy that fails calls to one method of its target, with an exception that no caller expects.</summary>
+/// <typeparam name="T">The interface of the target.</typeparam>
 internal class Faulty<T> : DispatchProxy
     where T : class
 {
@@ -19,10 +19,10 @@ internal class Faulty<T> : DispatchProxy
     internal static IEnumerable<string> Work =>
         typeof(T).GetMethods().Where(m => !m.IsSpecialName && m.ReturnType != typeof(void)).Select(m => m.Name).Distinct();
 
-    /// <param name="inner">Does every other call.</param>
-    /// <param name="method">Fails.</param>
-    /// <param name="times">How often it does, before it works.</param>
-    /// <param name="when">It works until this is true.</param>
+    /// <param name="inner">Handles every other call.</param>
+    /// <param name="method">The method that fails.</param>
+    /// <param name="times">The number of failures before it works.</param>
+    /// <param name="when">The method works until this is true.</param>
     internal static T Before(T inner, string method, int times = 1, Func<bool>? when = null)
     {
         var made = Create<T, Faulty<T>>();

@@ -3,7 +3,7 @@ using Orchestrator.Manager.State.Apply;
 
 namespace Orchestrator.Tests.Doubles;
 
-/// <summary>A log with one member and no disk: what is proposed is applied at once.</summary>
+/// <summary>An in-memory cluster state with one member and no disk: a proposal is applied at once.</summary>
 internal sealed class PlayedCluster : ICluster
 {
     private readonly Lock turn = new();
@@ -13,7 +13,7 @@ internal sealed class PlayedCluster : ICluster
     /// <summary>The rules by which commands without any are applied.</summary>
     internal int Rules { get; init; }
 
-    /// <summary>Applies what must not be refused.</summary>
+    /// <summary>Applies a command that must not be refused.</summary>
     internal void Do(Command command) => Assert.Null(Apply(command).Refusal);
 
     public Task<Outcome> ProposeAsync(Command command, CancellationToken stop) => Task.FromResult(Apply(command));

@@ -5,7 +5,7 @@ using Orchestrator.Manager.Raft.Core;
 namespace Orchestrator.Tests.Doubles;
 
 /// <summary>
-/// Raft as the rooms above it know it, without a log: it says who leads as it is told to, and until more is played no leader answers.
+/// A stub of Raft without a log: it reports the leader that the test sets, and no leader responds unless a subclass overrides that.
 /// </summary>
 internal class PlayedRaft(TimeProvider clock) : IProposer
 {
@@ -15,7 +15,7 @@ internal class PlayedRaft(TimeProvider clock) : IProposer
 
     public virtual MembershipView Members => MembershipView.None;
 
-    /// <summary>Completes when something else is said of who leads.</summary>
+    /// <summary>Completes when the leadership status changes.</summary>
     protected Task Changed => changed.Task;
 
     internal void Say(LeadershipStatus status)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Orchestrator.Tests.Doubles;
 
-/// <summary>A log that the test reads: each line with its exception's message.</summary>
+/// <summary>A logger that records each line with its exception's message.</summary>
 internal sealed class ToldLog<T> : ILogger<T>
 {
     internal ConcurrentQueue<string> Lines { get; } = new();

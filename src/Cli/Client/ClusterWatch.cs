@@ -15,7 +15,7 @@ internal sealed class ClusterWatch(
     IReadOnlyDictionary<string, IReadOnlyList<string>>? services,
     IReadOnlyDictionary<string, IReadOnlyList<string>>? tasks) : IAsyncDisposable
 {
-    /// <summary>The time between two questions to an old daemon.</summary>
+    /// <summary>The interval at which a daemon without the watch API is polled.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, Service> knownServices = new(StringComparer.Ordinal);
@@ -138,7 +138,7 @@ internal sealed class ClusterWatch(
         }
     }
 
-    /// <summary>One answer, of which the next line is always being read.</summary>
+    /// <summary>The response stream of one watch request. A read of its next line is always pending.</summary>
     private sealed class Answer : IAsyncDisposable
     {
         private readonly HttpResponseMessage response;
@@ -154,7 +154,7 @@ internal sealed class ClusterWatch(
 
         internal Task<bool> Next { get; private set; }
 
-        /// <summary>The next line; null at the end of the answer, also when the connection broke.</summary>
+        /// <summary>The next line; null at the end of the response, also when the connection broke.</summary>
         internal async Task<WatchedChanges?> TakeAsync()
         {
             try

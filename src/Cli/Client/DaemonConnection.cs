@@ -51,7 +51,7 @@ internal sealed class DaemonConnection(Socket socket, Stream stream) : IDisposab
             && failure.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset };
 
     /// <summary>Runs an exchange that blocks the caller's thread. If it fails or is cancelled, the connection is closed.</summary>
-    /// <exception cref="IOException">The connection broke, or the answer is not valid HTTP.</exception>
+    /// <exception cref="IOException">The connection broke, or the response is not valid HTTP.</exception>
     internal T Exchange<T>(Func<DaemonConnection, T> talk, CancellationToken stop)
     {
         try

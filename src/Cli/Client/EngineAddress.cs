@@ -5,7 +5,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>Where the daemon listens, and whether a flag, a variable or the default chose it.</summary>
+/// <summary>The daemon's address, and whether a flag, a variable or the default chose it.</summary>
 /// <param name="Path">The path of the unix socket; empty for TCP.</param>
 /// <param name="ChosenBy"><c>-H</c>, <c>ORCH_HOST</c>, <c>DOCKER_HOST</c>, a context, or <c>default</c>.</param>
 internal sealed record EngineAddress(string Path, string ChosenBy)

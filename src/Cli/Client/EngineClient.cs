@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Client;
 
 /// <summary>
-/// Calls the daemon's Engine API with the types of the shared model. Calls with short answers block the caller's thread
+/// Calls the daemon's Engine API with the types of the shared model. Calls with short responses block the caller's thread
 /// (<see cref="EngineWire"/>). Streams and parallel calls use the framework's HTTP client, which is created when it is first needed.
 /// </summary>
 internal sealed class EngineClient : IDisposable
@@ -46,7 +46,7 @@ internal sealed class EngineClient : IDisposable
     internal Task<T> GetAsync<T>(string path, CancellationToken stop, RegistryHeader? credentials = null) =>
         Answered(() => Read<T>(Ask(HttpMethod.Get, path, null, stop, credentials), path));
 
-    /// <summary>The unchanged JSON of the answer, for <c>inspect</c>. It includes fields that the model does not know.</summary>
+    /// <summary>The unchanged JSON of the response, for <c>inspect</c>. It includes fields that the model does not know.</summary>
     internal Task<JsonElement> GetJsonAsync(string path, CancellationToken stop) => Answered(() =>
     {
         using var json = JsonDocument.Parse(Ask(HttpMethod.Get, path, null, stop));
@@ -68,18 +68,18 @@ internal sealed class EngineClient : IDisposable
     internal Task<T> AskAsync<T>(HttpMethod method, string path, byte[]? body, Func<byte[], T> read, CancellationToken stop) =>
         Answered(() => Read(read, Ask(method, path, body, stop), path));
 
-    /// <summary>A call without a body, whose answer is ignored.</summary>
+    /// <summary>A call without a body, whose response is ignored.</summary>
     internal Task SendAsync(HttpMethod method, string path, CancellationToken stop) => Answered(() => Ask(method, path, null, stop));
 
     internal Task SendAsync<TBody>(HttpMethod method, string path, TBody body, CancellationToken stop) =>
         Answered(() => Ask(method, path, ModelJson.Write(body), stop));
 
-    /// <summary>A call whose answer is read as a stream. The caller disposes the answer.</summary>
+    /// <summary>A call whose response is read as a stream. The caller disposes the response.</summary>
     internal Task<HttpResponseMessage> OpenAsync(
         HttpMethod method, string path, HttpContent? body, CancellationToken stop, RegistryHeader? credentials = null) =>
         SendAsync(method, path, body, stop, credentials);
 
-    /// <summary>Posts a short archive and reads the answer as a stream, without the framework's HTTP client.</summary>
+    /// <summary>Posts a short archive and reads the response as a stream, without the framework's HTTP client.</summary>
     internal Task<Stream> PostAsync(string path, byte[] archive, RegistryHeader credentials, CancellationToken stop) =>
         Answered<Stream>(() => Guarded(() =>
         {
@@ -216,7 +216,7 @@ internal sealed class EngineClient : IDisposable
             return response;
         using (response)
         {
-            // The answer to HEAD has no body. GET returns the same error with its message.
+            // The response to HEAD has no body. GET returns the same error with its message.
             if (method == HttpMethod.Head)
                 (await SendAsync(HttpMethod.Get, path, null, stop)).Dispose();
             throw await ErrorAsync(response, stop);

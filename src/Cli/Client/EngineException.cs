@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>The daemon answered a request with an error.</summary>
+/// <summary>An error response of the daemon.</summary>
 internal sealed class EngineException(int status, string message, IReadOnlyList<Problem> problems) : Exception(message)
 {
     internal int Status { get; } = status;
@@ -17,5 +17,5 @@ internal sealed class EngineException(int status, string message, IReadOnlyList<
     internal bool IsOutOfSequence { get; } = message.Contains("update out of sequence", StringComparison.Ordinal);
 }
 
-/// <summary>No daemon answered. The message says which address was tried, what chose it, and how to start a daemon.</summary>
+/// <summary>No daemon responded. The message says which address was tried, which setting chose it, and how to start a daemon.</summary>
 internal sealed class EngineUnreachableException(string message, Exception? inner = null) : Exception(message, inner);

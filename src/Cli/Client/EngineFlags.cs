@@ -1,6 +1,6 @@
 namespace Orchestrator.Cli.Client;
 
-/// <summary>The flags that say where the daemon is, each null if it was not given.</summary>
+/// <summary>The flags that select the daemon, each null if it was not given.</summary>
 /// <param name="Host">The daemon's address.</param>
 /// <param name="Verify">For TCP only true is accepted.</param>
 /// <param name="Authority">The file with the CA of the daemon's certificate.</param>

@@ -38,7 +38,7 @@ internal sealed class EngineSsh(SshPlace to, string program) : IDisposable
         return new DaemonConnection(ours, new NetworkStream(ours, ownsSocket: true));
     }
 
-    /// <summary>Waits a moment for the ssh programs, which end with their connections.</summary>
+    /// <summary>Waits briefly for the ssh programs, which end with their connections.</summary>
     public void Dispose()
     {
         lock (guard)

@@ -15,7 +15,7 @@ namespace Orchestrator.Cli.Client;
 /// </summary>
 internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
 {
-    /// <summary>The time to connect, including the TLS handshake. After it the daemon counts as unreachable.</summary>
+    /// <summary>The timeout for connecting, including the TLS handshake. After it the daemon counts as unreachable.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     private readonly Lock guard = new();

@@ -4,8 +4,8 @@ using System.Text;
 namespace Orchestrator.Cli.Client;
 
 /// <summary>
-/// A small HTTP/1.1 client for short calls. It sends a request and reads the whole answer, blocking the caller's thread. The framework's
-/// client and the asynchronous sockets each take longer to load than the daemon takes to answer.
+/// A small HTTP/1.1 client for short calls. It sends a request and reads the whole response, blocking the caller's thread. The framework's
+/// client and the asynchronous sockets each take longer to load than the daemon takes to respond.
 /// </summary>
 /// <param name="dial">Opens a connection. Its exceptions reach the caller unchanged.</param>
 internal sealed class EngineWire(Func<CancellationToken, DaemonConnection> dial) : IDisposable
@@ -15,10 +15,10 @@ internal sealed class EngineWire(Func<CancellationToken, DaemonConnection> dial)
     public void Dispose() => Interlocked.Exchange(ref idle, null)?.Dispose();
 
     /// <summary>
-    /// Sends a request and reads its answer. Parallel calls use separate connections, and one connection is kept for the next call.
+    /// Sends a request and reads its response. Parallel calls use separate connections, and one connection is kept for the next call.
     /// </summary>
     /// <param name="more">Additional header lines, each ending in CR LF.</param>
-    /// <exception cref="IOException">The connection broke, or the answer is not valid HTTP.</exception>
+    /// <exception cref="IOException">The connection broke, or the response is not valid HTTP.</exception>
     internal WireAnswer Ask(HttpMethod method, string path, byte[]? body, CancellationToken stop, string more = "")
     {
         stop.ThrowIfCancellationRequested();
@@ -75,5 +75,5 @@ internal sealed class EngineWire(Func<CancellationToken, DaemonConnection> dial)
     }
 }
 
-/// <summary>A complete answer. After it, the connection can be used again if <paramref name="KeepAlive"/> is true.</summary>
+/// <summary>A complete response. After it, the connection can be used again if <paramref name="KeepAlive"/> is true.</summary>
 internal readonly record struct WireAnswer(int Status, string Reason, byte[] Body, bool KeepAlive);

@@ -8,7 +8,7 @@ namespace Orchestrator.Cli.Client;
 /// <summary>Reads a stream of JSON values, which is how the Engine API sends progress and events.</summary>
 internal static class JsonLines
 {
-    /// <summary>The state of a cluster is megabytes.</summary>
+    /// <summary>Large reads, because the state of a cluster takes megabytes.</summary>
     private static readonly StreamPipeReaderOptions Pieces = new(bufferSize: 64 << 10);
 
     internal static async IAsyncEnumerable<JsonElement> ReadAsync(Stream stream, [EnumeratorCancellation] CancellationToken stop)
@@ -37,7 +37,7 @@ internal static class JsonLines
     }
 
     /// <summary>
-    /// The value at the start of the buffer. A large one comes in many pieces, and each is read once. Starting again with every piece would
+    /// The value at the start of the buffer. A large one comes in many chunks, and each is read once. Starting again with every chunk would
     /// take time that grows with the square of the size.
     /// </summary>
     private sealed class PartialValue
@@ -45,7 +45,7 @@ internal static class JsonLines
         private JsonReaderState state;
         private long read;
 
-        /// <summary>Cuts the value off the buffer; null: it is not whole yet.</summary>
+        /// <summary>Cuts the value off the buffer; null: it is not complete yet.</summary>
         internal JsonElement? Take(ref ReadOnlySequence<byte> buffer)
         {
             var reader = new Utf8JsonReader(buffer.Slice(read), isFinalBlock: false, state);

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Cli.Client;
 
 /// <summary>
-/// An answer that the daemon is still writing, on a connection of its own. Reads block the caller's thread. Cancellation ends them.
+/// A response that the daemon is still writing, on a connection of its own. Reads block the caller's thread. Cancellation ends them.
 /// </summary>
 internal sealed class LiveAnswer : ForwardStream
 {
@@ -20,8 +20,8 @@ internal sealed class LiveAnswer : ForwardStream
 
     public override bool CanRead => true;
 
-    /// <summary>Sends the request and waits for the answer's header.</summary>
-    /// <returns>The answer, or the daemon's refusal.</returns>
+    /// <summary>Sends the request and waits for the response's header.</summary>
+    /// <returns>The response, or the daemon's refusal.</returns>
     internal static (LiveAnswer? Answer, WireAnswer Refusal) Open(DaemonConnection connection, byte[] request, CancellationToken stop)
     {
         var (body, refusal) = connection.Exchange<(WireBody?, WireAnswer)>(

@@ -10,7 +10,9 @@ internal static class LogFrames
     /// <summary>No daemon writes longer frames. A greater length means that the stream is not framed.</summary>
     private const int Longest = 16 << 20;
 
-    /// <summary>The kind of a frame with an error message, which the daemon sends if something fails after the answer has begun.</summary>
+    /// <summary>
+    /// The kind of a frame with an error message, which the daemon sends if something fails after the response has begun.
+    /// </summary>
     private const byte Error = 3;
 
     /// <summary>Writes every frame to its output. Blocks the caller's thread.</summary>

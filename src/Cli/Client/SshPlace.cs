@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>A daemon on a host that ssh connects to: <c>ssh://[USER@]HOST[:PORT][/PATH-OF-THE-SOCKET]</c>.</summary>
-/// <param name="Socket">Null: what the other host's own client uses.</param>
+/// <summary>The address of a daemon on a host that ssh connects to: <c>ssh://[USER@]HOST[:PORT][/PATH-OF-THE-SOCKET]</c>.</summary>
+/// <param name="Socket">Null: the default socket of the remote host's client.</param>
 internal sealed record SshPlace(string Url, string Host, int? Port, string? User, string? Socket)
 {
     internal const string Scheme = "ssh://";
@@ -23,7 +23,7 @@ internal sealed record SshPlace(string Url, string Host, int? Port, string? User
     /// <summary>Options of ssh_config(5), each <c>KEY=VALUE</c>.</summary>
     internal IReadOnlyList<string> Options { get; init; } = [];
 
-    /// <summary>What comes before the other host's client if the user must become root first: <c>sudo -n </c>.</summary>
+    /// <summary>The prefix of the remote client's command if the user must become root first: <c>sudo -n </c>.</summary>
     internal string Sudo { get; init; } = "";
 
     /// <summary>The arguments of ssh before the command.</summary>

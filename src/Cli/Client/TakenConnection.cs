@@ -3,7 +3,7 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>A connection that no longer speaks HTTP. After attach and exec it carries a program's stdio.</summary>
+/// <summary>A hijacked connection, which no longer speaks HTTP. After attach and exec it carries a program's stdio.</summary>
 internal sealed class TakenConnection : IAsyncDisposable
 {
     private readonly DaemonConnection connection;
@@ -37,8 +37,8 @@ internal sealed class TakenConnection : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Stream.DisposeAsync();
 
-    /// <summary>Sends the request over a new connection and waits for the answer's header.</summary>
-    /// <returns>The connection, or the daemon's answer if it refused.</returns>
+    /// <summary>Sends the request over a new connection and waits for the response's header.</summary>
+    /// <returns>The connection, or the daemon's response if it refused.</returns>
     internal static (TakenConnection? Connection, WireAnswer Refusal) Open(
         DaemonConnection connection, string path, byte[] body, CancellationToken stop) =>
         connection.Exchange<(TakenConnection?, WireAnswer)>(

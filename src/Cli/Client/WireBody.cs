@@ -2,10 +2,10 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>The body of an answer, as it arrives. Reads block the caller's thread.</summary>
+/// <summary>The body of a response, as it arrives. Reads block the caller's thread.</summary>
 internal sealed class WireBody(WireReader reader, WireHead head) : ForwardStream
 {
-    /// <summary>What is left of the body or, if it comes in chunks, of this chunk.</summary>
+    /// <summary>The remaining bytes of the body or, with chunked encoding, of the current chunk.</summary>
     private long left = head.Chunked ? 0 : head.Length ?? long.MaxValue;
 
     private bool hasBegun;

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>Reads one HTTP/1.1 answer from a connection with blocking reads (RFC 9112).</summary>
+/// <summary>Reads one HTTP/1.1 response from a connection with blocking reads (RFC 9112).</summary>
 internal sealed class WireReader(Stream stream)
 {
     private const int LongestHead = 64 << 10;
@@ -15,7 +15,7 @@ internal sealed class WireReader(Stream stream)
     /// <summary>Bytes that were received but not used yet. After a header, they are the beginning of what follows it.</summary>
     internal ReadOnlySpan<byte> Rest => buffer.AsSpan(start, end - start);
 
-    /// <exception cref="IOException">The connection ended inside the answer, or the answer is not valid HTTP.</exception>
+    /// <exception cref="IOException">The connection ended inside the response, or the response is not valid HTTP.</exception>
     internal WireAnswer Read(bool hasBody)
     {
         var head = ReadHead();
@@ -34,7 +34,7 @@ internal sealed class WireReader(Stream stream)
             head.KeepAlive && (head.Chunked || head.Length is not null));
     }
 
-    /// <summary>Reads the header of the answer, and passes over interim ones.</summary>
+    /// <summary>Reads the header of the response, and skips interim responses.</summary>
     internal WireHead ReadHead()
     {
         var head = NextHead();
@@ -68,7 +68,7 @@ internal sealed class WireReader(Stream stream)
         return count;
     }
 
-    /// <summary>Reads what stands before a chunk, and returns the chunk's length. 0: the body has ended.</summary>
+    /// <summary>Reads a chunk's header, and returns the chunk's length. 0: the body has ended.</summary>
     internal long NextChunk(bool isFirst)
     {
         if (!isFirst && Line().Length > 0)
@@ -113,7 +113,7 @@ internal sealed class WireReader(Stream stream)
     }
 }
 
-/// <summary>The header of an answer. The length is that of the body in bytes, or null if the header does not state it.</summary>
+/// <summary>The header of a response. The length is that of the body in bytes, or null if the header does not state it.</summary>
 internal readonly record struct WireHead(int Status, string Reason, int? Length, bool Chunked, bool KeepAlive)
 {
     /// <exception cref="IOException">The lines are not valid HTTP.</exception>

@@ -142,7 +142,7 @@ internal static class CommandLine
     }
 
     /// <summary>
-    /// Where a command takes arguments, the parser accepts an unknown flag as an argument. That is right only after <c>--</c>.
+    /// In a command that takes arguments, the parser accepts an unknown flag as an argument. That is right only after <c>--</c>.
     /// </summary>
     private static string? UnknownFlag(ParseResult parsed)
     {

@@ -8,8 +8,8 @@ namespace Orchestrator.Cli.Commands;
 internal sealed record GuardedWords(IReadOnlyList<string> Tokens, string Path, Command Command, string? Unknown);
 
 /// <summary>
-/// Changes the words of a command line so that the parser follows docker's rules. Some commands run a program (<c>service create IMAGE sh
-/// -c …</c>): after their first argument nothing is an option of orch, so <c>--</c> is inserted before it. A switch takes a value only
+/// Normalizes the words of a command line so that the parser follows docker's rules. Some commands run a program (<c>service create IMAGE
+/// sh -c …</c>): after their first argument nothing is an option of orch, so <c>--</c> is inserted before it. A switch takes a value only
 /// after <c>=</c>, and it must be a boolean. <c>--flag=</c> is an empty value. A flag that takes a value must not end the line.
 /// </summary>
 internal static class CommandWords

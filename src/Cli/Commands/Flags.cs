@@ -29,7 +29,7 @@ internal static class Flags
 
     internal static Option<bool> Switch(string name, string what, params string[] aliases) => new(name, aliases) { Description = what };
 
-    /// <summary>An option whose value must be a whole number.</summary>
+    /// <summary>An option whose value must be an integer.</summary>
     internal static Option<int?> Whole(string name, string what, string helpName = "int", params string[] aliases) => new(name, aliases)
     {
         Description = what,

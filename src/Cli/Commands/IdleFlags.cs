@@ -13,11 +13,11 @@ internal static class IdleFlags
         Flags.Switch("--disable-content-trust",
             "Skip image verification (no effect: orch identifies images by their digests, and has no content trust)");
 
-    /// <summary>Those of <c>service create</c> and <c>update</c>.</summary>
+    /// <summary>The no-op flags of <c>service create</c> and <c>update</c>.</summary>
     internal static IEnumerable<Option> OfServices =>
         [Isolation, Flags.Text("--credential-spec", $"Credential spec for managed service account {OnWindows}")];
 
-    /// <summary>Those of <c>run</c> and <c>create</c>.</summary>
+    /// <summary>The no-op flags of <c>run</c> and <c>create</c>.</summary>
     internal static IEnumerable<Option> OfContainers =>
     [
         ContentTrust, Isolation,

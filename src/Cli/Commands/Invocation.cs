@@ -19,7 +19,7 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
     /// <summary>The user's settings, which docker uses too.</summary>
     internal ClientConfig Config => ClientConfig.Of(shell.Environment, RootFlags.Of(parsed).Config);
 
-    /// <summary>The context in force, and what chose it.</summary>
+    /// <summary>The current context, and the setting that selected it.</summary>
     internal ContextChoice Context => ContextChoice.Of(RootFlags.Of(parsed), shell.Environment);
 
     /// <summary>The same run with another API client.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands;
 
-/// <summary>The surroundings of one run of the command line: streams, environment, folder and clock. Tests supply their own.</summary>
+/// <summary>The process context of one run of the command line: streams, environment, folder and clock. Tests supply their own.</summary>
 internal sealed class Shell
 {
     internal required TerminalWriter Out { get; init; }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose;
 
-/// <summary>How to build a service's image.</summary>
+/// <summary>The build settings of a service's image.</summary>
 internal sealed record ComposeBuild
 {
     /// <summary>A folder or a URL. The folders of a stack file are absolute.</summary>

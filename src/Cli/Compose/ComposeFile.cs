@@ -4,7 +4,9 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose;
 
-/// <summary>What a stack file means: short forms expanded, compose's defaults applied, names still without the stack's prefix.</summary>
+/// <summary>
+/// The parsed model of a stack file: short forms expanded, compose's defaults applied, names still without the stack's prefix.
+/// </summary>
 internal sealed record ComposeFile
 {
     public string? Name { get; init; }

@@ -11,7 +11,7 @@ internal sealed record Column<T>(string Field, string Header, Func<T, string> Te
     /// <summary>In templates and JSON, the texts <c>true</c> and <c>false</c> are booleans.</summary>
     internal bool IsBoolean { get; init; }
 
-    /// <summary>What tables show instead; null: the same as templates.</summary>
+    /// <summary>The text that tables show instead; null: the same as in templates.</summary>
     internal Func<T, string>? InTable { get; init; }
 }
 
@@ -20,7 +20,7 @@ internal sealed record Column<T>(string Field, string Header, Func<T, string> Te
 internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyList<string> Shown)
 {
     /// <summary>Shows another column, too.</summary>
-    /// <param name="place">How many columns are before it.</param>
+    /// <param name="place">The number of columns before it.</param>
     internal Listing<T> Showing(string column, int place) => this with { Shown = [.. Shown.Take(place), column, .. Shown.Skip(place)] };
 
     /// <summary>

@@ -5,7 +5,7 @@ using Wcwidth;
 namespace Orchestrator.Cli.Output;
 
 /// <summary>
-/// Users' text for a place of fixed width on a terminal: one line, without control characters, measured in columns.
+/// Formats users' text for a cell of fixed width on a terminal: one line, without control characters, measured in columns.
 /// </summary>
 internal static class ShownText
 {
@@ -34,7 +34,7 @@ internal static class ShownText
         return clean.ToString();
     }
 
-    /// <summary>How many columns clean text takes.</summary>
+    /// <summary>The display width of clean text, in columns.</summary>
     internal static int Width(string text)
     {
         var width = 0;

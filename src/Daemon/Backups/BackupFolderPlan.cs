@@ -6,7 +6,7 @@ namespace Orchestrator.Daemon.Backups;
 /// <summary>
 /// Finds the newest backup and those to delete by the names in the folder. Several managers and swarms can share a folder.
 /// </summary>
-/// <param name="Newest">When the newest backup of this host was made; null: one is due now.</param>
+/// <param name="Newest">The time of this host's newest backup; null: one is due now.</param>
 /// <param name="Remove">The names of this host's oldest backups beyond the number to keep, and of backups that a crash interrupted.</param>
 internal sealed record BackupFolderPlan(DateTimeOffset? Newest, ImmutableArray<string> Remove)
 {

@@ -15,12 +15,12 @@ namespace Orchestrator.Daemon.Backups;
 /// <param name="manager">The manager on this node; null while the node is a worker or in no swarm, which makes no backups.</param>
 internal sealed class BackupLoop(BackupOptions options, Func<RunningManager?> manager, TimeProvider time, ILogger log)
 {
-    /// <summary>How often the loop looks whether this node is a manager, and whether a failed backup succeeds now.</summary>
+    /// <summary>The interval at which the loop checks whether this node is a manager, and retries a failed backup.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromMinutes(1);
 
     private volatile BackupReport report = new();
 
-    /// <summary>For <c>orch info</c> and the health answer.</summary>
+    /// <summary>For <c>orch info</c> and the health response.</summary>
     internal BackupReport Report => report;
 
     internal async Task RunAsync(CancellationToken stop)

@@ -6,27 +6,29 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Builds;
 
-/// <summary>How a branch is read and built.</summary>
+/// <summary>The functions that read and build a branch.</summary>
 /// <param name="HeadAsync">Finds the commit of a <c>URL#BRANCH:FOLDER</c>.</param>
-/// <param name="BuildAsync">Builds a commit, and returns how it went and what was printed.</param>
+/// <param name="BuildAsync">Builds a commit, and returns its result and its output.</param>
 internal sealed record BranchWork(
     Func<string, CancellationToken, Task<string>> HeadAsync,
     Func<BuildWatch, string, CancellationToken, Task<(string State, string Log)>> BuildAsync);
 
-/// <summary>Builds the watched branches that this manager looks after when they move. A few builds run at the same time.</summary>
+/// <summary>
+/// Polls the watched branches that this manager owns, and builds those that have a new commit. A few builds run at the same time.
+/// </summary>
 internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> managers, BranchWork branches, TimeProvider time, ILogger log)
 {
     private const int MostBuilds = 3;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(15);
 
-    /// <summary>How often a build looks whether it is still wanted.</summary>
+    /// <summary>The interval at which a build checks whether it is still wanted.</summary>
     private static readonly TimeSpan Glance = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a Git server may take to name a branch's commit.</summary>
+    /// <summary>The timeout for a Git server to name a branch's commit.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    /// <summary>The looks and builds in progress, by config.</summary>
+    /// <summary>The polls and builds in progress, by config.</summary>
     private readonly Dictionary<string, Task> busy = new(StringComparer.Ordinal);
 
     /// <summary>The tags being built. A push and a deploy go by the tag, so two builds must not share one.</summary>
@@ -50,7 +52,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
         }
     }
 
-    /// <summary>Begins to look at each branch that is not being built, and returns these looks.</summary>
+    /// <summary>Starts a poll of each branch that is not being built, and returns these polls.</summary>
     internal List<Task> Begin(CancellationToken stop)
     {
         foreach (var ended in busy.Where(look => look.Value.IsCompleted).ToList())
@@ -95,7 +97,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
         }
 
         if (!ImmutableInterlocked.Update(ref building, tags => tags.Count < MostBuilds ? tags.Add(watch.Tag) : tags))
-            return; // a later turn builds it
+            return; // a later poll builds it
         try
         {
             await BuildAndTellAsync(config, watch, head, stop);

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Builds;
 
-/// <summary>Decides which manager looks after a watched branch.</summary>
+/// <summary>Decides which manager polls and builds a watched branch.</summary>
 internal static class WatchPlan
 {
     /// <summary>

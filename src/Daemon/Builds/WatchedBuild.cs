@@ -6,8 +6,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Daemon.Builds;
 
 /// <summary>
-/// One build of a watched branch: what a person would do with <c>orch build</c>, <c>orch push</c> and <c>orch stack deploy</c>, done by
-/// these commands.
+/// One build of a watched branch. It runs <c>orch build</c>, <c>orch push</c> and <c>orch stack deploy</c>, as a person would.
 /// </summary>
 internal sealed class WatchedBuild(SwarmParts parts)
 {
@@ -38,7 +37,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
         }
     }
 
-    /// <summary>Builds a commit, and returns in a word or two how it went.</summary>
+    /// <summary>Builds a commit, and returns the result in a word or two.</summary>
     internal async Task<string> RunAsync(BuildWatch watch, string commit, CancellationToken stop)
     {
         try

@@ -6,7 +6,9 @@ internal static class DiskPressurePlan
     /// <summary>A large disk is not nearly full at a tenth of its size.</summary>
     private const long MaxReserve = 10L << 30;
 
-    /// <summary>The condition's message; null while there is room. It names the limit and not the free space, which always moves.</summary>
+    /// <summary>
+    /// The condition's message; null while there is enough free space. It names the limit and not the free space, which always moves.
+    /// </summary>
     /// <param name="place">As in <c>the data root /var/lib/orch</c>.</param>
     /// <param name="before">The result of the previous call.</param>
     internal static string? Judge(string place, (long Total, long Free) bytes, (long Total, long Free) inodes, string? before)

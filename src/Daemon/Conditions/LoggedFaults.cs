@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Daemon.Conditions;
 
 /// <summary>
-/// Makes conditions of the faults whose only trace is a log line: work that is retried and keeps failing, and steps of the daemon's start
-/// that are not retried. It wraps the daemon's loggers, so it covers every loop, whatever the log level is.
+/// Raises node conditions for the faults whose only trace is a log line: work that is retried and keeps failing, and steps of the daemon's
+/// start that are not retried. It wraps the daemon's loggers, so it covers every loop, whatever the log level is.
 /// </summary>
 internal sealed class LoggedFaults(ILoggerFactory inner, TimeProvider time) : ILoggerFactory
 {
@@ -18,7 +18,7 @@ internal sealed class LoggedFaults(ILoggerFactory inner, TimeProvider time) : IL
     private const int MinCount = 3;
     private const int MaxFaults = 64;
 
-    /// <summary>The event that says by itself that a piece of a loop has been failing for a minute.</summary>
+    /// <summary>The event that by itself means that an operation of a loop has been failing for a minute.</summary>
     private const string StillFails = "PieceFailsOn";
 
     /// <summary>

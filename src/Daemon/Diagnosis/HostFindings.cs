@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace Orchestrator.Daemon.Diagnosis;
 
-/// <summary>How much a finding matters.</summary>
+/// <summary>The severity of a finding.</summary>
 public enum FindingLevel
 {
     Good,
@@ -16,10 +16,11 @@ public enum FindingLevel
     Missing,
 }
 
-/// <param name="Advice">What the operator can do; null when nothing is needed.</param>
+/// <summary>One result of <c>orch system check</c>.</summary>
+/// <param name="Advice">The remedy for the operator; null when none is needed.</param>
 public sealed record Finding(FindingLevel Level, string Subject, string Text, string? Advice = null);
 
-/// <summary>What a host can and cannot do for containers, and what to do about it. Pure.</summary>
+/// <summary>Evaluates a host probe: which container features the host supports, and how to fix those that it lacks. Pure.</summary>
 public static class HostFindings
 {
     private const int SysAdmin = 21;

@@ -12,7 +12,8 @@ using Orchestrator.Worker.Network.Firewalls;
 namespace Orchestrator.Daemon.Diagnosis;
 
 /// <summary>
-/// Finds out what a host offers by trying it. The kernel's lists would mislead: they lack every module that is loaded at its first use.
+/// Probes the kernel features of a host by trying them. The kernel's lists would mislead: they lack every module that is loaded at its
+/// first use.
 /// </summary>
 public static class HostProber
 {

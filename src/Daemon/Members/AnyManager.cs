@@ -5,7 +5,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>A service that every manager offers: of the manager on this node if there is one, otherwise of any other manager.</summary>
+/// <summary>Calls a service that every manager offers: on this node's manager if there is one, otherwise on any other manager.</summary>
 /// <param name="here">The service of this node's manager.</param>
 /// <param name="there">The service of the manager at the other end of a channel.</param>
 /// <param name="keep">Whether connections stay open between calls. Each then keeps the certificate that it was opened with.</param>

@@ -35,7 +35,7 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     private volatile string? roots;
     private volatile string? problem;
 
-    /// <summary>Why a renewal that is due keeps failing; null: none does.</summary>
+    /// <summary>The error of a due renewal that keeps failing; null if there is none.</summary>
     internal string? Problem => problem;
 
     /// <summary>The role in the certificate that is in use.</summary>
@@ -165,7 +165,7 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
 
         while (news.Reader.TryRead(out _))
         {
-            // The next turn sees the effect of all messages so far.
+            // The next iteration sees the effect of all messages so far.
         }
     }
 }

@@ -10,7 +10,7 @@ namespace Orchestrator.Daemon.Members;
 
 /// <summary>Asks the managers that a join names to admit this host.</summary>
 /// <param name="ask">Asks the manager at an address.</param>
-/// <param name="patience">How long it waits for managers that are there but can't answer now: they elect a leader, or are busy.</param>
+/// <param name="patience">The time to wait for managers that are reachable but can't respond now: they elect a leader, or are busy.</param>
 internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan patience, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -47,9 +47,7 @@ internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan pa
         }
     }
 
-    /// <summary>
-    /// Whether waiting changes nothing: nobody is at this address, or somebody who does not have the certificate of a manager.
-    /// </summary>
+    /// <summary>Whether a retry is useless: nothing listens at this address, or the server has no manager's certificate.</summary>
     private static bool IsFinal(Exception failure)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)

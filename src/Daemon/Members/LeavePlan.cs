@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>Decides what an operator has to know before a manager leaves its swarm.</summary>
+/// <summary>Decides whether a manager may leave its swarm without <c>--force</c>, and explains the consequences to the operator.</summary>
 internal static class LeavePlan
 {
-    /// <summary>Why a manager does not leave without <c>--force</c>.</summary>
+    /// <summary>The reason why a manager does not leave without <c>--force</c>.</summary>
     /// <param name="view">The members of the Raft group; null if the manager does not run.</param>
     internal static string Refusal(NodeId self, bool locked, ManagersView? view)
     {

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>The cluster's CA for a member, as its managers offer it.</summary>
+/// <summary>Client of the cluster's CA: a member calls it on any of its managers.</summary>
 internal sealed class ManagerCertificates(MemberManager own, ManagerLinks managers) : ICertificates, IDisposable
 {
     // A new certificate is confirmed over a connection that uses it, so each call opens its own.

@@ -40,8 +40,8 @@ internal sealed class MemberIdentity(NodeIdentityFile file, NodeIdentity first)
     }
 
     /// <summary>
-    /// Clears the intent of <c>--force-new-cluster</c>, in memory first: the log has the new beginning already. If the file cannot be
-    /// written, call this again: after a restart the cluster would begin anew once more, without the managers that have joined since.
+    /// Clears the intent of <c>--force-new-cluster</c>, in memory first: the log already has the new cluster. If the file cannot be
+    /// written, call this again: otherwise a restart would force a new cluster once more, without the managers that have joined since.
     /// </summary>
     internal void HasBegunAnew()
     {

@@ -25,7 +25,7 @@ internal sealed class MemberManager(
     private volatile bool locked;
     private volatile string? outage;
 
-    /// <summary>The unlock key of a manager that rests: the operator need not enter it again.</summary>
+    /// <summary>The unlock key of a suspended manager: the operator need not enter it again.</summary>
     private byte[]? keptKey;
 
     /// <summary>Receives each manager that has started.</summary>
@@ -34,26 +34,26 @@ internal sealed class MemberManager(
     /// <summary>Null while no manager runs here.</summary>
     internal ManagerHost? Host => host;
 
-    /// <summary>What the API uses of the manager; null while none runs here.</summary>
+    /// <summary>The parts of the manager that the API uses; null while none runs here.</summary>
     internal RunningManager? Shown => host is { LostServer: null } ? shown : null;
 
     /// <summary>Whether this node is a manager whose journal needs the unlock key.</summary>
     internal bool Locked => locked;
 
-    /// <summary>Why the manager rests until its journal's server is back; null: it does not.</summary>
+    /// <summary>The reason why the manager is suspended until its journal's server is back; null if it is not suspended.</summary>
     internal string? Outage => host?.LostServer ?? outage;
 
-    /// <summary>Why this node's manager does not run, and what to do about it; null if it runs, or if the node is a worker.</summary>
+    /// <summary>The reason why this node's manager does not run, with the remedy; null if it runs, or if the node is a worker.</summary>
     internal string? Obstacle => locked
         ? "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it."
         : Outage is { } reason ? $"This manager rests, and starts again by itself: {reason}. Containers keep running." : null;
 
-    /// <summary>Tells gRPC's standard tools whether a manager runs here.</summary>
+    /// <summary>Reports to gRPC's standard tools whether a manager runs here.</summary>
     internal MemberHealth Health { get; } = new();
 
     /// <summary>
-    /// Like <see cref="StartAsync"/> without a key, but a journal that is locked, or whose server is away, is only logged: the node is a
-    /// member without its manager then. Replaces a manager that has lost its server.
+    /// Like <see cref="StartAsync"/> without a key, but a journal that is locked, or whose server is unreachable, is only logged: the node
+    /// is a member without its manager then. Replaces a manager that has lost its server.
     /// </summary>
     internal async Task ResumeAsync(CancellationToken stop)
     {

@@ -40,7 +40,7 @@ internal sealed class MemberServices
     internal RpcServer Rpc { get; }
 
     /// <summary>
-    /// Answers calls that are not gRPC: of managers to this host's Engine API, for images that a manager shares, for layers, and of other
+    /// Handles calls that are not gRPC: of managers to this host's Engine API, for images that a manager shares, for layers, and of other
     /// nodes' registries.
     /// </summary>
     internal Task HandleAsync(HttpContext http) =>
@@ -55,9 +55,9 @@ internal sealed class MemberServices
         state.Nodes.TryGetValue(node, out var known) && known.Status.State != NodeState.Down ? known.ClusterAddr : null;
 
     /// <summary>
-    /// Why a caller with a manager's certificate may not look at this host's containers; null: it may. A manager checks the cluster's
-    /// state. A worker has no state, and checks the list of managers from its session, which no longer names a manager that was demoted or
-    /// removed.
+    /// The reason why a caller with a manager's certificate may not access this host's containers; null: it may. A manager checks the
+    /// cluster's state. A worker has no state, and checks the list of managers from its session, which no longer names a manager that was
+    /// demoted or removed.
     /// </summary>
     private string? RefuseReach(PeerIdentity peer) => this.manager.Host is { } manager ? manager.Refuse(peer, RpcAccess.Manager)
         : managers.Known.Any(m => m.NodeId == peer.NodeId) ? null

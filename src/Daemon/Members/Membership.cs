@@ -15,13 +15,13 @@ internal sealed class Membership
     /// <summary>Null while this node is in no cluster. Already set while the node is still joining or creating one.</summary>
     internal SwarmMember? Member { get => member; set => member = value; }
 
-    /// <summary>Why the stored membership cannot be read, and what to do; null if it can.</summary>
+    /// <summary>The reason why the stored membership cannot be read, with the remedy; null if it can be read.</summary>
     internal string? Damage { get => damage; set => damage = value; }
 
     /// <summary>The manager on this node, if the API may use it.</summary>
     internal RunningManager? Manager => this.member is { Ready: true } member ? member.Manager.Shown : null;
 
-    /// <summary>Why the API has no manager here, and what to do about it.</summary>
+    /// <summary>The reason why the API has no manager here, with the remedy.</summary>
     internal string Obstacle => damage ?? member switch
     {
         { Manager.Obstacle: { } obstacle } => obstacle,
@@ -33,10 +33,10 @@ internal sealed class Membership
         _ => ClusterDoor.NoManager,
     };
 
-    /// <summary>Answers this node's own agent. Also set while init has not finished.</summary>
+    /// <summary>Serves this node's own agent. Also set while init has not finished.</summary>
     internal IDispatcher? Dispatcher => member?.Manager.Host?.Dispatcher;
 
-    /// <summary>The way to other nodes' containers; null while this node is in no cluster.</summary>
+    /// <summary>The client for other nodes' containers; null while this node is in no cluster.</summary>
     internal NodeReach? Reach => this.member is { Ready: true } member ? member.Reach : null;
 
     /// <summary>This node, as the caller on the daemon's own socket.</summary>

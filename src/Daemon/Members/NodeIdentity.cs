@@ -63,7 +63,7 @@ public sealed record NodeIdentity
 }
 
 /// <summary>
-/// The identity's file, <c>swarm/node.json</c>. It is replaced as a whole: as the last file of init and join, and as the first file of a
+/// The identity's file, <c>swarm/node.json</c>. It is replaced atomically: as the last file of init and join, and as the first file of a
 /// leave or a demotion. So a start knows which other files are left from a change that a crash interrupted, and removes them.
 /// </summary>
 public sealed class NodeIdentityFile(string dataRoot)

@@ -4,8 +4,8 @@ namespace Orchestrator.Daemon.Members;
 
 /// <summary>
 /// Follows a worker's own addresses: a host that comes back may have got another one, for example from DHCP. An address that the host never
-/// had, such as that of a router before it, stays as it was set. A manager's address is known to the other managers and does not change
-/// here.
+/// had, such as that of a router in front of it, stays as it was set. A manager's address is known to the other managers and does not
+/// change here.
 /// </summary>
 internal static class OwnAddressPlan
 {

@@ -7,12 +7,13 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Daemon.Members;
 
 /// <summary>
-/// Brings this node into the role that the cluster gives it. A step that failed or was interrupted is repeated, so each one can run again.
+/// Reconciles this node's role with the one that the cluster gives it. A step that failed or was interrupted is repeated, so each one can
+/// run again.
 /// </summary>
 internal sealed class RoleChanges(
     MemberFiles files, MemberIdentity identity, MemberManager manager, CertificateRenewal renewal, LoopServices services)
 {
-    /// <summary>The pauses between attempts to start a manager that rests. Each attempt may start <c>orch-journal</c>.</summary>
+    /// <summary>The delays between attempts to start a suspended manager. Each attempt may start <c>orch-journal</c>.</summary>
     private static readonly Backoff Resting = new() { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromSeconds(20) };
 
     private readonly ILogger log = services.Log;
@@ -20,7 +21,7 @@ internal sealed class RoleChanges(
     private NodeRole? wanted;
     private int rests;
 
-    /// <summary>Notes the role in a message of the agent's session. <see cref="StepAsync"/> acts on it later.</summary>
+    /// <summary>Records the role in a message of the agent's session. <see cref="StepAsync"/> acts on it later.</summary>
     internal void Hear(Assignments message)
     {
         if (message.Role is { } role)

@@ -12,7 +12,7 @@ internal enum RoleStep
     RenewCertificate,
 }
 
-/// <summary>How far a node has come with a change of its role. A crash can leave any combination.</summary>
+/// <summary>The progress of a node's change of role. A crash can leave any combination.</summary>
 internal readonly record struct RoleTraces
 {
     /// <summary>The role in the node's identity.</summary>
@@ -32,6 +32,7 @@ internal readonly record struct RoleTraces
     public required bool HasJournal { get; init; }
 }
 
+/// <summary>Decides the next step of a node's promotion or demotion.</summary>
 internal static class RoleStepPlan
 {
     /// <param name="wanted">The role that the cluster gives the node; null if this node has not received it yet.</param>
@@ -39,7 +40,7 @@ internal static class RoleStepPlan
     {
         NodeRole.Manager when now.Identity == NodeRole.Worker => RoleStep.Promote,
         NodeRole.Manager when now is { ManagerRuns: false, Locked: false } => RoleStep.StartManager,
-        not NodeRole.Worker when now.Rests => RoleStep.StartManager, // the only manager of a cluster hears no role while it rests
+        not NodeRole.Worker when now.Rests => RoleStep.StartManager, // the only manager of a cluster receives no role while it is suspended
         NodeRole.Worker when now.Identity == NodeRole.Manager || now.ManagerRuns || now.HasJournal => RoleStep.Demote,
         NodeRole.Worker when now.Certificate == NodeRole.Manager => RoleStep.RenewCertificate,
         _ => RoleStep.None,

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>The host that founds a cluster.</summary>
+/// <summary>The host that bootstraps a cluster.</summary>
 /// <param name="NodeId">A new id.</param>
 /// <param name="Addresses">Its IPv4 addresses by interface. The first one is the default.</param>
 /// <param name="Member">A new member number.</param>

@@ -13,10 +13,12 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>Everything that runs while this node is a member of a cluster. <see cref="SwarmNode"/> creates, changes and ends it.</summary>
+/// <summary>
+/// The parts that run while this node is a member of a cluster. <see cref="SwarmNode"/> creates, changes and ends this object.
+/// </summary>
 internal sealed class SwarmMember : IAsyncDisposable
 {
-    /// <summary>How long a leaving node tries to inform the managers.</summary>
+    /// <summary>The time for which a leaving node tries to inform the managers.</summary>
     private static readonly TimeSpan FarewellPatience = TimeSpan.FromSeconds(10);
 
     private readonly SwarmParts parts;
@@ -63,10 +65,10 @@ internal sealed class SwarmMember : IAsyncDisposable
 
     internal CredentialBox Credentials { get; }
 
-    /// <summary>The way to other nodes' containers.</summary>
+    /// <summary>The client for other nodes' containers.</summary>
     internal NodeReach Reach { get; }
 
-    /// <summary>The way to the cluster's managers.</summary>
+    /// <summary>The connections to the cluster's managers.</summary>
     internal ManagerLinks Managers { get; }
 
     /// <summary>The manager on this node.</summary>
@@ -78,10 +80,10 @@ internal sealed class SwarmMember : IAsyncDisposable
     /// <summary>True once the cluster port is open, until the member ends.</summary>
     internal bool Ready => ready;
 
-    /// <summary>Why tunnels cannot end at this node's address; null: they can.</summary>
+    /// <summary>The reason why tunnels cannot end at this node's address; null: they can.</summary>
     internal string? AddressProblem => tunnelAddress.Problem(Identity.Current);
 
-    /// <summary>Why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
+    /// <summary>The reason why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
     internal string? RenewalProblem => renewal.Problem;
 
     /// <summary>Opens the cluster port, and starts the agent and the other loops.</summary>
@@ -116,7 +118,7 @@ internal sealed class SwarmMember : IAsyncDisposable
             await manager.AdmittedAsync(stop);
     }
 
-    /// <summary>Tells the agent where its managers are, and waits until one of them has accepted its session.</summary>
+    /// <summary>Gives the agent its managers' addresses, and waits until one of them has accepted its session.</summary>
     internal async Task FindManagersAsync(IReadOnlyList<ManagerPeer> managers, CancellationToken stop)
     {
         var next = heard = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -20,7 +20,7 @@ namespace Orchestrator.Daemon.Members;
 internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwarmNode, IAsyncDisposable
 {
     /// <summary>
-    /// How long a caller waits until the node takes part. After that the join goes on in the background (moby's swarmConnectTimeout).
+    /// The time that a caller waits until the node takes part. After that the join goes on in the background (moby's swarmConnectTimeout).
     /// </summary>
     private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(20);
 

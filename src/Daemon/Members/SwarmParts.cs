@@ -17,7 +17,7 @@ internal sealed record SwarmParts
     /// </summary>
     public required IDispatcher Local { get; init; }
 
-    /// <summary>Answers calls of other nodes to this host's Engine API.</summary>
+    /// <summary>Serves calls of other nodes to this host's Engine API.</summary>
     public required ReachServer Reach { get; init; }
 
     public required DaemonOptions Options { get; init; }

@@ -31,7 +31,7 @@ internal static class SwarmRestorePlan
         return new(backup.Swarm!, self, endpoints with { DataPath = dataPath });
     }
 
-    /// <summary>What the operator has to know next.</summary>
+    /// <summary>The response, with the facts that the operator needs next.</summary>
     internal static SwarmRestoreReply Reply(BackupHeader header, ClusterState backup, Node self) => new()
     {
         NodeId = self.Id.Value,

@@ -1,11 +1,11 @@
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>Lets changes run one at a time.</summary>
+/// <summary>An asynchronous mutex: lets changes run one at a time.</summary>
 internal sealed class Turns : IDisposable
 {
     private readonly SemaphoreSlim free = new(1);
 
-    /// <summary>Waits for the changes before this one. The turn ends when the result is disposed.</summary>
+    /// <summary>Waits for the lock. Disposing the result releases it.</summary>
     internal async Task<Turn> TakeAsync(CancellationToken stop)
     {
         await free.WaitAsync(stop);

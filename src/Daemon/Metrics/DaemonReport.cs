@@ -31,7 +31,7 @@ internal sealed class DaemonReport(WorkerHost worker, Membership membership, Req
         return metrics;
     }
 
-    /// <summary>Says which daemon this is, by the names of OpenTelemetry's conventions as far as they have one.</summary>
+    /// <summary>The resource attributes that identify this daemon, named by OpenTelemetry's conventions where these have a name.</summary>
     internal IEnumerable<KeyValuePair<string, string>> Resource()
     {
         var info = membership.Info();

@@ -3,10 +3,12 @@ using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Daemon.Metrics;
 
-/// <summary>Writes what the daemon's own process uses, with the names that Prometheus' client libraries have agreed on.</summary>
+/// <summary>
+/// Writes the resource usage of the daemon's own process, with the names that Prometheus' client libraries have agreed on.
+/// </summary>
 internal static class ProcessReport
 {
-    /// <summary>When the daemon's process began.</summary>
+    /// <summary>The start time of the daemon's process.</summary>
     internal static DateTimeOffset Began
     {
         get

@@ -8,8 +8,8 @@ using Orchestrator.Shared.Metrics;
 namespace Orchestrator.Daemon.Metrics;
 
 /// <summary>
-/// What monitoring and load balancers ask: <c>/metrics</c> for Prometheus, <c>/healthz</c> and <c>/readyz</c> with a status and a sentence.
-/// They are on the API's sockets, and alone on <c>--metrics-addr</c>.
+/// The routes for monitoring and load balancers: <c>/metrics</c> for Prometheus, <c>/healthz</c> and <c>/readyz</c> with a status and a
+/// message. They are on the API's sockets, and alone on <c>--metrics-addr</c>.
 /// </summary>
 internal sealed class WatchRoutes(DaemonReport report, Membership membership)
 {
@@ -35,7 +35,7 @@ internal sealed class WatchRoutes(DaemonReport report, Membership membership)
         }
     }
 
-    /// <summary>Why this node cannot do its part in its cluster; null: it can, or it is in no cluster.</summary>
+    /// <summary>The reason why this node cannot do its part in its cluster; null: it can, or it is in no cluster.</summary>
     private string? Obstacle() => membership switch
     {
         { Damage: { } damage } => damage,

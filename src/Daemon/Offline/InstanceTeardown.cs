@@ -16,8 +16,8 @@ public enum TeardownExtent
 }
 
 /// <summary>The result of a teardown.</summary>
-/// <param name="Failed">What could not be removed, each with its reason.</param>
-/// <param name="Kept">A sentence for each root that stays because it has files of others.</param>
+/// <param name="Failed">The things that could not be removed, each with its reason.</param>
+/// <param name="Kept">A message for each root that stays because it has files of others.</param>
 public sealed record TeardownResult(IReadOnlyList<string> Failed, IReadOnlyList<string> Kept);
 
 /// <summary>Removes everything that one instance has created on this host, after its daemon has stopped.</summary>

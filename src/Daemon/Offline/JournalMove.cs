@@ -9,7 +9,7 @@ namespace Orchestrator.Daemon.Offline;
 /// <summary>Copies the journal of this host's manager to another kind of storage, while the daemon is stopped.</summary>
 public static class JournalMove
 {
-    /// <summary>Why a journal cannot be kept on a server; empty if it can.</summary>
+    /// <summary>The reasons why a journal cannot be kept on a server; empty if it can.</summary>
     /// <param name="server"><c>postgres://…</c> or <c>mysql://…</c>.</param>
     /// <param name="isAddress">Whether the text is such an address. If it is, the reasons are about something else.</param>
     public static IReadOnlyList<string> Obstacles(string server, out bool isAddress)
@@ -20,7 +20,7 @@ public static class JournalMove
 
     /// <param name="from">The server to copy from; null: SQLite below the data root.</param>
     /// <param name="to">The server to copy to; null: SQLite below the data root.</param>
-    /// <returns>The number of log entries and of pieces of snapshots.</returns>
+    /// <returns>The number of log entries and of snapshot chunks.</returns>
     /// <exception cref="DaemonException">There is no manager, or one of the journals cannot be read or written.</exception>
     public static (int Entries, int Pieces) Copy(string dataRoot, string? from, string? to)
     {

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Daemon.Reach;
 
 /// <summary>
-/// Remembers the nodes of the latest execs that were created through this manager. For older ones the manager asks the nodes.
+/// Caches the nodes of the latest execs that were created through this manager. For older ones the manager asks the nodes.
 /// </summary>
 internal sealed class ExecBook
 {

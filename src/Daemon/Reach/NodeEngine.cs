@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Reach;
 
-/// <summary>The complete answer of a node's engine.</summary>
+/// <summary>The complete response of a node's engine.</summary>
 internal readonly record struct NodeAnswer(int Status, string ContentType, byte[] Body);
 
 /// <summary>Makes short calls to the engines of other nodes. Each call has its own connection.</summary>

@@ -45,7 +45,7 @@ internal sealed class NodeLinks(CredentialBox credentials, TimeProvider time)
         }
     }
 
-    /// <summary>Returns how to connect to the node at its present address.</summary>
+    /// <summary>Returns the function that connects to the node at its present address.</summary>
     internal RpcConnect To(ClusterState state, NodeId node, SslApplicationProtocol protocol)
     {
         var address = state.Nodes.TryGetValue(node, out var known) ? known.ClusterAddr ?? known.ManagerStatus?.Addr : null;
@@ -64,7 +64,7 @@ internal sealed class NodeLinks(CredentialBox credentials, TimeProvider time)
         return $"node {name}{(known.ClusterAddr is { } address ? $" at {address}" : "")}{(known.Status.State == NodeState.Down ? ", which is down," : "")}";
     }
 
-    /// <summary>Notices a node that is gone by its <see cref="Silence"/>.</summary>
+    /// <summary>Applies <see cref="Silence"/>, which detects a node that is gone.</summary>
     internal static RpcConnect Watched(RpcConnect connect) => async stop =>
     {
         var stream = await connect(stop);

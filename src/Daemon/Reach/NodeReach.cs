@@ -2,7 +2,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Reach;
 
-/// <summary>This member's way to the engines of other nodes.</summary>
+/// <summary>This member's client for the engines of other nodes.</summary>
 internal sealed class NodeReach(CredentialBox credentials, TimeProvider time, CancellationToken stopping)
 {
     internal NodeLinks Links { get; } = new(credentials, time);

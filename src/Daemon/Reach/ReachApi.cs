@@ -11,8 +11,8 @@ using Orchestrator.Worker.Containers;
 namespace Orchestrator.Daemon.Reach;
 
 /// <summary>
-/// Wraps the engine's routes for containers and execs, so that a manager also accepts those of tasks on other nodes. This host's own
-/// containers come first. Calls for a task on another node are passed on to that node.
+/// Proxies calls for containers and execs of tasks on other nodes: it wraps the engine's routes on a manager. This host's own containers
+/// come first. A call for a task on another node is forwarded to that node.
 /// </summary>
 internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, ContainerHost containers, TimeProvider time, ILogger log)
 {
@@ -152,7 +152,7 @@ internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, Containe
         }
     }
 
-    /// <summary>Creates an exec on the task's node. Notes its id, so that later calls for the exec find the node.</summary>
+    /// <summary>Creates an exec on the task's node. Caches its id, so that later calls for the exec find the node.</summary>
     private async Task MakeExecAsync(ApiRequest request, NodeReach way, ClusterState state, ServiceTask task, string container)
     {
         using var body = new MemoryStream();
@@ -178,8 +178,8 @@ internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, Containe
     }
 
     /// <summary>
-    /// Passes a call on to another node. What can fail comes before the client's connection is taken over, because the router cannot answer
-    /// after that.
+    /// Forwards a call to another node. Every step that can fail comes before the client's connection is taken over, because the router
+    /// cannot respond after that.
     /// </summary>
     private async Task PassAsync(ApiRequest request, NodeReach way, ClusterState state, PassedCall call)
     {
@@ -195,7 +195,7 @@ internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, Containe
         }
         catch (IOException)
         {
-            // The node has closed the connection. There will be no answer, which is handled below.
+            // The node has closed the connection. There will be no response, which is handled below.
         }
 
         var splice = new Splice(client, connection, call.Hijacks ? ClientEnd.EndsInput : ClientEnd.Leaves);
@@ -226,7 +226,7 @@ internal sealed class ReachApi(ISwarmNode node, Func<NodeReach?> reach, Containe
     private static ApiException Unreachable(NodeUnreachableException silent, string what) =>
         new(503, $"{silent.Message}: {what} runs there", inner: silent);
 
-    /// <param name="What">What is called there, for error messages.</param>
+    /// <param name="What">The target of the call, for error messages.</param>
     /// <param name="Hijacks">The connection becomes a stream in both directions.</param>
     private sealed record PassedCall(NodeId To, string What, bool Hijacks, string Path);
 }

@@ -12,19 +12,19 @@ using Orchestrator.Worker.Api;
 namespace Orchestrator.Daemon.Reach;
 
 /// <summary>
-/// Answers other nodes' calls to this host's Engine API, over the cluster port. Managers may use this host's containers, and members may
-/// download a manager's images. The calls go to the engine's own handlers, so they are never passed on to a third node.
+/// Serves other nodes' calls to this host's Engine API, over the cluster port. Managers may use this host's containers, and members may
+/// download a manager's images. The calls go to the engine's own handlers, so they are never forwarded to a third node.
 /// </summary>
 /// <param name="engine">The engine's API. Its routes are copied now, so that <see cref="ReachApi"/> can wrap them later.</param>
 internal sealed class ReachServer(ApiRouter engine, SharedImages images, TimeProvider time, ILogger log)
 {
-    /// <summary>How often an open call is checked: its caller may no longer be a manager.</summary>
+    /// <summary>The interval at which an open call is checked: its caller may no longer be a manager.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
     private readonly ApiRouter own = engine.Part(
         ReachRoutes.Containers.Concat(ReachRoutes.Execs).Concat(ReachRoutes.Node).Select(r => (r.Method, r.Template)));
 
-    /// <summary>Answers a manager's call to this host's containers.</summary>
+    /// <summary>Handles a manager's call to this host's containers.</summary>
     /// <param name="rpc">Checks the caller's certificate.</param>
     /// <param name="refuse">Returns why this node refuses a manager; null if it does not.</param>
     internal async Task HandleAsync(HttpContext http, RpcServer rpc, Func<PeerIdentity, string?> refuse)

@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Daemon.Reach;
 
-/// <summary>Writes the head of a request that is passed on to a node. The body follows unchanged.</summary>
+/// <summary>Writes the head of a request that is forwarded to a node. The body follows unchanged.</summary>
 internal static class RequestHead
 {
     /// <summary>
-    /// Headers of the client's connection, which are not passed on. The node closes its connection after the answer, which marks the
-    /// answer's end.
+    /// Headers of the client's connection, which are not forwarded. The node closes its connection after the response, which marks the
+    /// response's end.
     /// </summary>
     private static readonly string[] Own = ["Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authorization", "Host"];
 

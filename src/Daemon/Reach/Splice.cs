@@ -5,7 +5,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Reach;
 
-/// <summary>What it means when a client ends its side of the connection.</summary>
+/// <summary>The meaning of an EOF from the client.</summary>
 internal enum ClientEnd
 {
     /// <summary>The client has disconnected, so the call ends on the node, too.</summary>
@@ -23,7 +23,7 @@ internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node,
 {
     private const int PieceSize = 32 << 10;
 
-    /// <summary>Why the node's connection broke; null if it did not.</summary>
+    /// <summary>The reason why the node's connection broke; null if it did not.</summary>
     internal string? Broke { get; private set; }
 
     /// <summary>Returns when the node has finished, or when either side is gone. True if the node sent anything.</summary>
@@ -90,7 +90,7 @@ internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node,
         catch (Exception done) when (done is OperationCanceledException or IOException or InvalidOperationException
             or ObjectDisposedException)
         {
-            // The node has finished or accepts no more input. Its answer still comes in the other direction.
+            // The node has finished or accepts no more input. Its response still comes in the other direction.
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class StorageApi(ISwarmNode node, Func<NodeReach?> reach, TimePr
         }
     }
 
-    /// <summary>Whatever one node answers, the others' storage is shown.</summary>
+    /// <summary>One node's bad response does not hide the storage of the others.</summary>
     internal static NodeStorage Read(NodeStorage node, NodeAnswer answer)
     {
         try

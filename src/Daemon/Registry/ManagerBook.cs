@@ -4,7 +4,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Registry;
 
-/// <summary>The names in the cluster's registry for a member, as its managers know them.</summary>
+/// <summary>Client of the catalog of the cluster's registry: a member calls it on any of its managers.</summary>
 internal sealed class ManagerBook(MemberManager own, ManagerLinks managers) : IRegistryBook, IDisposable
 {
     // One push or pull asks often.

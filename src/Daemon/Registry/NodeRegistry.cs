@@ -15,10 +15,10 @@ namespace Orchestrator.Daemon.Registry;
 /// <summary>
 /// The cluster's registry on this node. It begins when a manager first sends its table, and lasts as long as the membership.
 /// </summary>
-/// <param name="book">The names, which the managers keep.</param>
+/// <param name="book">The catalog of repositories and tags, which the managers keep.</param>
 internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, IRegistryBook book)
 {
-    /// <summary>How often the port is tried again, and its certificate looked at.</summary>
+    /// <summary>The interval at which the port is retried and its certificate is checked.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(15);
 
     private readonly Pulse news = new();
@@ -32,7 +32,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
     /// <summary>The socket on which this host's engine uses the registry. Only root may use it.</summary>
     private string Socket => Path.Combine(parts.Options.ExecRoot, "registry.sock");
 
-    /// <summary>What this node keeps and whether clients can use it; null: the registry was never used.</summary>
+    /// <summary>The content on this node and the state of its port; null: the registry was never used.</summary>
     internal RegistryNodeStatus? Status
     {
         get
@@ -43,7 +43,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
         }
     }
 
-    /// <summary>Why the registry's port is not open; null: it is, or none is wanted.</summary>
+    /// <summary>The reason why the registry's port is not open; null: it is, or none is wanted.</summary>
     internal string? Problem => table?.Spec?.Port is > 0 and var wanted ? port?.ProblemOf(wanted) : null;
 
     /// <summary>The newest table from the managers; null: the registry was never used.</summary>
@@ -61,13 +61,13 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
         news.Beat();
     }
 
-    /// <summary>Why a node may not call this one's registry; null: it may.</summary>
+    /// <summary>The reason why a node may not call this one's registry; null: it may.</summary>
     internal string? Refuse(PeerIdentity peer) =>
         table is { } known && known.Nodes.Any(n => n.Id == peer.NodeId)
             ? null
             : $"node {peer.NodeId} does not take part in the cluster's registry";
 
-    /// <summary>Answers another node's registry.</summary>
+    /// <summary>Handles a call from another node's registry.</summary>
     internal Task ServeAsync(HttpContext http, NodeId caller)
     {
         if (server is { } running)

@@ -13,7 +13,7 @@ namespace Orchestrator.Daemon.Registry;
 /// <summary>Calls the registries of other nodes over their cluster ports. The host in an address is the node's id.</summary>
 internal sealed class PeerRegistries : IRegistryPeers, IDisposable
 {
-    /// <summary>Afterwards a connection is opened anew, with the certificate and the address of that time.</summary>
+    /// <summary>After this time a connection is reopened, with the certificate and the address that are current then.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
 
     private readonly Func<RegistryTable?> table;
@@ -35,7 +35,7 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
             ActivityHeadersPropagator = null,
         })
         {
-            Timeout = Timeout.InfiniteTimeSpan, // copies may take long; a node that is gone is noticed by its silence
+            Timeout = Timeout.InfiniteTimeSpan, // copies may take long; a node that is gone is detected by TCP keepalive
         };
     }
 

@@ -27,7 +27,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
     /// <summary>The port that is open; 0: none.</summary>
     internal int Open => host is null ? 0 : port;
 
-    /// <summary>Why a port could not be opened; null: it was not tried, or it is open.</summary>
+    /// <summary>The reason why a port could not be opened; null: it was not tried, or it is open.</summary>
     internal string? ProblemOf(int wanted) => obstacle is { } found && found.Port == wanted ? found.Reason : null;
 
     /// <summary>Opens, moves or closes the port, and renews its certificate in time.</summary>
@@ -93,7 +93,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
         log.RegistryClosed(port);
     }
 
-    /// <summary>Gets a new certificate after half of the present one's life, and when the CA or a name in it has changed.</summary>
+    /// <summary>Gets a new certificate after half of the present one's lifetime, and when the CA or a name in it has changed.</summary>
     private async Task RenewAsync(RegistryTable table, CancellationToken stop)
     {
         var own = credentials.Current;

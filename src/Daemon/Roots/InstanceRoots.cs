@@ -54,7 +54,7 @@ public sealed class InstanceRoots(string dataRoot, string execRoot)
     }
 
     /// <summary>Deletes what orch has created in a root, and the marker last. A mount is never entered.</summary>
-    /// <returns>What could not be deleted, each with its reason.</returns>
+    /// <returns>The paths that could not be deleted, each with its reason.</returns>
     internal static IReadOnlyList<string> Clear(string root, RootLayout layout)
     {
         var real = Mounts.RealPath(root);

@@ -89,7 +89,7 @@ internal sealed record RootLayout
         return DockerPaths.Any(Has) || DockerNames.Any(Has) || HasDockerContainer(root) ? RootOwner.Docker : RootOwner.Other;
     }
 
-    /// <summary>Why orch must not use a root of this owner; null if it may.</summary>
+    /// <summary>The reason why orch must not use a root of this owner; null if it may.</summary>
     internal string? Refusal(string root, string otherRoot, RootOwner owner) => owner switch
     {
         RootOwner.Nobody or RootOwner.Orch => null,
@@ -112,7 +112,7 @@ internal sealed record RootLayout
 
     /// <summary>
     /// The names in a root, without those that exist before a first start: a new file system's <c>lost+found</c>, the file to which the
-    /// daemon's output is redirected, the way to the other root, and empty folders or disks for orch's own data.
+    /// daemon's output is redirected, the path to the other root, and empty folders or disks for orch's own data.
     /// </summary>
     private List<string> Content(string root, string otherRoot) => !Directory.Exists(root) ? [] :
     [

@@ -1,6 +1,6 @@
 namespace Orchestrator.Daemon.Settings;
 
-/// <summary>How a setting is written. As flags, the kinds from <see cref="List"/> on are repeated.</summary>
+/// <summary>The type of a setting's value. As flags, the kinds from <see cref="List"/> on are repeated.</summary>
 public enum SettingKind
 {
     Text,

@@ -10,7 +10,7 @@ namespace Orchestrator.Daemon.Settings;
 internal sealed record FileSetting(ImmutableArray<string> Values, string Where);
 
 /// <summary>The settings in a configuration file, by their keys.</summary>
-/// <param name="Unused">A sentence for each of Docker's keys that has no effect here.</param>
+/// <param name="Unused">A warning for each of Docker's keys that has no effect here.</param>
 internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSetting> Settings, ImmutableArray<string> Unused)
 {
     internal static readonly FileSettings None = new(ImmutableSortedDictionary.Create<string, FileSetting>(StringComparer.Ordinal), []);

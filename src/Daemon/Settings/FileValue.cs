@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Settings;
 
-/// <summary>The place of a value in the configuration file, both from 1.</summary>
+/// <summary>The line and column of a value in the configuration file, both from 1.</summary>
 internal readonly record struct FilePlace(int Line, int Column)
 {
     public override string ToString() => $"{Line}:{Column}";
@@ -14,7 +14,7 @@ internal readonly record struct FilePlace(int Line, int Column)
 /// <summary>A member of an object in the configuration file.</summary>
 internal sealed record FileMember(string Key, FilePlace Place, FileValue Value);
 
-/// <summary>A JSON value with its place, which the error messages name.</summary>
+/// <summary>A JSON value with its position, which the error messages name.</summary>
 /// <param name="Kind">The token with which it begins.</param>
 /// <param name="Text">A string's or number's text, <c>true</c> or <c>false</c>.</param>
 internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Text = "")

@@ -11,7 +11,7 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Daemon.Settings;
 
-/// <summary>Finds everything that is wrong with the daemon's options. Each problem names the flag.</summary>
+/// <summary>Validates the daemon's options and finds all problems. Each problem names the flag.</summary>
 internal sealed class OptionsCheck(DaemonOptions options)
 {
     /// <summary>The longest path a unix socket can have (unix(7), sun_path with its end).</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Settings;
 
-/// <summary>The settings in force, and what is wrong with them.</summary>
+/// <summary>The settings in force, and their problems.</summary>
 /// <param name="Values">The values by their keys, for a comparison with later ones.</param>
 /// <param name="Warnings">Keys without effect.</param>
 internal sealed record LoadedSettings(
@@ -15,16 +15,16 @@ internal sealed record LoadedSettings(
     /// <summary>The certificates for TCP; null if the API does not use it.</summary>
     internal TlsParts? Tls { get; init; }
 
-    /// <summary>Where to send the metrics; null: nowhere.</summary>
+    /// <summary>The settings of the export of metrics; null: no export.</summary>
     internal OtlpSettings? Otlp { get; init; }
 }
 
-/// <summary>What a reload of the settings means.</summary>
+/// <summary>The effect of a reload of the settings.</summary>
 /// <param name="Live">The keys whose new values take effect now.</param>
 /// <param name="AfterRestart">The keys whose new values need a restart of the daemon.</param>
 internal sealed record ReloadPlan(ImmutableArray<string> Live, ImmutableArray<string> AfterRestart);
 
-/// <summary>Puts the daemon's settings together.</summary>
+/// <summary>Merges the daemon's flags and its configuration file.</summary>
 internal static class SettingsPlan
 {
     internal static ImmutableSortedDictionary<string, ImmutableArray<string>> Nothing { get; } =
@@ -32,7 +32,7 @@ internal static class SettingsPlan
         StringComparer.Ordinal);
 
     /// <summary>
-    /// A flag replaces the file's value, also that of a list. All problems are found at once, each with the place of its value.
+    /// A flag replaces the file's value, also that of a list. All problems are found at once, each with the position of its value.
     /// </summary>
     internal static LoadedSettings Merge(
         ImmutableSortedDictionary<string, ImmutableArray<string>> flags, FileSettings file, IEnumerable<Problem> found)

@@ -30,7 +30,7 @@ public static class EntryPath
     }
 }
 
-/// <summary>What an entry of a layer says about the layers below (image-spec layer.md, Whiteouts).</summary>
+/// <summary>The kind of whiteout: the effect of a layer's entry on the layers below (image-spec layer.md, Whiteouts).</summary>
 public enum WhiteoutKind
 {
     /// <summary>An ordinary file.</summary>

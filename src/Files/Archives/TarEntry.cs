@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Files.Archives;
 
-/// <summary>What a tar entry is; the values are the format's type flags.</summary>
+/// <summary>The type of a tar entry; the values are the format's type flags.</summary>
 public enum TarKind : byte
 {
     Regular = (byte)'0',

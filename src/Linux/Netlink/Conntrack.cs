@@ -4,7 +4,7 @@ using static Orchestrator.Linux.Netlink.NetlinkReader;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>Tracked connections, <c>linux/netfilter/nfnetlink_conntrack.h</c>.</summary>
+/// <summary>Lists and deletes conntrack entries, <c>linux/netfilter/nfnetlink_conntrack.h</c>.</summary>
 public static class Conntrack
 {
     private const ushort Subsystem = 1 << 8;
@@ -25,7 +25,9 @@ public static class Conntrack
     private const int GenericHeader = 4;
     private const ushort NestedFlag = 0x8000;
 
-    /// <summary>The protocol, the original destination port, the address that answers, and whether it has answered.</summary>
+    /// <summary>
+    /// A conntrack entry: the protocol, the original destination port, the source of replies, and whether a reply was seen.
+    /// </summary>
     public readonly record struct Flow(byte Protocol, int AskedPort, IPAddress Answerer, bool Answered);
 
     /// <summary>
@@ -35,26 +37,26 @@ public static class Conntrack
     public static int Forget(NetlinkSocket socket, Predicate<Flow> pick) => Forget(socket, pick, static _ => { });
 
     /// <summary>
-    /// The same, but only for flows that were never answered. These are few, while the others may be many, so the kernel selects them if it
+    /// The same, but only for flows that never had a reply. These are few, while the others may be many, so the kernel selects them if it
     /// can.
     /// </summary>
     public static int ForgetUnanswered(NetlinkSocket socket, Predicate<Flow> pick) =>
         Forget(socket, flow => !flow.Answered && pick(flow), Unanswered);
 
     /// <summary>
-    /// Removes the protocol's flows that the address answers. Use it for many namespaces: to list one namespace's flows, the kernel
-    /// searches those of the whole machine under their locks. Here it selects the flows itself, which is a hundred times as fast.
+    /// Removes the protocol's flows whose reply source is the address. Use it for many namespaces: to list one namespace's flows, the
+    /// kernel searches those of the whole machine under their locks. Here it selects the flows itself, which is a hundred times as fast.
     /// </summary>
     public static void ForgetTo(NetlinkSocket socket, byte protocol, IPAddress answerer) =>
         ForgetTo(socket, protocol, answerer, static _ => true, static _ => { });
 
-    /// <summary>The same, but only for flows that the address never answered.</summary>
+    /// <summary>The same, but only for flows that never had a reply from the address.</summary>
     public static void ForgetUnansweredTo(NetlinkSocket socket, byte protocol, IPAddress answerer)
         => ForgetTo(socket, protocol, answerer, static flow => !flow.Answered, Unanswered);
 
     /// <summary>
     /// Returns those of the addresses to which flows of the calling thread's namespace may lead. The kernel searches its whole table for
-    /// each address that is forgotten, but only once for all addresses here, and most containers have no flows to them.
+    /// each address that is flushed, but only once for all addresses here, and most containers have no flows to them.
     /// </summary>
     public static IEnumerable<IPAddress> Known(NetlinkSocket socket, IReadOnlyCollection<IPAddress> addresses)
     {
@@ -99,7 +101,7 @@ public static class Conntrack
         request.AttributeBig32(StatusMask, SeenReply);
     }
 
-    /// <summary>How many flows the namespace has.</summary>
+    /// <summary>The number of flows in the namespace.</summary>
     private static uint Count(NetlinkSocket socket)
     {
         var ask = new NetlinkBatch();

@@ -4,7 +4,10 @@ using System.Text;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>One direction of an encrypted connection between two hosts (RFC 4303). Compared by value, the key included.</summary>
+/// <summary>
+/// An IPsec security association: one direction of an encrypted connection between two hosts (RFC 4303). Compared by value, the key
+/// included.
+/// </summary>
 /// <param name="Index">The number in each packet by which the receiver finds the key (SPI). Numbers up to 255 are reserved.</param>
 /// <param name="Key">A key of 32 bytes for AES-GCM and 4 bytes of salt (RFC 4106), in hexadecimal digits.</param>
 public sealed record SecurityAssociation(IPAddress Source, IPAddress Destination, uint Index, string Key)
@@ -13,7 +16,7 @@ public sealed record SecurityAssociation(IPAddress Source, IPAddress Destination
     public override string ToString() => $"{Source} to {Destination}";
 }
 
-/// <summary>A policy that requires encryption for datagrams to a UDP port. Without an association the kernel drops them.</summary>
+/// <summary>An IPsec policy that requires encryption for datagrams to a UDP port. Without an association the kernel drops them.</summary>
 /// <param name="Local">The source of outgoing datagrams; null: any.</param>
 /// <param name="Peer">Their destination; null: any.</param>
 public sealed record SecurityPolicy(int Port, bool IsOutbound, IPAddress? Local = null, IPAddress? Peer = null);
@@ -32,7 +35,7 @@ public static class IpsecMessages
     private const ushort GetAssociation = 0x12;
     private const ushort DeletePolicy = 0x14;
     private const ushort GetPolicy = 0x15;
-    private const ushort NewPolicy = 0x13; // in answers only
+    private const ushort NewPolicy = 0x13; // in replies only
     private const ushort UpdatePolicy = 0x19; // creates it, too
 
     private const ushort Templates = 5;

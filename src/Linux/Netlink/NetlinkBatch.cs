@@ -36,7 +36,7 @@ public sealed class NetlinkBatch
 
     public bool IsEmpty => length == 0;
 
-    /// <summary>What the request with this sequence number does; the numbers count from 1.</summary>
+    /// <summary>The description of the request with this sequence number; the numbers count from 1.</summary>
     public string Operation(uint sequence)
         => sequence >= 1 && sequence <= operations.Count ? operations[(int)sequence - 1] : "netlink request";
 

@@ -66,8 +66,8 @@ public sealed partial class NetlinkSocket : IDisposable
         setsockopt(handle, SolNetlink, NetlinkExtAck, one, sizeof(int));
         setsockopt(handle, SolNetlink, NetlinkCapAck, one, sizeof(int));
         setsockopt(handle, SolNetlink, NetlinkGetStrictCheck, one, sizeof(int));
-        // A rule set is one datagram, so this makes room for thousands of backends. Without CAP_NET_ADMIN in the initial user namespace the
-        // default sizes stay.
+        // A rule set is one datagram, so the buffers are enlarged to hold thousands of backends. Without CAP_NET_ADMIN in the initial user
+        // namespace the default sizes stay.
         setsockopt(handle, SolSocket, SoSndBufForce, 8 << 20, sizeof(int));
         setsockopt(handle, SolSocket, SoRcvBufForce, 4 << 20, sizeof(int));
         return new NetlinkSocket(handle);

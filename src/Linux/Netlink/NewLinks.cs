@@ -8,6 +8,6 @@ namespace Orchestrator.Linux.Netlink;
 public sealed record VethPair(string Name, int Bridge, string PeerName, PhysicalAddress PeerMac, int Mtu);
 
 /// <summary>A VXLAN endpoint that learns no addresses.</summary>
-/// <param name="Vni">The network's number in the tunnel.</param>
+/// <param name="Vni">The VXLAN network identifier.</param>
 /// <param name="Local">The source address of its packets.</param>
 public sealed record StaticVxlan(string Name, uint Vni, ushort Port, IPAddress Local, PhysicalAddress Mac, int Mtu);

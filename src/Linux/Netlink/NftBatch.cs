@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>The packets that a table sees, <c>linux/netfilter.h</c> NFPROTO_*.</summary>
+/// <summary>The address family of an nf_tables table, <c>linux/netfilter.h</c> NFPROTO_*.</summary>
 public enum NftFamily : byte
 {
     /// <summary>IPv4 and IPv6.</summary>
@@ -126,7 +126,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     /// <summary>A set of IPv4 address, protocol and port.</summary>
     public void AddAddressPortSet(string name) => AddSet(name, 0, (TypeIpv4 << 12) | (TypeProtocol << 6) | TypePort, 12);
 
-    /// <summary>A set of IPv4 addresses that rules fill. Each element leaves after the time.</summary>
+    /// <summary>A set of IPv4 addresses that rules fill. Each element expires after the timeout.</summary>
     public void AddAddressMemory(string name, TimeSpan time) => AddSet(name, SetTimeout | SetDynamic, TypeIpv4, 4, time);
 
     /// <summary>The same for addresses with a port.</summary>

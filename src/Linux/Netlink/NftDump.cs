@@ -98,7 +98,7 @@ public static class NftDump
         return generation;
     }
 
-    /// <summary>The addresses in a set whose elements leave after a time, each with the time that it has left.</summary>
+    /// <summary>The addresses in a set whose elements expire, each with its remaining time.</summary>
     public static IReadOnlyList<(IPAddress Address, TimeSpan Left)> Remembered(
         NetlinkSocket socket, NftFamily family, string table, string set)
     {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>What rules need to follow who answers a TCP connection.</summary>
+/// <summary>Expressions that track whether a backend replies to TCP connections.</summary>
 public readonly partial struct NftExpressions
 {
     public const byte Syn = 2;
@@ -52,7 +52,7 @@ public readonly partial struct NftExpressions
         Compare(Equal, [0, 0, 0, 0]);
     }
 
-    /// <summary>The protocol and the port that the connection's client asked for are in the set.</summary>
+    /// <summary>The protocol and the connection's original destination port are in the set.</summary>
     public void AskedPortIn(string set)
     {
         Meta(16, Register);
@@ -60,7 +60,7 @@ public readonly partial struct NftExpressions
         Lookup(set);
     }
 
-    /// <summary>The address that the connection's client asked for is in the set.</summary>
+    /// <summary>The connection's original destination address is in the set.</summary>
     public void AskedAddressIn(string set)
     {
         Original(20, Register);

@@ -1,6 +1,6 @@
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>Where a nat or filter chain hooks into IPv4, <c>linux/netfilter_ipv4.h</c>.</summary>
+/// <summary>The netfilter hook of an IPv4 nat or filter chain, <c>linux/netfilter_ipv4.h</c>.</summary>
 public enum NftHook : uint
 {
     PreRouting = 0,
@@ -10,7 +10,7 @@ public enum NftHook : uint
     PostRouting = 4,
 }
 
-/// <summary>What a verdict does, <c>linux/netfilter.h</c> and <c>nf_tables.h</c>.</summary>
+/// <summary>The verdict of an nf_tables rule, <c>linux/netfilter.h</c> and <c>nf_tables.h</c>.</summary>
 public enum NftVerdict
 {
     Drop = 0,

@@ -4,8 +4,9 @@ namespace Orchestrator.Linux.Netlink;
 
 /// <summary>An open TCP connection, seen from this end.</summary>
 /// <param name="Port">The local port.</param>
-/// <param name="IsAwaited">Whether the other side may still wait for data: it has not received the answer to what it sent last, or has not
-/// been sent anything yet.</param>
+/// <param name="IsAwaited">
+/// Whether the other side may still wait for data: it has not received the response to its last data, or has not been sent anything yet.
+/// </param>
 public sealed record TcpConnection(int Port, bool IsAwaited);
 
 /// <summary>Lists open connections, sock_diag(7), and evaluates their <c>struct tcp_info</c> of <c>linux/tcp.h</c>.</summary>

@@ -8,13 +8,13 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Adds the digest that an image's name leads to now; null: it is not known.</summary>
 public delegate Task<string?> PinImage(string image, RegistryAuth credentials, CancellationToken stop);
 
-/// <summary>What the cluster's half of the API asks of the host that it runs on.</summary>
+/// <summary>The host's services that the cluster half of the API needs.</summary>
 public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin);
 
 /// <summary>The cluster half of the Engine API.</summary>
 public static class ClusterApi
 {
-    /// <summary>Maps all of its routes. Those that need a manager answer 503 while none runs on this node.</summary>
+    /// <summary>Maps all of its routes. Those that need a manager return 503 while none runs on this node.</summary>
     public static void Map(ApiRouter router, ISwarmNode node, ClusterApiHost at, TimeProvider time, ILoggerFactory logs)
     {
         var (host, pin) = at;

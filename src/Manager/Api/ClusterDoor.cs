@@ -48,7 +48,7 @@ public sealed class ClusterDoor(ISwarmNode node, TimeProvider time)
         }
         catch (ClusterUnavailableException lost) when (manager.JournalProblem() is { } cause)
         {
-            // Its own sentence would blame the other managers, and suggest a new cluster.
+            // The exception's own message would blame the other managers, and suggest a new cluster.
             throw new ApiException(503, $"{cause}.{Forwarding.Unsure}", inner: lost);
         }
     }
@@ -61,13 +61,13 @@ public sealed class ClusterDoor(ISwarmNode node, TimeProvider time)
             RefusalKind.Invalid => 400,
             RefusalKind.NotFound => 404,
             RefusalKind.Conflict => 409,
-            RefusalKind.OutOfSequence => 500, // as Docker answers it
+            RefusalKind.OutOfSequence => 500, // as Docker responds
             _ => throw new System.Diagnostics.UnreachableException(),
         },
         refusal.Message,
         refusal.Problems);
 
-    /// <summary>Answers 503 when the cluster has no leader: the request itself was right.</summary>
+    /// <summary>Returns 503 when the cluster has no leader: the request itself was right.</summary>
     internal static ApiException? Translate(Exception failure) =>
         failure is ClusterUnavailableException unavailable ? new ApiException(503, unavailable.Message, inner: unavailable) : null;
 }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>Finds the cluster's objects by whole id, name or unambiguous prefix, else 404 or 400.</summary>
+/// <summary>Finds the cluster's objects by full id, name or unambiguous prefix, else 404 or 400.</summary>
 internal static class ClusterFind
 {
     internal static Node Node(ClusterState state, string reference) =>

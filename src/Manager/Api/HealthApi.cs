@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>
-/// <c>GET /orch/health</c>: whether this manager can serve requests, and how it sees the other managers. The status is 503 if it cannot.
-/// It contacts no other node, so it answers at once whatever has failed.
+/// <c>GET /orch/health</c>: whether this manager can serve requests, and how it sees the other managers. The status is 503 if it cannot. It
+/// contacts no other node, so it responds at once whatever has failed.
 /// </summary>
 public sealed class HealthApi
 {

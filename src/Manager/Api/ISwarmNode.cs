@@ -12,7 +12,7 @@ public interface ISwarmNode
     /// <summary>The manager that runs here; null on a worker and outside of a cluster.</summary>
     RunningManager? Manager { get; }
 
-    /// <summary>Why no manager runs here, and what to do about it: the text of the 503 answer.</summary>
+    /// <summary>The reason why no manager runs here, and what to do about it: the text of the 503 response.</summary>
     string Obstacle { get; }
 
     /// <summary>The state of this node's scheduled backups; null if it makes none.</summary>

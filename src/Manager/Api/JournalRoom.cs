@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Api;
 
 /// <summary>
 /// Refuses users' changes while the journal's disk is almost full. The user gets an error at once, nothing is done later, and the cluster's
-/// own log entries still have room. Removals may use more of the remaining space.
+/// own log entries still have space. Removals may use more of the remaining space.
 /// </summary>
 /// <param name="free">Returns the bytes that are free for any user.</param>
 /// <param name="rest">Returns the bytes that are free for root: file systems reserve some space.</param>
@@ -17,7 +17,7 @@ public sealed class JournalRoom(string directory, Func<long> free, Func<long> re
 
     internal const long KeptFromRemovals = 512 << 10;
 
-    /// <exception cref="ApiException">507: there is no room.</exception>
+    /// <exception cref="ApiException">507: there is not enough space.</exception>
     internal void Demand(Command command)
     {
         var left = free();

@@ -12,7 +12,7 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Follows the logs of all current tasks at once, and of tasks that are created later, until the client disconnects.</summary>
 internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<ServiceTask, bool> wanted, LogQuery query, LoopServices services)
 {
-    /// <summary>How long to wait before a node that did not answer is asked again.</summary>
+    /// <summary>The delay before a node that did not respond is asked again.</summary>
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(2);
 
     private readonly TimeProvider time = services.Time;

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>
-/// Remembers how far a log was read, so that reading resumes without repeating or skipping a record, even if several have the same time.
+/// The read position in a log: reading resumes there without repeating or skipping a record, even if several have the same time.
 /// </summary>
 internal sealed class LogPlace(LogQuery query)
 {

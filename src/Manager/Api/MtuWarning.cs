@@ -4,7 +4,8 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>
-/// Each host gives a network the requested MTU, or the largest that fits into its tunnels to other hosts if that is smaller.
+/// Warns of an MTU that is too large. Each host gives a network the requested MTU, or the largest that fits into its tunnels to other hosts
+/// if that is smaller.
 /// </summary>
 internal static class MtuWarning
 {

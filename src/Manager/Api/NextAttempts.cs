@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>When tasks that ended are tried again, as <c>service ps</c> shows it.</summary>
+/// <summary>Computes the restart times of tasks that ended, as <c>service ps</c> shows them.</summary>
 internal sealed class NextAttempts(ClusterState state)
 {
-    /// <summary>The tasks of each place, for services with a task that ended by itself. No other place is looked up.</summary>
+    /// <summary>The tasks of each slot, for services with a task that ended by itself. No other slot is looked up.</summary>
     private ILookup<(ServiceId Service, int Slot, NodeId Node), ServiceTask> Slots
     {
         get
@@ -43,7 +43,7 @@ internal sealed class NextAttempts(ClusterState state)
     private static ServiceTask At(ServiceTask task, DateTimeOffset next) =>
         task with { Status = task.Status with { NextAttempt = task.Status.NextAttempt ?? next } };
 
-    /// <summary>Tasks of a global service have no slot; they are told apart by their node.</summary>
+    /// <summary>Tasks of a global service have no slot number; their node distinguishes them.</summary>
     private static (ServiceId, int, NodeId) PlaceOf(ServiceTask task) =>
         (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : default);
 }

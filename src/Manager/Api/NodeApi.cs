@@ -42,7 +42,8 @@ internal sealed class NodeApi(ClusterDoor door)
                 Leader = view.Leader == node.Id,
                 Reachability = view.Of(node.Id) switch
                 {
-                    // A sight is "unreachable" as soon as any manager misses this one. While there is a leader, its word counts.
+                    // Gossip reports "unreachable" as soon as any manager misses this one. While there is a leader, the leader's view
+                    // counts.
                     { Reachable: true } when view.Leader is null && view.SightOf(node.Id) is { State: SightState.Unreachable } =>
                         Reachability.Unreachable,
                     { Reachable: true } => Reachability.Reachable,

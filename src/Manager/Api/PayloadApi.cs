@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary><c>/secrets</c> and <c>/configs</c>. Clients can send a secret's data, but no answer contains it.</summary>
+/// <summary><c>/secrets</c> and <c>/configs</c>. Clients can send a secret's data, but no response contains it.</summary>
 internal sealed class PayloadApi(ClusterDoor door)
 {
     internal void Map(ClusterRoutes router)
@@ -75,12 +75,12 @@ internal sealed class PayloadApi(ClusterDoor door)
         T Find(ApiRequest request) => ObjectLookup.Find(calls.Of(door.State), request.Argument("id"), noun, p => p.Id, p => p.Content.Name);
     }
 
-    /// <summary>What tells secrets from configs.</summary>
+    /// <summary>The operations that differ between secrets and configs.</summary>
     private sealed class PayloadCalls<T, TSpec>
     {
         internal required Func<ClusterState, IEnumerable<T>> Of { get; init; }
 
-        /// <summary>What clients see of one.</summary>
+        /// <summary>The object as clients see it.</summary>
         internal Func<T, T> Shown { get; init; } = payload => payload;
 
         internal required Func<string, TSpec, Command> Create { get; init; }

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>What a swarm update asks for.</summary>
+/// <summary>The changes that a swarm update requests.</summary>
 internal sealed record SecurityWish(SwarmSpec Spec)
 {
     /// <summary>Replace the token for workers.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary><c>/services</c>: what the cluster runs.</summary>
+/// <summary><c>/services</c>: creates, lists, updates and removes the cluster's services.</summary>
 internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
 {
     internal static readonly string[] KnownFilters = ["id", "label", "mode", "name", "runtime"];

@@ -90,7 +90,7 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
         await request.ReplyAsync((outcome.Stack ?? new StackReply()) with { Warnings = warnings });
     }
 
-    /// <summary>Answers what the same body as a deploy would change, or refuses it in the same words. Nothing is changed.</summary>
+    /// <summary>Returns what a deploy of the same body would change, or refuses it with the same message. Nothing is changed.</summary>
     private async Task PreviewAsync(ApiRequest request)
     {
         var warnings = new List<string>();

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>Which names may refer to a task's container.</summary>
+/// <summary>The kinds of names that may refer to a task's container.</summary>
 public enum TaskNaming
 {
     /// <summary>The container's id, the task's id and the task's name.</summary>
@@ -54,8 +54,8 @@ public static class TaskContainers
     }
 
     /// <summary>
-    /// Whether it has the form <c>NAME.SLOT</c> or <c>NAME.SLOT.ID</c>, which only tasks' names have. For those a node that has no manager
-    /// to ask answers with the reason.
+    /// Whether it has the form <c>NAME.SLOT</c> or <c>NAME.SLOT.ID</c>, which only tasks' names have. For such a name, a node that cannot
+    /// ask a manager responds with the reason.
     /// </summary>
     public static bool LooksLikeTask(string reference)
     {

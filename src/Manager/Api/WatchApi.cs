@@ -6,15 +6,15 @@ namespace Orchestrator.Manager.Api;
 
 /// <summary>
 /// <c>GET /orch/watch?services=FILTERS&amp;tasks=FILTERS&amp;nodes=FILTERS</c>: the objects that match, and then every change to them, in
-/// one answer of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
+/// one response of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
 /// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks.
 /// </summary>
 internal sealed class WatchApi(ClusterDoor door, TimeProvider time)
 {
-    /// <summary>Between two lines of an answer. Changes that come faster are sent together.</summary>
+    /// <summary>The minimum time between two lines of a response. Changes that come faster are sent together.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A manager that was demoted has no more changes. So the answer looks this often whether it still is one.</summary>
+    /// <summary>The interval at which a watch checks that this node is still a manager: a demoted one gets no more changes.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(2);
 
     internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", WatchAsync);

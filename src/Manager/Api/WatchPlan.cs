@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>What a client of <c>GET /orch/watch</c> asked for; null: objects of this kind are not watched.</summary>
+/// <summary>The filters of a <c>GET /orch/watch</c> request; null: objects of this kind are not watched.</summary>
 /// <param name="Brief">Tasks come without their specs and networks, which are most of their text.</param>
 internal sealed record WatchFilters(ApiFilters? Services, ApiFilters? Tasks, ApiFilters? Nodes, bool Brief = false);
 
@@ -25,7 +25,7 @@ internal readonly record struct WatchedObject(Func<object> Show, object Stored, 
 /// <summary>The objects of one state that match a client's filters, by id.</summary>
 internal sealed record WatchedState(ulong Index, IReadOnlyDictionary<string, WatchedObject> Objects);
 
-/// <summary>Finds what a watching client has to hear after the state has changed.</summary>
+/// <summary>Computes the changes to send to a watching client after the state has changed.</summary>
 internal static class WatchPlan
 {
     private static readonly TaskSpec Nothing = new();

@@ -10,7 +10,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Manager.Certificates;
 
 /// <summary>
-/// The cluster's CA as one manager offers it. Every manager has the CA's key and answers alike; what it changes goes through the log.
+/// The cluster's CA as one manager serves it. Every manager has the CA's key and responds alike; what it changes goes through the log.
 /// </summary>
 internal sealed class CertificateService(ICluster cluster, TimeProvider time, ILogger log) : ICertificates
 {
@@ -69,7 +69,7 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
             : role;
     }
 
-    /// <summary>Derives the node's id from its first key, so that a node that asks again after a lost answer gets the same id.</summary>
+    /// <summary>Derives the node's id from its first key, so that a node that asks again after a lost response gets the same id.</summary>
     private static NodeId Named(byte[] signingRequest)
     {
         try

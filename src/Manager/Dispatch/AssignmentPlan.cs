@@ -5,7 +5,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
 
-/// <summary>What a session's node has been sent so far.</summary>
+/// <summary>The state that was sent to a session's node so far.</summary>
 internal sealed record SentState(
     ulong Sequence, bool Complete, ImmutableDictionary<TaskId, ServiceTask> Tasks, ImmutableArray<Network> Networks,
     EndpointTable? Endpoints, OverlayTable? Overlay,

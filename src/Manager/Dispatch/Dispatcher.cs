@@ -7,7 +7,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Dispatch;
 
-/// <summary>What a dispatcher needs to answer agents.</summary>
+/// <summary>The dependencies of a dispatcher.</summary>
 /// <param name="Leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
 /// <param name="Ids">Makes the ids of sessions.</param>
 /// <param name="Jitter">In [0, 1): spreads the nodes' heartbeats over half a period.</param>

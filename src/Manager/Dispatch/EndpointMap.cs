@@ -6,8 +6,8 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
-/// The tables of all endpoints and their places. They are the same for all nodes, and each node gets its part. They are built once for each
-/// state: otherwise every task would be examined for every node.
+/// The tables of all endpoints and their placements. They are the same for all nodes, and each node gets its part. They are built once for
+/// each state: otherwise every task would be examined for every node.
 /// </summary>
 internal sealed record EndpointMap(ClusterState State, EndpointTable Endpoints, Placements Placements, RegistryTable? Registry)
 {

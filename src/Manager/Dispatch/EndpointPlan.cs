@@ -6,7 +6,8 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
-/// Finds the tasks that answer for each port and name: those that run and are meant to run, on any node that is not down.
+/// Builds the endpoint table, which has the tasks that serve each port and name: those that run and are meant to run, on any node that is
+/// not down.
 /// </summary>
 internal static class EndpointPlan
 {
@@ -84,7 +85,7 @@ internal static class EndpointPlan
     private static void Name(
         Service service, List<ServiceTask> tasks, SortedDictionary<(NetworkId, string), SortedSet<string>> names)
     {
-        // A service's names exist even while no task answers: a look-up then finds a name without addresses, and not "no such name".
+        // A service's names exist even while no task serves: a look-up then finds a name without addresses, and not "no such name".
         foreach (var config in service.Spec.TaskTemplate.Networks)
             Name(service, new(config.Target), config.Aliases, [], names);
 

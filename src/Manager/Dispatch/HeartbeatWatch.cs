@@ -8,11 +8,11 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>Marks silent nodes as down.</summary>
 internal sealed class HeartbeatWatch(Cluster cluster, SessionTable sessions, TimeProvider time, ILogger log)
 {
-    /// <summary>Why a node is down, in Swarm's words.</summary>
+    /// <summary>The status message of a node that is down, in Swarm's words.</summary>
     private const string Silent = "heartbeat failure for node in \"ready\" state";
 
     /// <summary>
-    /// If the watch wakes this much too late, the nodes are not the cause: the machine did not run, or had no time for this process.
+    /// If the monitor wakes this much too late, the nodes are not the cause: the machine did not run, or had no time for this process.
     /// </summary>
     private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(500);
 

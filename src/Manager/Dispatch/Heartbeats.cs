@@ -2,14 +2,14 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch;
 
-/// <summary>Until when each node counts as alive. Protected by the session table's lock. It has no clock: callers pass the time.</summary>
+/// <summary>The heartbeat deadlines of all nodes. Protected by the session table's lock. It has no clock: callers pass the time.</summary>
 /// <remarks>Times are from a monotonic clock, so that no node is lost when the wall clock is corrected.</remarks>
 internal sealed class Heartbeats
 {
     /// <summary>A node is down after this many periods without a heartbeat.</summary>
     internal const int Missed = 3;
 
-    /// <summary>The most heartbeats that a leader should get in a second, from all nodes together.</summary>
+    /// <summary>The maximum number of heartbeats that a leader should get in a second, from all nodes together.</summary>
     internal const int MostPerSecond = 500;
 
     /// <summary>
@@ -30,8 +30,8 @@ internal sealed class Heartbeats
     }
 
     /// <summary>
-    /// How long a new leader waits for nodes that it has not heard from. A live node has opened its session by then, so that a change of
-    /// leader moves no task.
+    /// The grace period in which a new leader waits for nodes that it has not heard from. A live node has opened its session by then, so
+    /// that a change of leader moves no task.
     /// </summary>
     internal static TimeSpan Grace(TimeSpan period) => (period * 2) + Search;
 

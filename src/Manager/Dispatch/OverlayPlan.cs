@@ -11,7 +11,7 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>A task's address, and whether a published port may lead to it.</summary>
 internal readonly record struct PlacedEndpoint(RemoteEndpoint Endpoint, bool IsPublished);
 
-/// <summary>The places of all tasks.</summary>
+/// <summary>The placements of all tasks.</summary>
 /// <param name="Port">The UDP port of all tunnels.</param>
 /// <param name="DataAddresses">The nodes' addresses for tunnels. A node that no tunnel can reach is missing.</param>
 /// <param name="Keys">These nodes' public keys for encrypted tunnels. A node that cannot encrypt is missing.</param>
@@ -23,7 +23,7 @@ internal sealed record Placements(
     internal ImmutableSortedSet<NodeId> Responders { get; init; } = [];
 }
 
-/// <summary>Which tasks on other nodes a node must reach, and where they are.</summary>
+/// <summary>Builds a node's overlay table: the tasks on other nodes that it must reach, and their nodes.</summary>
 /// <remarks>
 /// A task is listed from its placement until its container is gone, whatever its state. So its first packet can be answered, and a service
 /// that starts or is replaced changes the table twice a task, not at every step. The tasks of a silent node stay listed: it may have lost

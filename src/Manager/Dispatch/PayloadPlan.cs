@@ -14,7 +14,7 @@ internal sealed record PayloadPlan(
     IReadOnlyList<AssignedPayload> Secrets, IReadOnlyList<AssignedPayload> Configs, IReadOnlyList<AssignedLogin> Logins,
     IReadOnlyList<string> Removed, bool More)
 {
-    /// <summary>A quarter of the longest message: base64 adds a third, and the tasks need room, too.</summary>
+    /// <summary>A quarter of the longest message: base64 adds a third, and the tasks need space, too.</summary>
     internal const int MostBytes = 16 << 20;
 
     internal bool IsEmpty => Secrets.Count + Configs.Count + Logins.Count + Removed.Count == 0;

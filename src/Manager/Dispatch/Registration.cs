@@ -7,14 +7,14 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
-/// Writes what nodes offer to the log: when their sessions begin, and when it changes, for example when a host gets or loses a route.
-/// Their conditions are written with it.
+/// Writes node descriptions to the log: when a session begins, and when a description changes, for example when a host gets or loses a
+/// route. The node's conditions are written with it.
 /// </summary>
 internal sealed class Registration(Cluster cluster, SessionTable sessions, TimeProvider time)
 {
     private readonly Mailbox<bool> offers = new(1, WhenFull.DropNewest);
 
-    /// <summary>A node offers something else than before.</summary>
+    /// <summary>A node's description has changed.</summary>
     internal void Changed() => offers.TrySend(true);
 
     /// <summary>Stores the changes. Runs apart from the heartbeats, which must not wait for the log.</summary>

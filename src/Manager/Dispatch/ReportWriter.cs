@@ -8,7 +8,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>Writes nodes' reports on their tasks to the log.</summary>
-/// <param name="notLeading">Makes the answer to reports that arrive when the term of leadership has ended.</param>
+/// <param name="notLeading">Makes the error for reports that arrive when the term of leadership has ended.</param>
 internal sealed class ReportWriter(Cluster cluster, Func<RpcException> notLeading, TimeProvider time, ILogger log)
 {
     private readonly Mailbox<PendingReport> reports = new(1024, WhenFull.Wait);

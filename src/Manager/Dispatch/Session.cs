@@ -21,13 +21,13 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
 
     internal CancellationToken Ended { get; } = end.Token;
 
-    /// <summary>The request of the session, with what the node offers now.</summary>
+    /// <summary>The request of the session, with the node's current description.</summary>
     internal SessionRequest Request => request;
 
-    /// <summary>What the node offers has changed and is not stored yet. Protected by the session table's lock.</summary>
+    /// <summary>The node's description has changed and is not stored yet. Protected by the session table's lock.</summary>
     internal bool HasOffer { get; set; }
 
-    /// <summary>Which endpoint table the node has applied. Protected by the session table's lock.</summary>
+    /// <summary>The endpoint table that the node has applied. Protected by the session table's lock.</summary>
     internal EndpointProgress Progress { get; } = new();
 
     /// <summary>Protected by the session table's lock.</summary>

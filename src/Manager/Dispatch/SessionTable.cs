@@ -8,7 +8,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
-/// The nodes' open sessions during one term of leadership, until when each node counts as alive, and which endpoint table it has applied.
+/// The nodes' open sessions during one term of leadership, with each node's heartbeat deadline and the endpoint table that it has applied.
 /// One lock protects all of it, also the <see cref="Session"/> members that say so.
 /// </summary>
 /// <param name="leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
@@ -50,7 +50,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     /// <summary>The heartbeats that this manager has received.</summary>
     internal Counter Beats { get; } = new();
 
-    /// <summary>When the next node counts as silent, if nothing is heard from it. Null: no node is expected.</summary>
+    /// <summary>The earliest heartbeat deadline of any node. Null: no node is expected.</summary>
     internal TimeSpan? NextDeadline
     {
         get
@@ -122,7 +122,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
-    /// <summary>Records that the node is alive, which endpoint table it uses, and what it offers if that has changed.</summary>
+    /// <summary>Records that the node is alive, which endpoint table it uses, and its description if that has changed.</summary>
     /// <returns>Whether the node has something to store.</returns>
     internal bool Heard(HeartbeatRequest heartbeat, TimeSpan period)
     {
@@ -176,7 +176,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
-    /// <summary>Returns the sessions whose node offers something else since the last call.</summary>
+    /// <summary>Returns the sessions whose node's description has changed since the last call.</summary>
     internal IReadOnlyList<Session> TakeOffers()
     {
         lock (guard)

@@ -27,9 +27,9 @@ internal readonly record struct Withdrawal(TimeSpan Since, ulong Index)
 }
 
 /// <summary>
-/// Tasks that are to stop, but whose node does not know it yet, because ports and names on other nodes still lead to them. They wait until
-/// every other node has confirmed an endpoint table without them. On its own node a task loses its new connections by the message that
-/// stops it. (moby#30321 shows what happens otherwise.)
+/// Defers the stop of tasks until they are deregistered. Their node does not learn of the stop while ports and names on other nodes still
+/// lead to them. They wait until every other node has confirmed an endpoint table without them. On its own node a task loses its new
+/// connections by the message that stops it. (moby#30321 shows what happens otherwise.)
 /// </summary>
 internal sealed record WithdrawalPlan(ImmutableDictionary<TaskId, Withdrawal> Waiting)
 {
@@ -43,14 +43,14 @@ internal sealed record WithdrawalPlan(ImmutableDictionary<TaskId, Withdrawal> Wa
 
     internal bool Holds(TaskId task) => Waiting.ContainsKey(task);
 
-    /// <summary>When the first of them can stop, whatever the other nodes confirm.</summary>
+    /// <summary>The time at which the first of them can stop, whatever the other nodes confirm.</summary>
     internal TimeSpan Until => Waiting.Values.Min(w => w.Since) + Longest;
 
     /// <summary>Whether one of them can stop.</summary>
     internal bool IsOver(IReadOnlyList<NodeProgress> others, TimeSpan now) => Waiting.Values.Any(w => !w.Waits(others, now));
 
     /// <summary>
-    /// The node's running tasks that are to stop, and that the node was last told to keep running. At the start of a session these are all
+    /// The node's running tasks that are to stop, and that were last sent to the node as running. At the start of a session these are all
     /// that are to stop: the leader before this one may have ended while a task waited.
     /// </summary>
     internal static IReadOnlyList<ServiceTask> Leaving(ClusterState state, NodeId node, SentState sent) =>

@@ -5,10 +5,10 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Manager.Leadership;
 
 /// <summary>
-/// Runs the control plane's turns while this manager leads: reads the state once, plans, proposes, and sleeps until the state changes or a
+/// Runs the reconcilers while this manager leads. Each turn reads the state once, plans, proposes, and sleeps until the state changes or a
 /// time has come.
 /// </summary>
-/// <param name="rooms">By default all of the control plane.</param>
+/// <param name="rooms">By default all reconcilers.</param>
 internal sealed class ControlLoop(Cluster cluster, TimeProvider time, IdSource ids, ILogger log, IReadOnlyList<Room>? rooms = null)
 {
     /// <summary>The pause after a proposal that was not accepted: leadership is about to change or to be confirmed.</summary>

@@ -16,14 +16,14 @@ using Orchestrator.Manager.State.Apply;
 namespace Orchestrator.Manager.Leadership;
 
 /// <summary>
-/// One turn of the control plane. Each room plans with the state as the rooms before it will have left it: Apply is a function, so that
-/// state is known in advance. So thirty replicas are created, get addresses and are placed in one log entry.
+/// One iteration of the control loop. Each reconciler plans with the state as the reconcilers before it will have left it: Apply is a
+/// function, so that state is known in advance. So thirty replicas are created, get addresses and are placed in one log entry.
 /// </summary>
 internal static class ControlTurn
 {
     /// <summary>
-    /// The order matters: a relief that has completed takes over before it is retired, ended tasks are retired before tasks are counted,
-    /// and counted before they are replaced. Tasks get addresses before nodes.
+    /// The order matters: a replacement that has completed takes over before it is retired, ended tasks are retired before tasks are
+    /// counted, and counted before they are replaced. Tasks get addresses before nodes.
     /// </summary>
     internal static readonly ImmutableArray<Room> Rooms =
     [
@@ -45,7 +45,9 @@ internal static class ControlTurn
         new("placement", Place, Allocated.Places),
     ];
 
-    /// <summary>Room is made only when every task has a node or the reason why it has none.</summary>
+    /// <summary>
+    /// Evicts old tasks only when the scheduler has nothing left to do: every task has a node, or the reason why it has none.
+    /// </summary>
     private static Decision Place(ClusterState state, DateTimeOffset now, IdSource ids)
     {
         var placed = SchedulePlan.Plan(state, now);
@@ -54,7 +56,7 @@ internal static class ControlTurn
             : RoomPlan.Plan(state, now, ids, services => UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
     }
 
-    /// <param name="fence">Handles exceptions of rooms and of their commands. Without it the caller gets them.</param>
+    /// <param name="fence">Handles exceptions of reconcilers and of their commands. Without it the caller gets them.</param>
     /// <param name="rooms">By default all of them.</param>
     internal static Decision Plan(
         ClusterState state, DateTimeOffset now, IdSource ids, Fence? fence = null, IReadOnlyList<Room>? rooms = null)

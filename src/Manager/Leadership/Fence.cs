@@ -6,13 +6,14 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Leadership;
 
 /// <summary>
-/// Keeps an exception in one room from stopping the rest of the control plane. A service for which a room throws is hidden from that room
-/// for a while, so that all others are served. A room that still throws has no turn for the same time.
+/// Quarantines faulty services and reconcilers, so that an exception in one reconciler does not stop the rest of the control plane. A
+/// service for which a reconciler throws is hidden from that reconciler for a while, so that all others are served. A reconciler that still
+/// throws is skipped for the same time.
 /// </summary>
 /// <param name="work">Logs the failures.</param>
 internal sealed class Fence(LoopWork work)
 {
-    /// <summary>How long a service stays hidden, unless it is changed before.</summary>
+    /// <summary>The time for which a service stays hidden, unless it is changed before.</summary>
     internal static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<(string Room, ServiceId Service), (ulong Version, DateTimeOffset Until)> hidden = [];
@@ -59,7 +60,7 @@ internal sealed class Fence(LoopWork work)
         }
     }
 
-    /// <summary>The services for which the room throws even when there are no others.</summary>
+    /// <summary>The services for which the reconciler throws even when there are no others.</summary>
     private static IEnumerable<(Service Service, Exception Failure)> Culprits(
         Room room, ClusterState state, ImmutableHashSet<ServiceId> aside, DateTimeOffset now, IdSource ids)
     {

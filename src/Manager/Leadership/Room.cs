@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
 
-/// <summary>What a room allocates. No two tasks or services may get the same.</summary>
+/// <summary>The resource that a reconciler allocates. No two tasks or services may get the same.</summary>
 internal enum Allocated
 {
     Nothing,
@@ -14,15 +14,17 @@ internal enum Allocated
     Places,
 }
 
-/// <summary>One room of the control plane: a part with one subject, such as updates or placement.</summary>
+/// <summary>One reconciler of the control plane: a planning step with one subject, such as updates or placement.</summary>
 /// <param name="Name">For the log: <c>updates</c>.</param>
 /// <param name="Plan">Decides on a state what to write next.</param>
-/// <param name="Allocates">What the room allocates. Tasks and services that already have some of it are never hidden from the room, or
-/// others would get the same.</param>
+/// <param name="Allocates">
+/// What the reconciler allocates. Tasks and services that already have some of it are never hidden from the reconciler, or others would get
+/// the same.
+/// </param>
 internal sealed record Room(
     string Name, Func<ClusterState, DateTimeOffset, IdSource, Decision> Plan, Allocated Allocates = Allocated.Nothing)
 {
-    /// <summary>The state without these services and their tasks, as far as they can be hidden from the room.</summary>
+    /// <summary>The state without these services and their tasks, as far as they can be hidden from the reconciler.</summary>
     internal ClusterState Without(ClusterState state, IReadOnlySet<ServiceId> services) => services.Count == 0 ? state : state with
     {
         Tasks = state.Tasks.RemoveRange(state.Tasks.Values.Where(t => services.Contains(t.ServiceId) && HasNothing(t)).Select(t => t.Id)),

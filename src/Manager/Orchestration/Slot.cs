@@ -28,7 +28,7 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
 
     internal bool IsFilled => HasLive || IsFinished;
 
-    /// <summary>For a job, only tasks of the present run count: <see cref="Jobs.JobPlan"/> removes those of earlier ones.</summary>
+    /// <summary>For a job, only tasks of the present run count: <see cref="JobPlan"/> removes those of earlier ones.</summary>
     internal static IReadOnlyList<Slot> Of(Service service, IEnumerable<ServiceTask> tasks)
     {
         var global = service.Spec.Mode.IsGlobal;
@@ -79,10 +79,10 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
     internal bool IsGivenUp(ServiceTask task) =>
         task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !WantsAnother(task, task.UpdatedAt);
 
-    /// <summary>The live task that was made to take over from this one.</summary>
+    /// <summary>The live task that was created to replace this one.</summary>
     internal ServiceTask? ReliefOf(ServiceTask task) => Live.FirstOrDefault(t => t.Relief?.TaskId == task.Id);
 
-    /// <summary>The live task from which this one is to take over.</summary>
+    /// <summary>The live task that this one is to replace.</summary>
     internal ServiceTask? RelievedBy(ServiceTask task) =>
         task.Relief is { } relief ? Live.FirstOrDefault(t => t.Id == relief.TaskId) : null;
 

@@ -2,7 +2,7 @@ using Orchestrator.Manager.State;
 
 namespace Orchestrator.Manager.Orchestration;
 
-/// <summary>The commands of a room that makes tasks and moves desired states.</summary>
+/// <summary>Builds the commands of a reconciler that creates tasks and changes desired states.</summary>
 internal static class SlotCommands
 {
     internal static IReadOnlyList<Command> Of(IReadOnlyList<NewTask> create, IReadOnlyList<DesiredChange> change, DateTimeOffset now)

@@ -20,7 +20,7 @@ internal sealed class AkkaPresence : IManagerPresence
     private readonly Akka.Cluster.Cluster circle;
     private readonly TaskCompletionSource<string> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SightBook book;
-    private readonly CancellationTokenSource stopping = new(); // never disposed: a wire may end late
+    private readonly CancellationTokenSource stopping = new(); // never disposed: a connection may end late
 
     /// <param name="release">The release that this manager runs.</param>
     /// <exception cref="Exception">Akka does not start here.</exception>

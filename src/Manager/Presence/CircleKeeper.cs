@@ -5,13 +5,13 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>
-/// Joins this manager to the circle (Akka's cluster of managers) that has Raft's leader, and removes from that circle the lives of managers
-/// that are over.
+/// Joins this manager to the gossip cluster (Akka.Cluster) that has Raft's leader, and downs old incarnations of managers.
 /// </summary>
 internal sealed class CircleKeeper(ManagerLife self, IManagerPresence presence, TimeProvider time)
 {
     /// <summary>
-    /// After this time with a leader that it does not see, or has not asked yet, a manager checks whether the leader is in another circle.
+    /// After this time with a leader that it does not see, or has not asked yet, a manager checks whether the leader is in another gossip
+    /// cluster.
     /// </summary>
     private static readonly TimeSpan Apart = TimeSpan.FromSeconds(10);
 
@@ -20,14 +20,14 @@ internal sealed class CircleKeeper(ManagerLife self, IManagerPresence presence, 
 
     private NodeId? led;
 
-    /// <summary>The leader that is in the same circle.</summary>
+    /// <summary>The leader that is in the same gossip cluster.</summary>
     private NodeId? confirmed;
     private long askedAt = time.GetTimestamp();
     private int asked;
 
     internal bool IsJoined => presence.Lives.Any(l => l.Life == self);
 
-    /// <returns>False if the leader is in another circle, which only a new life can join.</returns>
+    /// <returns>False if the leader is in another gossip cluster, which only a new incarnation can join.</returns>
     internal async Task<bool> TurnAsync(ImmutableArray<NodeId> managers, NodeId? leader, CancellationToken stop)
     {
         var step = PresencePlan.Next(self, managers, leader, confirmed, presence.Lives);

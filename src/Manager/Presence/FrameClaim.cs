@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Orchestrator.Manager.Presence;
 
-/// <summary>Reads who a frame of Akka.Remote claims to be from (see Akka's <c>WireFormats.proto</c>).</summary>
+/// <summary>Reads the claimed sender from a handshake frame of Akka.Remote (see Akka's <c>WireFormats.proto</c>).</summary>
 /// <remarks>Akka trusts the handshake, not the connection. Without this check one manager could pose as another.</remarks>
 internal static class FrameClaim
 {

@@ -4,44 +4,46 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Presence;
 
-/// <summary>Lets managers see each other while it runs: with Akka.Cluster between hosts, and in virtual time in the simulation.</summary>
+/// <summary>
+/// Gossip membership and failure detection between managers: with Akka.Cluster between hosts, and in virtual time in the simulation.
+/// </summary>
 /// <remarks>It only reports. Raft decides which managers are members, and only <see cref="Dismiss"/> removes one here.</remarks>
 internal interface IManagerPresence : IAsyncDisposable
 {
     /// <summary>All managers that are known here, including this one after it has joined.</summary>
     ImmutableArray<SeenLife> Lives { get; }
 
-    /// <summary>Completes with the reason when this life has ended by itself.</summary>
+    /// <summary>Completes with the reason when this incarnation has ended by itself.</summary>
     Task<string> Ended { get; }
 
-    /// <summary>Asks a manager to let this one join its circle, unless this one has joined one.</summary>
+    /// <summary>Asks a manager to let this one join its gossip cluster, unless this one has joined one.</summary>
     Task<CircleAnswer> JoinAsync(NodeId through, CancellationToken stop);
 
-    /// <summary>Starts a circle of managers that others can join.</summary>
+    /// <summary>Starts a gossip cluster that others can join.</summary>
     void Found();
 
-    /// <summary>Tells all managers that a life is over.</summary>
+    /// <summary>Marks an incarnation as down for all managers.</summary>
     void Dismiss(ManagerLife life);
 
-    /// <summary>Tells the others that this one is leaving.</summary>
+    /// <summary>Notifies the others that this manager is leaving.</summary>
     void Leave();
 }
 
-/// <summary>What a manager that was asked for a place in its circle has said.</summary>
+/// <summary>The result of asking a manager to join its gossip cluster.</summary>
 internal enum CircleAnswer
 {
-    /// <summary>Nothing, or that it is in no circle itself.</summary>
+    /// <summary>The manager did not respond, or is in no gossip cluster itself.</summary>
     None,
 
-    /// <summary>It is in another circle than this manager, or this one is in none.</summary>
+    /// <summary>It is in another gossip cluster than this manager, or this one is in none.</summary>
     Other,
 
-    /// <summary>Both are in one circle, and each knows the other's life.</summary>
+    /// <summary>Both are in one gossip cluster, and each knows the other's incarnation.</summary>
     Same,
 }
 
 /// <summary>
-/// One life of a manager's presence, from its start to its end. Each has its own name, so that a manager that is back is recognized at
+/// One run of a manager's gossip member, from its start to its end. Each has its own name, so that a manager that is back is recognized at
 /// once, even while others are away.
 /// </summary>
 /// <param name="Node">The node that its certificate names.</param>
@@ -59,8 +61,9 @@ internal readonly record struct ManagerLife(NodeId Node, long Began)
     }
 }
 
+/// <summary>The status of an incarnation, as gossip reports it.</summary>
 /// <param name="Heard">False if some manager can no longer reach it.</param>
-/// <param name="Leaving">It has said that it is leaving.</param>
+/// <param name="Leaving">It has announced that it is leaving.</param>
 /// <param name="Since">When this was first seen.</param>
-/// <param name="Release">The release that it says it runs.</param>
+/// <param name="Release">The release that it reports.</param>
 internal sealed record SeenLife(ManagerLife Life, bool Heard, bool Leaving, DateTimeOffset Since, string Release);

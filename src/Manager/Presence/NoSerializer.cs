@@ -5,7 +5,8 @@ using Akka.Serialization;
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>
-/// Used for types without a serialiser of their own, which are never sent. Akka's default would create any class that a peer names.
+/// A serialiser that refuses everything. It is used for types without a serialiser of their own, which are never sent. Akka's default would
+/// create any class that a peer names.
 /// </summary>
 /// <remarks>Akka creates it by reflection.</remarks>
 internal sealed class NoSerializer(ExtendedActorSystem system, Config settings) : Serializer(system)

@@ -6,18 +6,18 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Presence;
 
-/// <summary>Both sides of the calls between managers' presences. A caller is identified by its certificate.</summary>
+/// <summary>The client and the server of the gossip calls between managers. A caller is identified by its certificate.</summary>
 /// <param name="reach">Returns how to reach a manager now; null if that is not known.</param>
 public sealed class PresenceCalls(Func<NodeId, RpcChannelOptions?> reach)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private volatile Answering? answering;
 
-    /// <summary>Sets the life that answers from now on. With null, calls are refused.</summary>
-    /// <param name="circle">The lives that it sees.</param>
+    /// <summary>Sets the incarnation that responds from now on. With null, calls are refused.</summary>
+    /// <param name="circle">The incarnations that it sees.</param>
     internal void Answer(WireSetup? life, Func<ImmutableArray<SeenLife>> circle) => answering = life is null ? null : new(life, circle);
 
-    /// <summary>Answers with the manager that there is at the moment.</summary>
+    /// <summary>Serves the calls with the manager that runs at the moment.</summary>
     public static void Map(RpcServer server, Func<PresenceCalls?> current) => server.MapDuplex(
         PresenceMethods.Frames, RpcAccess.Manager,
         (frames, call) => AnswerAsync(
@@ -25,8 +25,8 @@ public sealed class PresenceCalls(Func<NodeId, RpcChannelOptions?> reach)
                 ?? throw new RpcException(RpcStatus.Unavailable, "this manager does not take part in the managers' presence now"),
             frames, call));
 
-    /// <summary>Asks a manager for the name of its present life, and whether that has joined a circle.</summary>
-    /// <exception cref="RpcException">The manager does not answer, or has no life now.</exception>
+    /// <summary>Asks a manager for the name of its present incarnation, and whether that has joined a gossip cluster.</summary>
+    /// <exception cref="RpcException">The manager does not answer, or has no incarnation now.</exception>
     internal async Task<PresenceHello> AskAsync(ManagerLife self, NodeId node, CancellationToken stop)
     {
         await using var wire = Open(new(node, 0), new() { From = self.ToString() }, stop);
@@ -34,8 +34,8 @@ public sealed class PresenceCalls(Func<NodeId, RpcChannelOptions?> reach)
         return await HearAsync(wire, stop);
     }
 
-    /// <summary>Opens a connection for frames to a life.</summary>
-    /// <exception cref="RpcException">The life does not answer, or is over.</exception>
+    /// <summary>Opens a connection for frames to an incarnation.</summary>
+    /// <exception cref="RpcException">The incarnation does not answer, or is over.</exception>
     internal async Task<Wire> DialAsync(ManagerLife self, ManagerLife life, CancellationToken stop)
     {
         var wire = Open(life, new() { From = self.ToString(), To = life.ToString() }, stop);
@@ -97,8 +97,8 @@ public sealed class PresenceCalls(Func<NodeId, RpcChannelOptions?> reach)
     }
 
     /// <summary>
-    /// Returns the caller's life. Refuses a caller that claims to be another node than its certificate says, or that expects an earlier
-    /// life of this manager.
+    /// Returns the caller's incarnation. Refuses a caller that claims to be another node than its certificate says, or that expects an
+    /// earlier incarnation of this manager.
     /// </summary>
     internal static ManagerLife Check(PresenceHello hello, NodeId caller, ManagerLife self)
     {

@@ -7,17 +7,17 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>
-/// Keeps this manager's presence running while there is a second manager. If the presence ends, the manager goes on with Raft alone,
-/// reports that, and starts another life of it after a growing delay.
+/// Keeps this manager's gossip member running while there is a second manager. If the member ends, the manager goes on with Raft alone,
+/// reports that, and starts another incarnation after a growing delay.
 /// </summary>
 /// <param name="managers">The members and the leader of the Raft group.</param>
-/// <param name="begin">Starts a life. An exception counts as a failed start.</param>
+/// <param name="begin">Starts an incarnation. An exception counts as a failed start.</param>
 internal sealed class PresenceLoop(
     NodeId self, Cluster cluster, Func<ManagersView> managers, Func<ManagerLife, IManagerPresence> begin, LoopServices services)
 {
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 
-    /// <summary>A life that lasted this long did not fail at its start, so the delays start from the shortest again.</summary>
+    /// <summary>An incarnation that lasted this long did not fail at its start, so the delays start from the shortest again.</summary>
     private static readonly TimeSpan Settled = TimeSpan.FromMinutes(1);
 
     private readonly TimeProvider time = services.Time;
@@ -29,14 +29,14 @@ internal sealed class PresenceLoop(
     private volatile bool leaves;
     private volatile Sighting last = new([], []);
 
-    /// <summary>The managers that are seen now. Empty while there is no presence.</summary>
+    /// <summary>The statuses of the managers that gossip knows now. Empty while gossip does not run.</summary>
     internal ImmutableArray<ManagerSight> Seen
     {
         get
         {
             if (present?.Lives is not { } lives)
                 return ManagerSight.None;
-            // Every write asks, and the lives seldom change.
+            // Every write reads this, and the incarnations seldom change.
             var known = last;
             if (known.Lives != lives)
                 last = known = new(lives, PresencePlan.Sights(lives));
@@ -44,10 +44,10 @@ internal sealed class PresenceLoop(
         }
     }
 
-    /// <summary>Why this manager does not see the others; null if it does, or is alone.</summary>
+    /// <summary>The reason why this manager does not see the others; null if it does, or is alone.</summary>
     internal string? Failure => failure;
 
-    /// <summary>Tells the others that this manager is leaving. It no longer takes part after that.</summary>
+    /// <summary>Notifies the others that this manager is leaving. It no longer takes part after that.</summary>
     internal void Leave()
     {
         leaves = true;
@@ -97,7 +97,7 @@ internal sealed class PresenceLoop(
             await cluster.NewerThanAsync(state, StateParts.Members, stop);
     }
 
-    /// <returns>Why it ended; null if this manager is alone again, or has to join another circle.</returns>
+    /// <returns>Why it ended; null if this manager is alone again, or has to join another gossip cluster.</returns>
     private async Task<string?> LiveAsync(CancellationToken stop)
     {
         var life = new ManagerLife(self, time.GetUtcNow().ToUnixTimeMilliseconds());

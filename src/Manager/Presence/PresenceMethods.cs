@@ -4,7 +4,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Presence;
 
-/// <summary>The presence service that managers offer each other. Release 0.1.0 does not have it.</summary>
+/// <summary>The gossip service between managers. Release 0.1.0 does not have it.</summary>
 internal static class PresenceMethods
 {
     /// <summary>
@@ -30,16 +30,16 @@ internal static class PresenceMethods
     }
 }
 
-/// <summary>The first message of either side.</summary>
+/// <summary>The handshake: the first message of either side of a gossip call.</summary>
 internal sealed record PresenceHello
 {
-    /// <summary>The sender's life.</summary>
+    /// <summary>The sender's incarnation.</summary>
     public string From { get => field ?? ""; init; } = "";
 
-    /// <summary>The receiver's life. Empty if the caller only asks for its name.</summary>
+    /// <summary>The receiver's incarnation. Empty if the caller only asks for its name.</summary>
     public string To { get => field ?? ""; init; } = "";
 
-    /// <summary>Whether the sender has joined a circle, so that others can join through it.</summary>
+    /// <summary>Whether the sender has joined a gossip cluster, so that others can join through it.</summary>
     public bool Joined { get; init; }
 
     /// <summary>Whether the sender's circle has the receiver's life.</summary>

@@ -4,16 +4,16 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Presence;
 
-/// <summary>What a manager does next for its presence.</summary>
-/// <param name="Through">The managers to ask, in this order, for a place in their circle.</param>
-/// <param name="Found">Start a new circle if none of them is in one.</param>
-/// <param name="Dismissed">Lives that are over.</param>
+/// <summary>A manager's next step in gossip membership.</summary>
+/// <param name="Through">The managers whose gossip cluster to try to join, in this order.</param>
+/// <param name="Found">Start a new gossip cluster if none of them is in one.</param>
+/// <param name="Dismissed">Incarnations that have ended.</param>
 internal sealed record PresenceStep(ImmutableArray<NodeId> Through, bool Found, ImmutableArray<ManagerLife> Dismissed);
 
 /// <summary>
-/// The managers' circle is the one that has Raft's leader. Managers outside of it join through the leader, and a leader without a circle
-/// joins through any manager that has one. So two circles become one. They form if managers start during a network partition, or if a
-/// manager that let another one join dies before it has told the others.
+/// Decides which gossip cluster a manager joins: the one that has Raft's leader. Managers outside of it join through the leader, and a
+/// leader without a gossip cluster joins through any manager that has one. So two gossip clusters become one. They form if managers start
+/// during a network partition, or if a manager that let another one join dies before it has notified the others.
 /// </summary>
 internal static class PresencePlan
 {
@@ -22,7 +22,8 @@ internal static class PresencePlan
         [.. state.Nodes.Values.Where(n => n.ManagerStatus is not null).Select(n => n.Id)];
 
     /// <param name="confirmed">
-    /// The leader that was in the same circle when it was asked. The lives alone do not tell: the circle may be one that it has left.
+    /// The leader that was in the same gossip cluster when it was asked. The incarnations alone do not tell: the gossip cluster may be one
+    /// that it has left.
     /// </param>
     internal static PresenceStep Next(
         ManagerLife self, ImmutableArray<NodeId> managers, NodeId? leader, NodeId? confirmed, ImmutableArray<SeenLife> lives)
@@ -36,7 +37,7 @@ internal static class PresencePlan
         return new(leader is { } missed && !isSeen ? [missed] : [], false, []);
     }
 
-    /// <summary>One record for each manager. If it has several lives, the one that can be reached counts, then the newest.</summary>
+    /// <summary>One record for each manager. If it has several incarnations, the one that can be reached counts, then the newest.</summary>
     internal static ImmutableArray<ManagerSight> Sights(ImmutableArray<SeenLife> lives) =>
     [
         .. lives.GroupBy(l => l.Life.Node)
@@ -49,8 +50,8 @@ internal static class PresencePlan
         life.Leaving ? SightState.Leaving : life.Heard ? SightState.Reachable : SightState.Unreachable;
 
     /// <summary>
-    /// The life is over if Raft has removed the manager, if the manager said that it leaves and is gone, or if it is back in another life.
-    /// A manager that is only silent is never removed.
+    /// The incarnation is over if Raft has removed the manager, if the manager said that it leaves and is gone, or if it is back in another
+    /// incarnation. A manager that is only silent is never removed.
     /// </summary>
     private static bool IsOver(SeenLife life, ImmutableArray<NodeId> managers, ImmutableArray<SeenLife> lives) =>
         !managers.Contains(life.Life.Node) || (!life.Heard && (life.Leaving || lives.Any(l => l.Life.Node == life.Life.Node && l.Heard)));

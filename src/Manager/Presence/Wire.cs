@@ -3,9 +3,9 @@ using System.Threading.Channels;
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>
-/// Carries whole frames in both directions between this life and another one: a call to the cluster port, made by either side.
+/// Carries complete frames in both directions between this incarnation and another one: a call to the cluster port, made by either side.
 /// </summary>
-/// <param name="peer">The other life; its node is the one that its certificate names.</param>
+/// <param name="peer">The other incarnation; its node is the one that its certificate names.</param>
 /// <param name="read">Starts to read incoming frames until the token is cancelled. Disposing the reader ends the call.</param>
 internal sealed class Wire(ManagerLife peer, Func<CancellationToken, IAsyncEnumerator<ReadOnlyMemory<byte>>> read, CancellationToken stop)
     : IAsyncDisposable
@@ -16,14 +16,14 @@ internal sealed class Wire(ManagerLife peer, Func<CancellationToken, IAsyncEnume
 
     internal ManagerLife Peer { get; set; } = peer;
 
-    /// <summary>The frames that are to be sent, until the wire is closed.</summary>
+    /// <summary>The frames that are to be sent, until the connection is closed.</summary>
     internal ChannelReader<ReadOnlyMemory<byte>> Outgoing => outgoing.Reader;
 
-    /// <summary>Cancelled when the wire ends.</summary>
+    /// <summary>Cancelled when the connection ends.</summary>
     internal CancellationToken Ending => ending.Token;
 
     /// <summary>The next frame; null after the last one.</summary>
-    /// <exception cref="OperationCanceledException">The wire was ended here.</exception>
+    /// <exception cref="OperationCanceledException">The connection was ended here.</exception>
     internal async Task<ReadOnlyMemory<byte>?> ReadAsync()
     {
         // Not one conditional expression: its null would be converted, as an array, to an empty frame.
@@ -32,10 +32,10 @@ internal sealed class Wire(ManagerLife peer, Func<CancellationToken, IAsyncEnume
         return null;
     }
 
-    /// <summary>False if there is no room, or the wire has ended.</summary>
+    /// <summary>False if the queue is full, or the connection has ended.</summary>
     internal bool TryWrite(ReadOnlyMemory<byte> frame) => outgoing.Writer.TryWrite(frame);
 
-    /// <summary>Ends the wire after this time, or not at all if it is infinite.</summary>
+    /// <summary>Ends the connection after this time, or not at all if it is infinite.</summary>
     internal void Limit(TimeSpan patience) => ending.CancelAfter(patience);
 
     /// <summary>Frames that are written already are still sent. Then the call ends, after the given time at the latest.</summary>

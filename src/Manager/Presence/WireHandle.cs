@@ -6,7 +6,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Presence;
 
-/// <summary>One association of Akka's over one wire. Each ends with the other, and Akka connects again by itself.</summary>
+/// <summary>An Akka association over one connection. Each ends with the other, and Akka connects again by itself.</summary>
 internal sealed class WireHandle : AssociationHandle
 {
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(1);
@@ -22,7 +22,7 @@ internal sealed class WireHandle : AssociationHandle
 
     internal Task Ended { get; }
 
-    /// <summary>False if there is no room: Akka tries again later.</summary>
+    /// <summary>False if the queue is full: Akka tries again later.</summary>
     public override bool Write(ByteString payload) => wire.TryWrite(payload.Memory);
 
 #pragma warning disable CS0672 // the base class' own way to close

@@ -4,10 +4,10 @@ using Microsoft.Extensions.Logging;
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>
-/// The settings of <see cref="WireTransport"/>, which Akka creates by reflection: this manager's life, and how to reach others.
+/// The settings of <see cref="WireTransport"/>, which Akka creates by reflection: this manager's incarnation, and how to reach others.
 /// </summary>
-/// <param name="dial">Throws if the life cannot be reached, or is over.</param>
-/// <param name="stop">Ends all wires.</param>
+/// <param name="dial">Throws if the incarnation cannot be reached, or is over.</param>
+/// <param name="stop">Ends all connections.</param>
 internal sealed class WireSetup(
     ManagerLife self, Func<ManagerLife, CancellationToken, Task<Wire>> dial, ILogger log, CancellationToken stop) : Setup
 {
@@ -21,7 +21,7 @@ internal sealed class WireSetup(
 
     internal Task<Wire> DialAsync(ManagerLife life) => dial(life, stop);
 
-    /// <summary>Hands over a call from another life. Completes when the wire has ended.</summary>
+    /// <summary>Hands over a call from another incarnation. Completes when the connection has ended.</summary>
     internal async Task AcceptAsync(Wire wire) => await (await accept.Task.WaitAsync(wire.Ending))(wire);
 
     internal void Serve(Func<Wire, Task> handler) => accept.TrySetResult(handler);

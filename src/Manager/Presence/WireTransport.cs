@@ -5,8 +5,8 @@ using Akka.Remote.Transport;
 namespace Orchestrator.Manager.Presence;
 
 /// <summary>
-/// Carries Akka.Remote's frames in calls to the cluster port, without a port, TLS and threads of its own. An address is
-/// <c>akka.wire://orch@LIFE:1</c>; <see cref="WireSetup"/> knows how to reach the node of a life.
+/// Akka.Remote transport that carries frames in calls to the cluster port, without a port, TLS and threads of its own. An address is
+/// <c>akka.wire://orch@INCARNATION:1</c>; <see cref="WireSetup"/> knows how to reach the node of an incarnation.
 /// </summary>
 internal sealed class WireTransport : Transport
 {
@@ -51,7 +51,7 @@ internal sealed class WireTransport : Transport
         }
     }
 
-    /// <summary>The wires end together with their life.</summary>
+    /// <summary>The connections end together with their incarnation.</summary>
     public override Task<bool> Shutdown() => Task.FromResult(true);
 
     private Address AddressOf(ManagerLife life) => new(SchemeIdentifier, System.Name, life.ToString(), 1);

@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft;
 
-/// <summary>How the control plane writes to the replicated log and learns which manager leads.</summary>
+/// <summary>The control plane's interface to Raft: it writes to the replicated log and reports which manager leads.</summary>
 internal interface IProposer
 {
     /// <summary>Completes with the entry's index after it was committed and applied on this node.</summary>
@@ -56,8 +56,8 @@ internal interface IProposer
 }
 
 /// <summary>
-/// Who leads, as far as this node knows. <paramref name="IsLeader"/> turns true only after everything committed
-/// by earlier leaders was applied here (Ongaro's thesis, section 6.4, step 1), so leader loops start from complete state.
+/// The current leader, as far as this node knows. <paramref name="IsLeader"/> turns true only after everything committed by earlier leaders
+/// was applied here (Ongaro's thesis, section 6.4, step 1), so leader loops start from complete state.
 /// </summary>
 internal sealed record LeadershipStatus(ulong Term, PeerId? Leader, bool IsLeader)
 {

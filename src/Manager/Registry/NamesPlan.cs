@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Registry;
 /// <summary>Selects one page of repositories, or of one repository's tags.</summary>
 internal static class NamesPlan
 {
-    /// <summary>The longest page. A client that asks for more gets this many and a link to the next ones.</summary>
+    /// <summary>The maximum page size. A client that asks for more gets this many and a link to the next ones.</summary>
     private const int Longest = 10_000;
 
     internal static NameReply Of(ClusterState state, NameQuery query)

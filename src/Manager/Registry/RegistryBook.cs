@@ -8,10 +8,10 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Registry;
 
-/// <summary>The names in the cluster's registry, as every manager offers them to nodes.</summary>
+/// <summary>The catalog of the cluster's registry: its repositories, tags and manifests, which every manager serves to nodes.</summary>
 internal sealed class RegistryBook(ICluster cluster, TimeProvider time) : IRegistryBook
 {
-    /// <summary>How long a port's certificate is valid. Nodes ask for the next one after half of it.</summary>
+    /// <summary>The lifetime of a port's certificate. Nodes ask for the next one after half of it.</summary>
     private static readonly TimeSpan Validity = TimeSpan.FromDays(30);
 
     private volatile ContentList? content;

@@ -19,7 +19,7 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
     /// </summary>
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>A node that is refused because it is no manager gets a new certificate in vain until it hears of its demotion.</summary>
+    /// <summary>Limits renewals: a demoted node is refused with every new certificate, until it learns of its demotion.</summary>
     private static readonly TimeSpan BetweenRenewals = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider time = services.Time;

@@ -76,7 +76,7 @@ internal sealed class ControlService(Cluster cluster, IManagers managers, NodeId
             log.SaidFarewell(caller.Value);
         }
 
-        // Answers a manager only after it has left the Raft group: from then on the others do not miss its vote.
+        // Responds to a manager only after it has left the Raft group: from then on the others do not miss its vote.
         while (cluster.Current is var state && state.Nodes.TryGetValue(caller, out var leaving) && leaving.ManagerStatus is not null)
         {
             RequireLeading();

@@ -12,15 +12,15 @@ namespace Orchestrator.Manager.Roles;
 /// </summary>
 public sealed class Departure(NodeId self, IManagers managers, ControlCaller leader, TimeProvider time, ILogger log)
 {
-    /// <summary>Tells the other managers that this one is leaving. Called before leadership is handed over.</summary>
+    /// <summary>Notifies the other managers that this one is leaving. Called before leadership is handed over.</summary>
     internal Action Announce { get; init; } = static () => { };
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// Hands over leadership and asks the leader to remove this manager from the Raft group. Failures are retried until the patience is
-    /// over: a manager that vanishes without being removed still counts as a voter, and of two managers the other one would be left without
-    /// a majority.
+    /// Hands over leadership and asks the leader to remove this manager from the Raft group. Failures are retried until the timeout: a
+    /// manager that vanishes without being removed still counts as a voter, and of two managers the other one would be left without a
+    /// majority.
     /// </summary>
     /// <exception cref="RpcException">It did not succeed in time; the detail says why.</exception>
     public async Task ForGoodAsync(TimeSpan patience, CancellationToken stop)

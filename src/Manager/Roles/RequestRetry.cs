@@ -2,7 +2,7 @@ using Polly;
 
 namespace Orchestrator.Manager.Roles;
 
-/// <summary>Repeats a request to the managers until it succeeds.</summary>
+/// <summary>Retries a request to the managers until it succeeds.</summary>
 /// <param name="passes">The failures after which the request is repeated.</param>
 internal sealed class RequestRetry(TimeSpan pause, TimeProvider time, PredicateBuilder<object> passes)
 {

@@ -7,7 +7,9 @@ namespace Orchestrator.Manager.Roles;
 /// <summary>Puts requested changes of roles into effect while this manager leads.</summary>
 internal sealed class RoleLoop(Cluster cluster, IManagers managers, TimeProvider time, ILogger log)
 {
-    /// <summary>How often the Raft members are checked while the state does not change, and how long to wait after a failure.</summary>
+    /// <summary>
+    /// The interval at which the Raft members are checked while the state does not change, and the delay after a failure.
+    /// </summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     internal async Task RunAsync(CancellationToken stop)

@@ -11,9 +11,9 @@ namespace Orchestrator.Manager.Roles;
 internal sealed record RoleDecision(ImmutableArray<Command> Commands, ManagerMember? Remove, ImmutableArray<string> Waits);
 
 /// <summary>
-/// Roles change in steps, and a crash between any two of them does no harm. Promotion: the spec changes, then
-/// <see cref="Node.ManagerStatus"/> is set, then the node starts its manager and asks to be admitted. Demotion: the spec changes, then the
-/// member leaves the Raft group, then <see cref="Node.ManagerStatus"/> is cleared, which tells the node.
+/// Plans promotions and demotions. Roles change in steps, and a crash between any two of them does no harm. Promotion: the spec changes,
+/// then <see cref="Node.ManagerStatus"/> is set, then the node starts its manager and asks to be admitted. Demotion: the spec changes, then
+/// the member leaves the Raft group, then <see cref="Node.ManagerStatus"/> is cleared, which notifies the node.
 /// </summary>
 internal static class RolePlan
 {

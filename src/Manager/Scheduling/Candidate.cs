@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;
 
-/// <summary>A node during the placement of tasks: its free resources, and the tasks that run there.</summary>
+/// <summary>A candidate node for the scheduler: its free resources, and the tasks that run there.</summary>
 internal sealed class Candidate(Node node, NetworkFit networks)
 {
     private readonly Dictionary<ServiceId, int> byService = [];

@@ -4,10 +4,10 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Scheduling;
 
 /// <summary>
-/// Makes room for the new tasks of an update. One that is to start beside its predecessor may find no room there, for example because both
-/// need the same port of the host: then the old task stops first, and the update's status says why. An update may also come to a halt
-/// because the new version needs more room than one old task leaves: then another old task makes way. No old task stops for a new one that
-/// would not fit even then.
+/// Evicts old tasks so that the new tasks of an update fit. A task that is to start beside its predecessor may not fit there, for example
+/// because both need the same port of the host: then the old task stops first, and the update's status says why. An update may also stall
+/// because the new version needs more resources than one old task frees: then another old task is evicted. No old task stops for a new one
+/// that would not fit even then.
 /// </summary>
 internal static class RoomPlan
 {
@@ -24,7 +24,7 @@ internal static class RoomPlan
         if (waiting.Count == 0)
             return Decision.Nothing;
 
-        // The room of tasks that are already stopping is found without this plan.
+        // The resources of tasks that are already stopping become free without this plan.
         var staying = state with
         {
             Tasks = state.Tasks.RemoveRange(state.Tasks.Values.Where(t => t.DesiredState > TaskState.Running).Select(t => t.Id)),
@@ -48,7 +48,7 @@ internal static class RoomPlan
                 service.Spec.Mode.IsGlobal ? old.NodeId : default, TaskState.Ready));
             if (PlaceOf(old) != PlaceOf(task))
                 continue;
-            change.Add(new(task.Id, TaskState.Shutdown)); // its follower waits for the end of the old task
+            change.Add(new(task.Id, TaskState.Shutdown)); // the next task waits for the end of the old task
             explain.TryAdd(service.Id, Explain(service, task.Status.Err, now));
         }
 
@@ -57,7 +57,7 @@ internal static class RoomPlan
             : new([new SetDesiredStates(change) { At = now }, new CreateTasks(create) { At = now }, .. explain.Values]);
     }
 
-    /// <summary>The old tasks that may make way: that of the same slot, and all if the update cannot go on otherwise.</summary>
+    /// <summary>The old tasks that may be evicted: that of the same slot, and all if the update cannot go on otherwise.</summary>
     private static IEnumerable<ServiceTask> Leaving(
         IEnumerable<ServiceTask> tasks, ServiceTask task, IReadOnlySet<ServiceId> stalled) => tasks
         .Where(old => old.Status.State is >= TaskState.Assigned and <= TaskState.Running && (PlaceOf(old) == PlaceOf(task)

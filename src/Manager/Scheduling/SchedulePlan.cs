@@ -5,9 +5,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Scheduling;
 
 /// <summary>
-/// Gives pending tasks their nodes. Of the nodes that pass every filter, it takes those in the emptiest groups of the service's placement
-/// preferences, of these the one with the fewest tasks of the service, then the one with the fewest tasks at all, then the first by id.
-/// A task whose slot has local volumes gets only their node (<see cref="VolumeAffinity"/>).
+/// The scheduler: assigns pending tasks to nodes. Of the nodes that pass every filter, it takes those in the emptiest groups of the
+/// service's placement preferences, of these the one with the fewest tasks of the service, then the one with the fewest tasks at all, then
+/// the first by id. A task whose slot has local volumes gets only their node (<see cref="VolumeAffinity"/>).
 /// </summary>
 internal static class SchedulePlan
 {
@@ -23,7 +23,7 @@ internal static class SchedulePlan
         var affinity = new VolumeAffinity(state, now);
         DateTimeOffset? wake = null;
 
-        // Pinned tasks come first, so that no other task takes the room that their predecessors have left.
+        // Pinned tasks come first, so that no other task takes the resources that their predecessors have freed.
         foreach (var (task, pin) in waiting.Select(t => (Task: t, Pin: affinity.Find(t))).OrderBy(t => t.Pin is null))
         {
             wake = Decision.Earlier(wake, pin?.Until);

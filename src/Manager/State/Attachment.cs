@@ -21,7 +21,7 @@ public sealed record Attachment(NodeId NodeId, AttachedContainer Container, Atta
     /// <summary>Contains the node's id, because two hosts that were cloned from one disk image have containers with the same ids.</summary>
     internal static string KeyOf(NodeId node, AttachedContainer container) => $"{node}/{container.ContainerId}/{container.NetworkId}";
 
-    /// <summary>Why containers cannot be attached to the network manually; null if they can.</summary>
+    /// <summary>Returns the reason why containers cannot be attached to the network manually; null if they can.</summary>
     internal static string? Refuse(Network network) =>
         network.Ingress ? $"Could not attach to network {network.Name}: it carries the cluster's published ports, and only tasks can use it"
         : network.Attachable ? null

@@ -13,7 +13,7 @@ public sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, stri
 /// <summary>The newest changes by clients, oldest first.</summary>
 public sealed record AuditTrail(ImmutableQueue<AuditRecord> Records, int Count)
 {
-    /// <summary>How many are kept: a snapshot has to contain them.</summary>
+    /// <summary>The number of records that are kept: a snapshot has to contain them.</summary>
     internal const int Capacity = 1000;
 
     internal static AuditTrail Empty { get; } = new([], 0);

@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Manager.State;
 
-/// <summary>Writes independent pieces of work in one log entry, which is faster than an entry for each.</summary>
+/// <summary>Writes independent operations in one log entry, which is faster than an entry for each.</summary>
 internal static class Batch
 {
     /// <summary>
-    /// Proposes all pieces in one entry. If Apply throws, each half is proposed by itself, so that a broken piece costs only itself.
-    /// Returns the broken pieces.
+    /// Proposes all operations in one entry. If Apply throws, each half is proposed by itself, so that a faulty operation fails alone.
+    /// Returns the faulty operations.
     /// </summary>
     /// <exception cref="ClusterUnavailableException">As <see cref="Cluster.ProposeAsync"/>.</exception>
     internal static async Task<ImmutableArray<T>> ProposeAsync<T>(

@@ -3,8 +3,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// Tells address ranges that the cluster chose from those that a user asked for. Only a network with chosen ranges gets another one when it
-/// is full, and the stack that it belongs to is shown without them.
+/// Distinguishes address ranges that the cluster chose from those that a user asked for. Only a network with chosen ranges gets another one
+/// when it is full, and the stack that it belongs to is shown without them.
 /// </summary>
 /// <remarks>
 /// A subnet that a user asked for is stored with an <c>IPRange</c>. Unless the user gave that, too, it is the whole subnet. Managers of

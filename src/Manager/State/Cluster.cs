@@ -117,7 +117,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
             await door.ProposeAsync(
                 json is { } bytes ? EntryCodec.Write(tag, bytes.Span, command.Rules) : EntryCodec.Write(tag, command), stop);
 
-            // The log answers after Apply, which has set the outcome already.
+            // The proposal completes after Apply, which has set the outcome already.
             return await waiter.Task;
         }
         finally
@@ -126,7 +126,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         }
     }
 
-    /// <summary>Every write asks. Finding the answer means looking at every node, and nodes seldom change.</summary>
+    /// <summary>Every write calls this. Computing the result reads every node, and nodes seldom change.</summary>
     private int RulesInForce(ClusterState state)
     {
         var now = sights();

@@ -56,7 +56,7 @@ public abstract record Command
     /// <summary>The proposer's clock; becomes CreatedAt and UpdatedAt.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>A retried command has the same id, and Apply answers it with the outcome of the first.</summary>
+    /// <summary>A retried command has the same id, and Apply returns the outcome of the first.</summary>
     public string? RequestId { get; init; }
 
     /// <summary>

@@ -1,8 +1,6 @@
 namespace Orchestrator.Manager.State;
 
-/// <summary>
-/// What one part of the control plane wants to do: the commands to write, and when to ask it again if nothing changes before.
-/// </summary>
+/// <summary>The result of a reconciler: the commands to write, and when to run it again if nothing changes before.</summary>
 internal sealed record Decision(IReadOnlyList<Command> Commands, DateTimeOffset? WakeAt = null)
 {
     internal static Decision Nothing { get; } = new([]);

@@ -11,7 +11,7 @@ internal static class EncryptedNetworks
     internal static bool CanHave(ClusterState state, Node node, Network network) =>
         !NetworkEncryption.IsOn(network.Options) || state.Nodes.Count == 1 || node.Description?.TunnelKey is not null;
 
-    /// <summary>Why a container of the node cannot be attached to the network; null: it can.</summary>
+    /// <summary>Returns the reason why a container of the node cannot be attached to the network; null: it can.</summary>
     internal static string? Refuse(ClusterState state, NodeId id, Network network) =>
         state.Nodes.TryGetValue(id, out var node) && !CanHave(state, node, network)
             ? $"network {network.Name} is encrypted, and the kernel of node {node.Description?.Hostname} has no IPsec"

@@ -17,12 +17,12 @@ internal interface ILeaderLink
 internal sealed class LeaderUnreachableException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
-/// Has the leader do writes and confirm reads. Tries again when the leader changes, and gives up when there has been none for longer than
-/// an election takes. A write keeps its request id through all attempts, so it is applied once.
+/// Forwards writes to the leader, and has it confirm reads. Tries again when the leader changes, and gives up when there has been none for
+/// longer than an election takes. A write keeps its request id through all attempts, so it is applied once.
 /// </summary>
 internal sealed class Forwarding(Cluster cluster, PeerId self, IProposer log, ILeaderLink link, TimeProvider time) : IDisposable
 {
-    /// <summary>Callers get an error after this time without a leader, or without an answer from it.</summary>
+    /// <summary>Callers get an error after this time without a leader, or without a response from it.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Readers get an error after this time if the leader does not answer this manager, even if it answers others.</summary>

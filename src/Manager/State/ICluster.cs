@@ -51,7 +51,7 @@ public sealed record Refusal(RefusalKind Kind, IReadOnlyList<Problem> Problems)
     public IReadOnlyList<Problem> Problems { get; init => field = value ?? []; } = Problems ?? [];
 
     /// <summary>
-    /// Apply threw. The kind is then <see cref="RefusalKind.OutOfSequence"/>, which release 0.1 can read from snapshots and answers with
+    /// Apply threw. The kind is then <see cref="RefusalKind.OutOfSequence"/>, which release 0.1 can read from snapshots and returns with
     /// status 500.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

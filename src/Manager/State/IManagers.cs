@@ -33,13 +33,13 @@ public readonly record struct MemberKey(ulong Value) : IComparable<MemberKey>
 
 /// <param name="Node">The member's node; null if the state does not know it.</param>
 /// <param name="Votes">False while the member only receives the log.</param>
-/// <param name="Reachable">Whether the leader gets answers from it.</param>
+/// <param name="Reachable">Whether the leader gets replies from it.</param>
 public sealed record ManagerMember(MemberKey Key, NodeId? Node, bool Votes, bool Reachable);
 
 /// <summary>The members of the Raft group, in the order of their keys.</summary>
 public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<ManagerMember> Members)
 {
-    /// <summary>How the managers see each other. It says more than Raft does, but Raft alone decides.</summary>
+    /// <summary>The managers' statuses according to gossip. They say more than Raft does, but Raft alone decides.</summary>
     internal ImmutableArray<ManagerSight> Sights { get; init; } = ManagerSight.None;
 
     /// <summary>Null if no manager has reported on the node.</summary>

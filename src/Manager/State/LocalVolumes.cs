@@ -13,11 +13,11 @@ internal static class LocalVolumes
     internal static IEnumerable<string> Names(TaskSpec spec) => (spec.ContainerSpec?.Mounts ?? []).Where(IsLocal).Select(m => m.Source!);
 
     /// <summary>
-    /// The places where the slot has used local volumes, the most telling first: those of tasks that ran, newest first; the one that the
-    /// service remembers; those of tasks that had a container, which may have written data before it failed or became healthy.
+    /// The locations where the slot has used local volumes, the most reliable first: those of tasks that ran, newest first; the one that
+    /// the service remembers; those of tasks that had a container, which may have written data before it failed or became healthy.
     /// </summary>
     /// <param name="tasks">The tasks of the slot.</param>
-    /// <returns>Each place with the task that tells of it, if one does.</returns>
+    /// <returns>Each location with the task that it is known from, if any.</returns>
     internal static IEnumerable<(VolumeLocation Location, TaskId? Task)> Locations(
         Service service, int slot, IEnumerable<ServiceTask> tasks)
     {

@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// How the other managers see one manager. It says whether the manager is there, never whether it is a member: Raft decides that. A manager
-/// without such a record may run release 0.1.0, which does not take part.
+/// A manager's status according to gossip. It says whether the manager is reachable, never whether it is a member: Raft decides that. A
+/// manager without such a record may run release 0.1.0, which does not take part.
 /// </summary>
 /// <param name="Since">When this node noticed the state.</param>
 /// <param name="Release">The release that the manager says it runs.</param>

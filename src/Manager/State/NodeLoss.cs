@@ -5,7 +5,7 @@ namespace Orchestrator.Manager.State;
 /// <summary>Decides how long the cluster waits for a node that is down.</summary>
 internal static class NodeLoss
 {
-    /// <summary>When the tasks of a node that is down are replaced; null: they are at once.</summary>
+    /// <summary>The time at which the tasks of a node that is down are replaced; null: at once.</summary>
     internal static DateTimeOffset? ReplacedAt(ClusterState state, Node node) =>
         node.Status.SilentSince + (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter;
 }

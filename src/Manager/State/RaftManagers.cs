@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.State;
 /// <param name="number">This manager's own member number, which the state may not know yet.</param>
 internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluster, IProposer log) : IManagers
 {
-    /// <summary>How the managers see each other.</summary>
+    /// <summary>The managers' statuses according to gossip.</summary>
     internal Func<ImmutableArray<ManagerSight>> Sights { get; init; } = static () => ManagerSight.None;
 
     public ManagersView View

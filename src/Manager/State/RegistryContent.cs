@@ -8,7 +8,7 @@ internal static class RegistryContent
     internal static IEnumerable<RegistryBlob> Of(RegistryManifest manifest) =>
         manifest.Blobs.Prepend(new() { Digest = manifest.Digest, Size = manifest.Size });
 
-    /// <summary>As <see cref="Of(RegistryManifest)"/>, with the manifests that an index names. Each piece once.</summary>
+    /// <summary>As <see cref="Of(RegistryManifest)"/>, with the manifests that an index names. Each blob is listed once.</summary>
     internal static IEnumerable<RegistryBlob> Whole(Repository repository, RegistryManifest manifest)
     {
         var all = new Dictionary<string, RegistryManifest>(StringComparer.Ordinal);
@@ -24,7 +24,7 @@ internal static class RegistryContent
         return all.Values.SelectMany(Of).DistinctBy(b => b.Digest, StringComparer.Ordinal);
     }
 
-    /// <summary>Each piece of content once.</summary>
+    /// <summary>Each blob is listed once.</summary>
     internal static IReadOnlyList<RegistryBlob> Of(ClusterState state) =>
         [.. state.Repositories.Values.SelectMany(r => r.Manifests.Values).SelectMany(Of).DistinctBy(b => b.Digest, StringComparer.Ordinal)];
 }

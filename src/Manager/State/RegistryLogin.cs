@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// The credentials for a service's image. They are stored apart from the service, so that no answer, event or log text can contain them.
+/// The credentials for a service's image. They are stored apart from the service, so that no response, event or log text can contain them.
 /// Their <see cref="RegistryAuth.ServerAddress"/> names the only registry that gets them.
 /// </summary>
 /// <param name="Id">Changes with the credentials: a node that was sent this id has them.</param>

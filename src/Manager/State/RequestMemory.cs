@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Manager.State;
 
-/// <summary>Remembers the newest outcomes by request id, so that a retried command is answered and not applied twice.</summary>
+/// <summary>
+/// Idempotency cache: the newest outcomes by request id, so that a retried command gets its first outcome and is not applied twice.
+/// </summary>
 public sealed record RequestMemory(ImmutableSortedDictionary<string, Outcome> Outcomes, ImmutableQueue<string> Oldest)
 {
     /// <summary>

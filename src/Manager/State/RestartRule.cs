@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// Decides by a service's restart policy. Attempts are counted in the history of the task's slot, which reaping keeps long enough.
+/// Evaluates a service's restart policy. Attempts are counted in the history of the task's slot, which reaping keeps long enough.
 /// </summary>
 internal static class RestartRule
 {
@@ -12,14 +12,14 @@ internal static class RestartRule
     /// <summary>The shortest delay after a rejected task, even if the policy has none: nothing has changed on its node yet.</summary>
     private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long after the task's end the next attempt begins.</summary>
+    /// <summary>The delay between the task's end and the next attempt.</summary>
     internal static TimeSpan Delay(ServiceTask ended)
     {
         var delay = ended.Spec.RestartPolicy?.Delay ?? DefaultDelay;
         return ended.Status.State == TaskState.Rejected && delay < AfterRejection ? AfterRejection : delay;
     }
 
-    /// <summary>The task ended without having been told to stop.</summary>
+    /// <summary>The task ended although no stop was requested.</summary>
     internal static bool EndedByItself(ServiceTask task) =>
         task.Status.State is TaskState.Complete or TaskState.Failed or TaskState.Rejected;
 

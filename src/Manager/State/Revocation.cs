@@ -19,7 +19,7 @@ public sealed record Revocation
     /// <summary>Certificates that were issued later are valid: the node may have been promoted again.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>When the last of these certificates has expired, so that this record can be deleted.</summary>
+    /// <summary>The time at which the last of these certificates has expired, so that this record can be deleted.</summary>
     public required DateTimeOffset Until { get; init; }
 }
 

@@ -12,7 +12,7 @@ public sealed partial class Cgroup
 
     private string? LegacyFreezer => plan.LegacyDirectories.FirstOrDefault(d => File.Exists($"{d}/freezer.state"));
 
-    /// <summary>Whether the group has been told to freeze and not to thaw again.</summary>
+    /// <summary>Whether a freeze was requested and no thaw since.</summary>
     public bool IsFrozen => plan.UnifiedDirectory is { } unified && KernelFile.ReadOrNull($"{unified}/cgroup.freeze") is { } state
         ? state.Trim() == "1"
         : LegacyFreezer is { } legacy && KernelFile.ReadOrNull($"{legacy}/freezer.self_freezing")?.Trim() == "1";

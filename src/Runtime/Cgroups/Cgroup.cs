@@ -57,7 +57,7 @@ public sealed partial class Cgroup
         }
     }
 
-    /// <summary>A sentence if the kernel has taken a limit and dropped it. New kernels keep only the file of v1's soft limit.</summary>
+    /// <summary>A warning if the kernel has accepted a limit and ignores it. New kernels keep only the file of v1's soft limit.</summary>
     public IEnumerable<string> DroppedLimits() => plan.Writes
         .Where(w => w.File.EndsWith("/memory.soft_limit_in_bytes", StringComparison.Ordinal)
             && ulong.TryParse(w.Value, CultureInfo.InvariantCulture, out var asked)
@@ -102,7 +102,7 @@ public sealed partial class Cgroup
         }
     }
 
-    /// <summary>How many processes of the group the kernel has killed because memory ran out.</summary>
+    /// <summary>The number of processes of the group that the OOM killer has killed.</summary>
     public long OomKills()
     {
         if (plan.OomCounter is not { } file || KernelFile.ReadOrNull(file) is not { } text)
@@ -125,7 +125,7 @@ public sealed partial class Cgroup
     /// <summary>Reads what the container has used.</summary>
     public CgroupReader Reader(CgroupLayout layout) => new(layout, plan.Path);
 
-    /// <summary>Changes the limits of a running container. Returns a sentence for each limit that this host cannot enforce.</summary>
+    /// <summary>Changes the limits of a running container. Returns a warning for each limit that this host cannot enforce.</summary>
     /// <exception cref="RuntimeException">The kernel refused a limit. No limit has changed.</exception>
     public IReadOnlyList<string> Update(CgroupLayout layout, OciResources resources)
     {

@@ -5,7 +5,7 @@ namespace Orchestrator.Runtime.Cgroups;
 /// <summary>A cgroup v1 hierarchy: its mount point and its controllers.</summary>
 public sealed record LegacyHierarchy(string MountPoint, ImmutableArray<string> Controllers);
 
-/// <summary>How this host's cgroups are mounted: v1, v2, or both side by side (hybrid).</summary>
+/// <summary>The layout of this host's cgroup mounts: v1, v2, or both side by side (hybrid).</summary>
 /// <param name="Legacy">v1 hierarchies that have controllers.</param>
 /// <param name="Unified">The mount point of the v2 hierarchy; null when there is none.</param>
 /// <param name="UnifiedControllers">The v2 hierarchy's controllers. In a hybrid layout these are the ones that v1 does not have.</param>

@@ -26,7 +26,7 @@ public sealed record CgroupPlan
     /// <summary>Device rules to load as a program, when no v1 controller enforces them.</summary>
     public ImmutableArray<OciDeviceRule> DeviceProgram { get; init; } = [];
 
-    /// <summary>A sentence for each limit that this host cannot enforce.</summary>
+    /// <summary>A warning for each limit that this host cannot enforce.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>The file of the memory group that counts kills, if there is one.</summary>

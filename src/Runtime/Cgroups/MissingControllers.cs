@@ -2,7 +2,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Runtime.Cgroups;
 
-/// <summary>Returns a sentence for each limit that no controller of this host can enforce. It names the controller.</summary>
+/// <summary>Returns a warning for each limit that no controller of this host can enforce. It names the controller.</summary>
 public static class MissingControllers
 {
     public static IEnumerable<string> Of(CgroupLayout layout, OciResources resources)

@@ -1,6 +1,6 @@
 namespace Orchestrator.Runtime.Consoles;
 
-/// <summary>A session with its files in this process, whichever process is the container's parent.</summary>
+/// <summary>An attach session whose files are in this process, whichever process is the container's parent.</summary>
 public sealed class AttachSession : IAttachSession
 {
     private readonly Stream? input;
@@ -11,9 +11,9 @@ public sealed class AttachSession : IAttachSession
 
     /// <param name="files">The session closes them.</param>
     /// <param name="loop">Waits until the files are ready.</param>
-    /// <param name="markInputFinal">Tells the runtime that closing this input ends it.</param>
+    /// <param name="markInputFinal">Notifies the runtime that closing this input ends it.</param>
     /// <param name="resize">Sets the terminal's size.</param>
-    /// <param name="leave">Tells the runtime that the session has ended.</param>
+    /// <param name="leave">Notifies the runtime that the session has ended.</param>
     public AttachSession(SessionFiles files, EventLoop loop, Func<Task> markInputFinal, Func<int, int, Task> resize, Func<ValueTask> leave)
     {
         input = files.Input is { } writer ? new ConsoleStream(writer, writes: true, loop) : null;

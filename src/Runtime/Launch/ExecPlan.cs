@@ -50,7 +50,7 @@ public static class ExecPlan
         ImmutableArray<LaunchStep> before = init
             ?
             [
-                // Plain clone, because Docker's filter answers "no such call" to clone3.
+                // Plain clone, because Docker's filter returns ENOSYS for clone3.
                 new LaunchStep("fork the program from the init", SystemCall.clone, ForkSharing, 0, 0, 0, 0) { JumpWhenZero = ProgramLabel },
                 // Signals stay blocked, because the init waits for them.
                 new LaunchStep("execute the init", SystemCall.execveat, InitDescriptor, "",

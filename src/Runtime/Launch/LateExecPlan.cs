@@ -27,7 +27,7 @@ public static class LateExecPlan
         }),
     ];
 
-    /// <summary>What the steps of <see cref="Look"/> have found; null: the program can be executed.</summary>
+    /// <summary>The error that the steps of <see cref="Look"/> have found; null: the program can be executed.</summary>
     /// <param name="kept">Returns a result by its name.</param>
     public static RuntimeException? Judge(OciProcess process, Func<string, long> kept)
     {

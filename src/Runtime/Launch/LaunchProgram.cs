@@ -250,7 +250,7 @@ public sealed unsafe class LaunchProgram : IDisposable
         return into;
     }
 
-    /// <summary>Room for a result of the program, which this process can read.</summary>
+    /// <summary>Allocates memory for a result of the program, which this process can read.</summary>
     private byte* AllocateOutput() => outputs is null ? Allocate(OutputSize) : outputs.Start + (OutputSize * outputCount++);
 
     private byte* Allocate(int size)

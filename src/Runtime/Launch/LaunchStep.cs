@@ -9,13 +9,13 @@ public sealed record LaunchStep(string Name, SystemCall Call, params ImmutableAr
     /// <summary>errno values (1 to 255, four at most) that do not fail the launch.</summary>
     public ImmutableArray<int> Tolerate { get; init; } = [];
 
-    /// <summary>What to tell the user when the kernel answers that the arguments are invalid (EINVAL, ENOTDIR).</summary>
+    /// <summary>The error message for invalid arguments (EINVAL, ENOTDIR).</summary>
     public string? WhenInvalid { get; init; }
 
     /// <summary>Keeps the result under this name, for <see cref="Operand.Result"/> and <see cref="LaunchProgram.Kept"/>.</summary>
     public string? Keep { get; init; }
 
-    /// <summary>When the result is 0, as in the child of a clone, continues at the step with this label.</summary>
+    /// <summary>The label of the next step if the result is 0, as in the child of a clone.</summary>
     public string? JumpWhenZero { get; init; }
 
     /// <summary>The name of this step as the target of a jump.</summary>
@@ -64,7 +64,7 @@ public readonly record struct Operand(OperandKind Kind, long Value, object? Cont
     /// <summary>Size of what <see cref="InnerClone"/> points to.</summary>
     public const long CloneSize = 88;
 
-    /// <summary>What an earlier step kept under the name.</summary>
+    /// <summary>The result that an earlier step kept under the name.</summary>
     public static Operand Result(string name) => new(OperandKind.Result, 0, name);
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace Orchestrator.Runtime.Launch;
 /// <summary>A child whose program has been executed. The owner waits for it and closes the descriptor.</summary>
 public sealed record LaunchedProcess(int Pid, SafeFileHandle PidFd);
 
-/// <summary>How the memory of a launch program reaches its process.</summary>
+/// <summary>The way in which a launched process gets the memory of its launch program: shared or copied.</summary>
 public enum LaunchMemory
 {
     /// <summary>The process uses this one's memory, and the launching thread waits until it has executed its program.</summary>

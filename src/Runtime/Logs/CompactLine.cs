@@ -47,7 +47,7 @@ public static class CompactLine
     }
 }
 
-/// <summary>What a line of a compact log begins with.</summary>
+/// <summary>The header of a line in a compact log.</summary>
 /// <param name="IsError">It comes from stderr.</param>
 /// <param name="IsComplete">The program has ended the line.</param>
 public readonly record struct CompactHead(bool IsError, bool IsComplete, DateTimeOffset Time);

@@ -1,8 +1,8 @@
 namespace Orchestrator.Runtime.Logs;
 
-/// <summary>How output becomes the lines of a log.</summary>
+/// <summary>The size limit for the records of a container's log.</summary>
 public static class LogLines
 {
-    /// <summary>The bytes that one record of a log can hold. A longer line is written in pieces of this size.</summary>
+    /// <summary>The bytes that one record of a log can hold. A longer line is written in chunks of this size.</summary>
     public const int LongestPiece = 16 * 1024;
 }

@@ -48,7 +48,7 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
         }
     }
 
-    /// <summary>Makes room on a full disk by deleting the oldest rotated file. False when there is only the newest file.</summary>
+    /// <summary>Frees space on a full disk by deleting the oldest rotated file. False when there is only the newest file.</summary>
     public bool DropOldest()
     {
         lock (gate)

@@ -3,13 +3,13 @@ using System.Net;
 
 namespace Orchestrator.Runtime.Network;
 
-/// <summary>The shim's service that resolves names.</summary>
+/// <summary>The operation names of the shim's DNS service.</summary>
 public static class DnsOperations
 {
     public const string ServiceName = "names";
 }
 
-/// <summary>The daemon asks the shim to resolve names for a container.</summary>
+/// <summary>A request to the shim to run a DNS resolver for a container.</summary>
 public sealed record DnsListen
 {
     public required string SandboxId { get; init; }
@@ -26,7 +26,7 @@ public sealed record DnsListen
     public ImmutableArray<IPAddress> Upstreams { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>
-    /// Whether to forward queries for other names. False if the container is on internal networks only: a query would be a way out of them.
+    /// Whether to forward queries for other names. False if the container is on internal networks only: a query could leak data from them.
     /// </summary>
     public bool Forward { get; init; } = true;
 }
@@ -36,6 +36,7 @@ public sealed record DnsListen
 /// </summary>
 public sealed record DnsListening(int Port);
 
+/// <summary>A request to the shim to stop a container's DNS resolver.</summary>
 public sealed record DnsForget(string SandboxId);
 
 /// <summary>All names of all networks on this host.</summary>

@@ -3,13 +3,13 @@ using System.Net;
 
 namespace Orchestrator.Runtime.Network;
 
-/// <summary>The shim's service that reserves ports.</summary>
+/// <summary>The operation names of the shim's service that reserves ports.</summary>
 public static class PortOperations
 {
     public const string ServiceName = "ports";
 }
 
-/// <summary>The daemon asks the shim to reserve these ports of the host: all of them or none.</summary>
+/// <summary>A request to the shim to reserve these ports of the host: all of them or none.</summary>
 /// <param name="Owner">A container's id, or <c>services</c>.</param>
 public sealed record PortHold(string Owner, ImmutableArray<HeldPort> Ports);
 

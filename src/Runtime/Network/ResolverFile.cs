@@ -10,7 +10,7 @@ public sealed record ResolverFile
 {
     private const string Dots = "ndots:";
 
-    /// <summary>Where a host has it.</summary>
+    /// <summary>The path of the file on a host.</summary>
     public const string HostPath = "/etc/resolv.conf";
 
     public ImmutableArray<IPAddress> Servers { get; init; } = [];

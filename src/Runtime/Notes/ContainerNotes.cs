@@ -7,8 +7,9 @@ using Orchestrator.Linux;
 namespace Orchestrator.Runtime.Notes;
 
 /// <summary>
-/// Notes about a container for the next shim, of facts that the kernel does not know. Each note is written once, in the directory of the
-/// container's FIFOs. Whether the container runs is asked of the kernel. A note that cannot be read was being written when the shim died.
+/// The state files of a container, with the facts that the next shim needs and the kernel does not know. Each file is written once, in the
+/// directory of the container's FIFOs. Only the kernel knows whether the container runs. A file that cannot be read was being written when
+/// the shim died.
 /// </summary>
 public sealed class ContainerNotes(string directory)
 {
@@ -40,7 +41,7 @@ public sealed class ContainerNotes(string directory)
         File.WriteAllBytes(ExitPath, JsonSerializer.SerializeToUtf8Bytes(exit, NoteJson.Default.ContainerExit));
 
     /// <summary>
-    /// Removes the directory. The started note goes first, so that at every moment the container is either complete or a leftover.
+    /// Removes the directory. The started record is deleted first, so that at every moment the container is either complete or a leftover.
     /// </summary>
     public void Delete()
     {
@@ -61,7 +62,7 @@ public sealed class ContainerNotes(string directory)
     }
 }
 
-/// <summary>The container that is about to be launched.</summary>
+/// <summary>The state file of a container that is about to be launched.</summary>
 public sealed record LaunchNote
 {
     public required string Id { get; init; }
@@ -88,7 +89,7 @@ public sealed record LaunchNote
     }
 }
 
-/// <summary>The container's first process.</summary>
+/// <summary>The state file that identifies a started container's first process.</summary>
 /// <param name="Pid">The process's pid on the host.</param>
 /// <param name="StartTime">See <see cref="ProcessStat.StartTime"/>.</param>
 /// <param name="StartedAt">The start time that the runtime reported.</param>

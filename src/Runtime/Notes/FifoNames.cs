@@ -1,6 +1,6 @@
 namespace Orchestrator.Runtime.Notes;
 
-/// <summary>The FIFOs of a container's standard streams, in the directory of its notes. Launch steps use the same names.</summary>
+/// <summary>The FIFOs of a container's standard streams, in the directory of its state files. Launch steps use the same names.</summary>
 public static class FifoNames
 {
     public const string Stdin = "stdin";

@@ -5,7 +5,7 @@ using Orchestrator.Runtime.Spec;
 namespace Orchestrator.Runtime.Notes;
 
 /// <summary>
-/// What the shim must know of a running container to act on it later, and the kernel does not know. The next shim needs it, too.
+/// The settings of a running container's process that the shim needs later and the kernel does not know. The next shim needs them, too.
 /// </summary>
 public sealed record Traits
 {

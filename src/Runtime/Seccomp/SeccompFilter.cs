@@ -56,8 +56,7 @@ public sealed record SeccompFilter(ImmutableArray<ulong> Instructions, uint Flag
             }
         }
 
-        // Calls that are newer than the profile get the answer "no such call", not "not permitted", so that libraries fall back to the
-        // older call (as in runc).
+        // Calls that are newer than the profile get ENOSYS, not EPERM, so that libraries fall back to the older call (as in runc).
         var unknown = (fallback & SeccompAction.Mask) == SeccompAction.Errno ? NoSuchCall : fallback;
         var next = 0;
         var ranges = new List<SeccompRange>();

@@ -28,7 +28,7 @@ public sealed class SyscallTable
     /// <summary>The AUDIT_ARCH_* value that a filter sees.</summary>
     public uint AuditArchitecture { get; }
 
-    /// <summary>How many 32-bit words an argument has.</summary>
+    /// <summary>The number of 32-bit words in an argument.</summary>
     public int ArgumentWords { get; }
 
     public IEnumerable<KeyValuePair<string, int>> All => numbers.Value;

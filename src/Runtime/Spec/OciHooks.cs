@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Runtime.Spec;
 
-/// <summary>Programs that run at certain moments of a container's life. Only <c>orch runtime</c> runs them.</summary>
+/// <summary>OCI hooks: programs that run at certain points of a container's lifecycle. Only <c>orch runtime</c> runs them.</summary>
 public sealed record OciHooks
 {
     public ImmutableArray<OciHook> Prestart { get; init => field = value.IsDefault ? [] : value; } = [];
@@ -13,7 +13,7 @@ public sealed record OciHooks
     public ImmutableArray<OciHook> Poststop { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
-/// <summary>One program. It reads the container's state from its stdin.</summary>
+/// <summary>One OCI hook. It reads the container's state from its stdin.</summary>
 public sealed record OciHook
 {
     /// <summary>An absolute path.</summary>

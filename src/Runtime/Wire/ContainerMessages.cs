@@ -30,7 +30,7 @@ public sealed record SignalRequest(string Id, int Number);
 
 public sealed record UpdateRequest(string Id, OciResources Resources);
 
-/// <summary>The answer to any operation: a failure, or the operation's result.</summary>
+/// <summary>The reply to any operation: a failure, or the operation's result.</summary>
 public sealed record RuntimeReply
 {
     public string? Failure { get; init; }

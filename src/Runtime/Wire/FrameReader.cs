@@ -1,7 +1,7 @@
 namespace Orchestrator.Runtime.Wire;
 
 /// <summary>
-/// Reads a connection on a dedicated thread, which also handles the frames. Every launch, exit and answer crosses this socket. The thread
+/// Reads a connection on a dedicated thread, which also handles the frames. Every launch, exit and reply crosses this socket. The thread
 /// pool would switch threads twice for each: once when the socket is ready, and once for the work.
 /// </summary>
 public static class FrameReader

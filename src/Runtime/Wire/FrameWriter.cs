@@ -121,7 +121,7 @@ public sealed class FrameWriter
             }
             idle = null;
             Interlocked.Increment(ref waiting);
-            // No other frame may come between the two parts of this one. No frame is waiting yet, so there is room.
+            // No other frame may come between the two parts of this one. No frame is waiting yet, so the queue has space.
             return sent > 0 && (frames.Writer.TryWrite(left) ? true : throw new ChannelClosedException());
         }
     }

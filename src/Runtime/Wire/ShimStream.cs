@@ -110,7 +110,8 @@ public sealed class ShimStream(Socket socket) : Stream
             while ((sent = DescriptorSocket.Send(socket.SafeHandle, buffer.Span, with.AsSpan())) < 0)
             {
                 stop.ThrowIfCancellationRequested();
-                // This only happens when the other end has not read 200 KB. .NET cannot wait for room asynchronously without sending.
+                // This only happens when the other end has not read 200 KB. .NET cannot wait for buffer space asynchronously without
+                // sending.
                 socket.Poll(PollSpell, SelectMode.SelectWrite);
             }
             buffer = buffer[sent..];

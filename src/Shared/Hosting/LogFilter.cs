@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace Orchestrator.Shared.Hosting;
 
-/// <summary>The least level that the loggers of a process write. It can change while they are in use.</summary>
+/// <summary>The minimum level that the loggers of a process write. It can change while they are in use.</summary>
 public sealed class LogFilter(LogLevel least) : IOptionsMonitor<LoggerFilterOptions>
 {
     private volatile LoggerFilterOptions current = Options(least);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Orchestrator.Shared.Hosting;
 
-/// <summary>What a loop gets from its process.</summary>
+/// <summary>The dependencies of a loop: clock, logger and jitter.</summary>
 public sealed record LoopServices(TimeProvider Time, ILogger Log)
 {
     /// <summary>Returns numbers in [0, 1), which spread the delays of many hosts.</summary>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Orchestrator.Shared.Hosting;
 
-/// <summary>What the supervisor does when a loop ends by an exception.</summary>
+/// <summary>The supervisor's reaction to a loop that ends by an exception.</summary>
 public enum WhenLoopFails
 {
     /// <summary>The whole process stops: <see cref="LoopSupervisor.Failed"/> faults. For loops that own state.</summary>
@@ -62,7 +62,7 @@ public sealed class LoopSupervisor(TimeProvider time, ILogger log, Func<double> 
 
     private async Task SuperviseAsync(string name, Func<CancellationToken, Task> loop, WhenLoopFails whenFails, CancellationToken stop)
     {
-        await Task.Yield(); // return to the caller before the loop's first turn
+        await Task.Yield(); // return to the caller before the loop's first iteration
         for (var attempt = 1; !stop.IsCancellationRequested; attempt++)
         {
             var began = time.GetTimestamp();

@@ -3,16 +3,16 @@ using Microsoft.Extensions.Logging;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>
-/// Runs the pieces of one loop's work. If a piece throws, whatever it throws, the exception is logged and reported where its user looks,
-/// and the loop goes on with the next piece.
+/// Runs the operations of one loop's work. If an operation throws, whatever it throws, the exception is logged and reported where its user
+/// looks, and the loop goes on with the next operation.
 /// </summary>
 /// <remarks>
 /// Two failures still end a loop, and the process with it. When memory is exhausted, every further step can fail at any place, and a new
-/// process starts with free memory. And when a loop throws outside its pieces, its own state is broken, and nothing may act on it.
+/// process starts with free memory. And when a loop throws outside its operations, its own state is broken, and nothing may act on it.
 /// </remarks>
 public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
 {
-    /// <summary>The same failure of the same piece is logged once in this time, and then with the number of repetitions.</summary>
+    /// <summary>The same failure of the same operation is logged once in this time, and then with the number of repetitions.</summary>
     internal static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
     private const int MostKinds = 256;
@@ -26,14 +26,14 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     /// <summary>The delays after repeated failure.</summary>
     public Backoff Rests { get; init; } = new() { First = TimeSpan.FromMilliseconds(10), Most = TimeSpan.FromSeconds(1) };
 
-    /// <summary>The number of pieces that have failed.</summary>
+    /// <summary>The number of operations that have failed.</summary>
     public long Failures => Interlocked.Read(ref failures);
 
     /// <summary>Whether the failure must end the process, so that no loop may catch it.</summary>
     public static bool EndsProcess(Exception failure) => failure is OutOfMemoryException;
 
     /// <summary>
-    /// Runs a piece; false when it failed. <paramref name="piece"/> names the work in the log, as in <c>closing port 80</c>.
+    /// Runs an operation; false when it failed. <paramref name="piece"/> names the work in the log, as in <c>closing port 80</c>.
     /// <paramref name="tell"/> passes the failure on to where a user sees it.
     /// </summary>
     public bool Try(string piece, Action work, Action<Exception>? tell = null)
@@ -51,7 +51,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     }
 
     /// <summary>
-    /// Like <see cref="Try"/>, but after <paramref name="stop"/> is cancelled the piece's exception is thrown to the caller.
+    /// Like <see cref="Try"/>, but after <paramref name="stop"/> is cancelled the operation's exception is thrown to the caller.
     /// </summary>
     public async Task<bool> TryAsync(string piece, Func<Task> work, CancellationToken stop, Action<Exception>? tell = null)
     {
@@ -67,7 +67,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
         }
     }
 
-    /// <summary>Repeats a piece, with growing delays, until it succeeds.</summary>
+    /// <summary>Repeats an operation, with growing delays, until it succeeds.</summary>
     public async Task UntilDoneAsync(string piece, Func<Task> work, CancellationToken stop)
     {
         for (var attempt = 1; !await TryAsync(piece, work, stop); attempt++)
@@ -75,7 +75,8 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     }
 
     /// <summary>
-    /// Repeats a piece until the loop is stopped, and rests after a failure. Exceptions that the piece throws after the stop are ignored.
+    /// Repeats an operation until the loop is stopped, and backs off after a failure. Exceptions that the operation throws after the stop
+    /// are ignored.
     /// </summary>
     public async Task ForeverAsync(string piece, Func<Task> work, CancellationToken stop)
     {
@@ -94,8 +95,8 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     }
 
     /// <summary>
-    /// Ends a turn of the loop: returns at once when no piece has failed since the last call, and otherwise after a delay that grows with
-    /// each such turn. For the loop itself, not for its pieces.
+    /// Ends an iteration of the loop: returns at once when no operation has failed since the last call, and otherwise after a delay that
+    /// grows with each such iteration. For the loop itself, not for its operations.
     /// </summary>
     public Task RestAsync(CancellationToken stop)
     {
@@ -105,7 +106,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
         return badTurns == 0 ? Task.CompletedTask : Task.Delay(Rests.Delay(badTurns, 0), time, stop);
     }
 
-    /// <summary>Treats an exception that the caller caught as the failure of a piece.</summary>
+    /// <summary>Treats an exception that the caller caught as the failure of an operation.</summary>
     public void Bear(string piece, Exception failure, Action<Exception>? tell = null)
     {
         Interlocked.Increment(ref failures);

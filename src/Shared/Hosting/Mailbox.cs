@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace Orchestrator.Shared.Hosting;
 
-/// <summary>What happens to a message that finds its mailbox full.</summary>
+/// <summary>The policy for a message that finds its mailbox full.</summary>
 public enum WhenFull
 {
     /// <summary>The sender waits (<see cref="Mailbox{T}.SendAsync"/>), or gets false (<see cref="Mailbox{T}.TrySend"/>).</summary>
@@ -40,7 +40,8 @@ public sealed class Mailbox<T>
     public ChannelReader<T> Reader => channel.Reader;
 
     /// <summary>
-    /// Puts the message in, waiting for room where the policy says so. False when the mailbox is closed or the message was dropped.
+    /// Puts the message in, waiting for free capacity where the policy says so. False when the mailbox is closed or the message was
+    /// dropped.
     /// </summary>
     public ValueTask<bool> SendAsync(T message, CancellationToken stop) =>
         stop.IsCancellationRequested ? ValueTask.FromCanceled<bool>(stop)
@@ -59,7 +60,7 @@ public sealed class Mailbox<T>
         return false;
     }
 
-    /// <summary>Puts the message in if there is room. False when it was not taken.</summary>
+    /// <summary>Puts the message in if the mailbox is not full. False when it was not taken.</summary>
     public bool TrySend(T message)
     {
         if (channel.Writer.TryWrite(message))

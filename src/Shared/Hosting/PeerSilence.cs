@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>
-/// How long the other end of a TCP connection may be silent (tcp(7)). A host that loses power does not close its connections, so they have
-/// to time out.
+/// TCP keepalive settings, which limit how long the other end may be silent (tcp(7)). A host that loses power does not close its
+/// connections, so they have to time out.
 /// </summary>
 /// <param name="Idle">Seconds without traffic before the first keepalive probe.</param>
 /// <param name="Between">Seconds between probes.</param>

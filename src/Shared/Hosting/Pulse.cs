@@ -25,7 +25,8 @@ public sealed class Pulse
     }
 
     /// <summary>
-    /// Waits for the next beat after this call. Call it first, then check the state, then await the task: no change is missed in between.
+    /// Waits for the next notification after this call. Call it first, then check the state, then await the task: no change is missed in
+    /// between.
     /// </summary>
     /// <exception cref="OperationCanceledException"><paramref name="stop"/> was cancelled first.</exception>
     public async Task NextAsync(CancellationToken stop)
@@ -44,7 +45,7 @@ public sealed class Pulse
         }
     }
 
-    /// <summary>Calls <paramref name="look"/> now and after every beat, until it returns an object.</summary>
+    /// <summary>Calls <paramref name="look"/> now and after every notification, until it returns an object.</summary>
     public async Task<T> UntilAsync<T>(Func<T?> look, CancellationToken stop) where T : class
     {
         while (true)

@@ -1,7 +1,7 @@
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>
-/// Fits a time to what a timer accepts. Timers throw above 2^32 - 2 milliseconds, but users write longer times, and mean "never".
+/// Clamps a duration to what a timer accepts. Timers throw above 2^32 - 2 milliseconds, but users write longer times, and mean "never".
 /// </summary>
 public static class TimerLimit
 {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Hosting;
 
-/// <summary>Replaces small files as a whole: after a crash, or on a full disk, a file has its old or its new content.</summary>
+/// <summary>Replaces small files atomically: after a crash, or on a full disk, a file has its old or its new content.</summary>
 public static class WholeFile
 {
     /// <summary>Read and written by its owner alone, as files with secrets must be.</summary>
@@ -17,7 +17,7 @@ public static class WholeFile
         Write(path, content, mode, suffix, toDisk: true);
 
     /// <summary>
-    /// For files that are written often. After a power cut the file may be empty or hold zeros, so its reader must bear that.
+    /// For files that are written often. After a power cut the file may be empty or hold zeros, so its reader must tolerate that.
     /// </summary>
     /// <param name="suffix">As for <see cref="Replace"/>.</param>
     public static void ReplaceUnsynced(string path, ReadOnlySpan<byte> content, string suffix = ".new") =>

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Shared.Http;
 
 /// <summary>
-/// The JSON of the Engine API's answers. Clients of Docker rely on members that the stored form of the model leaves out because they are
+/// The JSON of the Engine API's responses. Clients of Docker rely on members that the stored form of the model leaves out because they are
 /// empty: <see cref="MemberRules"/> says which. The stored form does not change.
 /// </summary>
 public static class AnswerJson
@@ -18,7 +18,7 @@ public static class AnswerJson
 
     public static byte[] Write<T>(T value, ApiVersion version) => JsonSerializer.SerializeToUtf8Bytes(value, Of<T>(version));
 
-    /// <summary>The contract of an answer for clients of a version.</summary>
+    /// <summary>The contract of a response for clients of a version.</summary>
     public static JsonTypeInfo<T> Of<T>(ApiVersion version) => (JsonTypeInfo<T>)Contract(typeof(T), version);
 
     internal static JsonTypeInfo Contract(Type type, ApiVersion version)
@@ -50,7 +50,7 @@ public static class AnswerJson
         }
     }
 
-    /// <param name="json">What is written for no value; null: nothing.</param>
+    /// <param name="json">The JSON that is written for no value; null: nothing.</param>
     private static void Apply(JsonPropertyInfo property, Func<object, object?> get, string? json)
     {
         if (json is null)

@@ -6,8 +6,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace Orchestrator.Shared.Http;
 
 /// <summary>
-/// Continues on another thread of the pool when data arrives, not on the thread that received it, because the handler may block its thread,
-/// for example while it unpacks an archive. For an endpoint whose other handlers never block (<see cref="HttpHost.StartInlineAsync"/>).
+/// A pipe reader that continues on another thread of the pool when data arrives, not on the thread that received it, because the handler
+/// may block its thread, for example while it unpacks an archive. For an endpoint whose other handlers never block
+/// (<see cref="HttpHost.StartInlineAsync"/>).
 /// </summary>
 internal sealed class ApartReader(PipeReader inner) : PipeReader
 {
@@ -38,8 +39,8 @@ internal sealed class ApartReader(PipeReader inner) : PipeReader
 public static class ApartReading
 {
     /// <summary>
-    /// Reads HTTP/1.1 connections through an <see cref="ApartReader"/> and leaves HTTP/2 connections as they are. Add it after TLS,
-    /// which negotiates the protocol.
+    /// Reads HTTP/1.1 connections through a <see cref="ApartReader"/> and leaves HTTP/2 connections as they are. Add it after TLS, which
+    /// negotiates the protocol.
     /// </summary>
     public static void UseApartForHttp11(this ListenOptions endpoint) => endpoint.Use(next => async connection =>
     {

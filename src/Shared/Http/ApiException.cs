@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Http;
 
-/// <summary>A request that ends with an error answer; thrown by handlers, written once at the API's edge.</summary>
+/// <summary>An error response to a request; thrown by handlers, written once at the API's edge.</summary>
 public sealed class ApiException(int status, string message, IReadOnlyList<Problem>? problems = null, Exception? inner = null)
     : Exception(message, inner)
 {

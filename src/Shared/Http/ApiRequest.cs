@@ -53,10 +53,10 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         _ => true,
     };
 
-    /// <summary>A whole number that must be there.</summary>
+    /// <summary>An integer that must be there.</summary>
     public ulong Number(string name) => OptionalNumber(name) ?? throw new ApiException(400, $"query parameter '{name}' is required");
 
-    /// <summary>A whole number, or null when it is absent.</summary>
+    /// <summary>An integer, or null when it is absent.</summary>
     public ulong? OptionalNumber(string name)
     {
         if (Query(name) is not { Length: > 0 } text)
@@ -66,7 +66,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             : throw new ApiException(400, $"query parameter '{name}' must be a whole number, not '{text}'");
     }
 
-    /// <summary>A moment, or null when it is absent, empty or 0.</summary>
+    /// <summary>A timestamp, or null when it is absent, empty or 0.</summary>
     public DateTimeOffset? Moment(string name, DateTimeOffset now)
     {
         if (Query(name) is not { Length: > 0 } text || text == "0")
@@ -121,7 +121,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         return Read<T>(json.RootElement, find);
     }
 
-    /// <summary>Answers with a JSON body, in the form that clients of the call's version expect.</summary>
+    /// <summary>Responds with a JSON body, in the form that clients of the call's version expect.</summary>
     public async Task ReplyAsync<T>(T value, int status = StatusCodes.Status200OK)
     {
         var body = AnswerJson.Write(value, Version);
@@ -132,14 +132,14 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             await Http.Response.Body.WriteAsync(body, Stop);
     }
 
-    /// <summary>Answers with no body.</summary>
+    /// <summary>Responds with no body.</summary>
     public Task ReplyAsync(int status)
     {
         Http.Response.StatusCode = status;
         return Task.CompletedTask;
     }
 
-    /// <summary>Begins an answer of JSON lines.</summary>
+    /// <summary>Begins a response of JSON lines.</summary>
     public Task<JsonLines> LinesAsync() => JsonLines.StartAsync(Http, Version);
 
     /// <summary>Begins a log stream, and sends its headers before the first record is there.</summary>
@@ -154,7 +154,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     }
 
     /// <summary>
-    /// Answers 101, or 200 if the client did not ask for an upgrade, and takes the connection over. Refuse a bad call before this:
+    /// Responds with 101, or 200 if the client did not ask for an upgrade, and takes the connection over. Refuse a bad call before this:
     /// afterwards no error can be sent.
     /// </summary>
     public async Task<HijackedConnection> HijackAsync(LogFraming framing)

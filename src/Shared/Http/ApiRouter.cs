@@ -4,15 +4,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Orchestrator.Shared.Http;
 
-/// <summary>Handles one call; throws <see cref="ApiException"/> for every answer that is an error.</summary>
+/// <summary>Handles one call; throws <see cref="ApiException"/> for every error response.</summary>
 public delegate Task ApiHandler(ApiRequest request);
 
-/// <summary>Translates a component's own exceptions into error answers; null for any other exception.</summary>
+/// <summary>Translates a component's own exceptions into error responses; null for any other exception.</summary>
 public delegate ApiException? ApiFault(Exception failure);
 
 /// <summary>
-/// Finds the handler of an Engine API path, with or without a <c>/v1.NN</c> prefix. Templates are segments, <c>{name}</c> for one
-/// segment and <c>{name*}</c> for one or more (image names hold slashes). All routes are mapped before the first call.
+/// Routes an Engine API path to its handler, with or without a <c>/v1.NN</c> prefix. Templates are segments, <c>{name}</c> for one segment
+/// and <c>{name*}</c> for one or more (image names hold slashes). All routes are mapped before the first call.
 /// </summary>
 public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<ApiRouter> log)
 {
@@ -48,7 +48,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
     /// <summary>Adds a component's translation of its exceptions.</summary>
     public void MapFault(ApiFault fault) => faults.Add(fault);
 
-    /// <summary>Answers the call; an unknown path gets 404, and so does a known one with another method, as in Docker.</summary>
+    /// <summary>Dispatches the call; an unknown path gets 404, and so does a known one with another method, as in Docker.</summary>
     public async Task DispatchAsync(HttpContext http)
     {
         var id = Interlocked.Increment(ref lastRequest);
@@ -93,7 +93,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
             {
                 if (asked.CompareTo(ApiVersion.Oldest) >= 0)
                     throw new ApiException(400, refusal);
-                // Clients that are so old print the answer as it is.
+                // Clients that are so old print the response as it is.
                 http.Response.StatusCode = StatusCodes.Status400BadRequest;
                 http.Response.ContentType = "text/plain; charset=utf-8";
                 http.Response.ContentLength = refusal.Length + 1;
@@ -125,7 +125,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
             : $"page not found: {http.Request.Method} {http.Request.Path}");
     }
 
-    /// <summary>The server's own sentences name its settings, which no client can change.</summary>
+    /// <summary>The server's own error messages name its settings, which no client can change.</summary>
     private static ApiException Translate(HttpContext http, BadHttpRequestException bad) => new(
         bad.StatusCode,
         bad.StatusCode switch

@@ -22,7 +22,7 @@ public readonly record struct ApiVersion(int Major, int Minor) : IComparable<Api
         return int.TryParse(text[(dot + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var minor) ? new(major, minor) : null;
     }
 
-    /// <summary>Why a client of this version cannot be answered; null when it can.</summary>
+    /// <summary>The reason why a client of this version cannot be served; null when it can.</summary>
     public string? Refusal() =>
         CompareTo(Newest) > 0 ? $"client version {this} is too new. Maximum supported API version is {Newest}"
         : CompareTo(Oldest) < 0

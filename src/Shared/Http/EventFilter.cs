@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Http;
 
-/// <summary>Which events a client wants, by the filters of <c>GET /events</c>.</summary>
+/// <summary>Selects events by the filters of <c>GET /events</c>.</summary>
 public sealed class EventFilter(ApiFilters filters)
 {
     /// <summary>The filters that <c>GET /events</c> knows.</summary>

@@ -6,12 +6,12 @@ namespace Orchestrator.Shared.Http;
 /// <summary>Sends files to clients.</summary>
 public static class FileAnswer
 {
-    /// <summary>How much is read and sent at a time.</summary>
+    /// <summary>The number of bytes that are read and sent at a time.</summary>
     private const int Piece = 256 * 1024;
 
     /// <summary>
     /// Sends a part of a file. It is read straight into the server's buffers, on this thread: an asynchronous read would only wait on
-    /// another one. The head of the answer has to be complete, with its content length.
+    /// another one. The head of the response has to be complete, with its content length.
     /// </summary>
     /// <param name="end">The position after the last byte.</param>
     /// <exception cref="EndOfStreamException">The file is shorter.</exception>

@@ -9,8 +9,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace Orchestrator.Shared.Http;
 
 /// <summary>
-/// Sits between the socket and the HTTP server, so that a call can take its connection over. Kestrel's own upgrade is of no use here: it
-/// refuses requests with a body, and treats the end of the client's input as the end of the connection.
+/// Connection hijacking: middleware between the socket and the HTTP server that lets a call take its connection over. Kestrel's own upgrade
+/// is of no use here: it refuses requests with a body, and treats the end of the client's input as the end of the connection.
 /// </summary>
 public static class Hijack
 {

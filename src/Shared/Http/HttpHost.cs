@@ -26,7 +26,7 @@ public sealed class HttpHost : IAsyncDisposable
     /// <summary>
     /// Like <see cref="StartAsync(Action{KestrelServerOptions}, RequestDelegate, ILoggerFactory, CancellationToken)"/>, for handlers that
     /// never block their thread (see <see cref="ApartReading"/> for those that do). A request is handled by the thread that received it,
-    /// and its answer is sent by the thread that wrote it.
+    /// and its response is sent by the thread that wrote it.
     /// </summary>
     public static Task<HttpHost> StartInlineAsync(
         Action<KestrelServerOptions> configure, RequestDelegate handle, ILoggerFactory logs, CancellationToken stop) =>

@@ -7,7 +7,7 @@ namespace Orchestrator.Shared.Http;
 public interface IHijackFeature
 {
     /// <summary>
-    /// Takes the connection from the server. Call it after the body has been read and before anything is answered. Whatever the server
+    /// Takes the connection from the server. Call it after the body has been read and before the response has begun. Whatever the server
     /// still writes about this call is dropped, and the connection ends with the call.
     /// </summary>
     HijackedConnection Take();
@@ -17,16 +17,16 @@ public interface IHijackFeature
 }
 
 /// <summary>The bytes of a connection that no longer speaks HTTP.</summary>
-/// <param name="Input">What the client sends. When it ends, the client may still be reading.</param>
-/// <param name="Output">What the client receives.</param>
+/// <param name="Input">The bytes from the client. When it ends, the client may still be reading.</param>
+/// <param name="Output">The bytes to the client.</param>
 /// <param name="Stopping">Cancelled when the server wants to stop.</param>
 /// <param name="Socket">The socket, or null with TLS, which closes the connection in its own way.</param>
 public sealed record HijackedConnection(PipeReader Input, PipeWriter Output, CancellationToken Stopping, Socket? Socket = null)
 {
     /// <summary>
-    /// Sends the head of the answer. A unix socket has it when this returns, because the pipe sends at a time of its own, and a caller may
-    /// want to know when the client has read the head. The pipe is empty then: a client calls again only after it has read the previous
-    /// answer.
+    /// Sends the head of the response. A unix socket has it when this returns, because the pipe sends at a time of its own, and a caller
+    /// may want to know when the client has read the head. The pipe is empty then: a client calls again only after it has read the previous
+    /// response.
     /// </summary>
     public async Task SendHeadAsync(ReadOnlyMemory<byte> head)
     {

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Shared.Http;
 
-/// <summary>A streamed answer: one JSON value a line, each sent at once.</summary>
+/// <summary>A streamed response: one JSON value a line, each sent at once.</summary>
 public sealed class JsonLines
 {
     private readonly HttpContext http;
@@ -25,7 +25,7 @@ public sealed class JsonLines
 
     public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, AnswerJson.Of<T>(version), stop);
 
-    /// <summary>Sends value and line end in one piece: some clients take every chunk of the answer for one whole message.</summary>
+    /// <summary>Sends value and line end in one write: some clients take every chunk of the response for one whole message.</summary>
     public async Task WriteAsync<T>(T value, JsonTypeInfo<T> type, CancellationToken stop)
     {
         var line = new ArrayBufferWriter<byte>();

@@ -72,7 +72,7 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
         string.Join(',', pairs.Select(p => $"{Uri.EscapeDataString(p.Key)}={Uri.EscapeDataString(p.Value)}"));
 }
 
-/// <summary>How a log stream distinguishes stdout from stderr.</summary>
+/// <summary>The way in which a log stream distinguishes stdout from stderr.</summary>
 public enum LogFraming
 {
     /// <summary>Each line in a frame that names its stream.</summary>

@@ -3,14 +3,14 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Shared.Http;
 
 /// <summary>
-/// What the Engine API says about the members of a type and the model does not: how an answer shows a member without a value, and which
-/// members orch lacks. Docker's types follow two habits, so most members need no rule: those of a host are written always, those of a
-/// cluster only with a value.
+/// The Engine API's rules for a type's JSON members that the model does not express: how a response shows a member without a value, and
+/// which members orch lacks. Docker's types follow two conventions, so most members need no rule: those of a host are written always, those
+/// of a cluster only with a value.
 /// </summary>
 /// <remarks>
 /// A line holds these words: <c>*</c>: a member without a value is written, as "", [], {} or null by its type; lines without it leave such
 /// members out. <c>Name=JSON</c>: this is written instead. <c>-Name</c>: this one is left out. <c>&lt;1.50</c> after a name or a star: only
-/// for clients of older versions. If the model has no member of that name, orch lacks it: answers hold the constant, and a request that
+/// for clients of older versions. If the model has no member of that name, orch lacks it: responses hold the constant, and a request that
 /// gives it a value is refused.
 /// </remarks>
 internal sealed class MemberRules

@@ -1,7 +1,7 @@
 namespace Orchestrator.Shared.Http;
 
 /// <summary>
-/// Finds the object that a user means, as Docker does: by its whole id, then by its whole name, then by an unambiguous beginning of its id.
+/// Finds the object that a user means, as Docker does: by its full id, then by its full name, then by an unambiguous prefix of its id.
 /// </summary>
 public static class ObjectLookup
 {

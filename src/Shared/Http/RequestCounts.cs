@@ -4,7 +4,7 @@ using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Shared.Http;
 
-/// <summary>Counts the calls that were answered, by the status of the answer.</summary>
+/// <summary>Counts responses by their status code.</summary>
 public sealed class RequestCounts
 {
     private readonly ConcurrentDictionary<int, Counter> answered = new();

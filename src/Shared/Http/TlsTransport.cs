@@ -12,7 +12,7 @@ namespace Orchestrator.Shared.Http;
 /// </summary>
 internal sealed class TlsTransport : DuplexStream
 {
-    /// <summary>How much is sent at once. A system call for each record would cost more than the copy.</summary>
+    /// <summary>The maximum number of bytes that are sent at once. A system call for each record would cost more than the copy.</summary>
     private const int Most = 128 * 1024;
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace Orchestrator.Shared.Http;
 /// </summary>
 public static class UnknownMembers
 {
-    /// <summary>What to do instead, for members that people use.</summary>
+    /// <summary>The alternatives to suggest, for members that people use.</summary>
     private static readonly Dictionary<string, string> Reasons = new(StringComparer.OrdinalIgnoreCase)
     {
         ["ClusterVolumeSpec"] = "orch has no cluster volumes, which need a CSI plugin: every host has volumes of its own",

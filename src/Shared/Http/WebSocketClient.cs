@@ -8,14 +8,14 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Shared.Http;
 
 /// <summary>
-/// A client that has taken its connection over with a WebSocket handshake (RFC 6455). Every message, text or binary, is a piece of the
+/// A client that has taken its connection over with a WebSocket handshake (RFC 6455). Every message, text or binary, is a chunk of the
 /// input.
 /// </summary>
 public sealed class WebSocketClient : IAsyncDisposable
 {
     private const int PieceSize = 16 << 10;
 
-    /// <summary>How long the client may take to answer the end of the output.</summary>
+    /// <summary>The timeout for the client's response to the end of the output.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly WebSocket socket;
@@ -36,7 +36,7 @@ public sealed class WebSocketClient : IAsyncDisposable
     /// <summary>The bytes in the client's messages, and those to send to it.</summary>
     public HijackedConnection Connection { get; }
 
-    /// <summary>Answers the handshake and takes the connection over. Refuse a bad call before this.</summary>
+    /// <summary>Accepts the handshake and takes the connection over. Refuse a bad call before this.</summary>
     /// <exception cref="ApiException">The call is not a WebSocket handshake.</exception>
     public static async Task<WebSocketClient> TakeAsync(ApiRequest request, TimeProvider time)
     {
@@ -55,7 +55,7 @@ public sealed class WebSocketClient : IAsyncDisposable
         return new WebSocketClient(taken, time);
     }
 
-    /// <summary>Tells the client that the output has ended, and waits for its answer.</summary>
+    /// <summary>Notifies the client that the output has ended, and waits for its response.</summary>
     public async ValueTask DisposeAsync()
     {
         using var patience = new CancellationTokenSource(Patience, time);

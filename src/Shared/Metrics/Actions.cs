@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Orchestrator.Shared.Metrics;
 
-/// <summary>How long each of a few kinds of work takes. Work that fails does not count.</summary>
+/// <summary>A histogram of durations for each of a few kinds of work. Work that fails does not count.</summary>
 public sealed class Actions
 {
     private readonly TimeProvider time;

@@ -2,20 +2,20 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Shared.Metrics;
 
-/// <summary>Counts durations in ranges. Adding one takes neither a lock nor memory.</summary>
-/// <param name="limits">The upper limits of the ranges in seconds, ascending.</param>
+/// <summary>A histogram of durations. Adding one takes neither a lock nor memory.</summary>
+/// <param name="limits">The upper limits of the buckets in seconds, ascending.</param>
 public sealed class Durations(ImmutableArray<double> limits)
 {
     private readonly long[] counts = new long[limits.Length + 1];
     private long ticks;
 
-    /// <summary>With the ranges of Prometheus' client libraries: 5 ms to 10 s.</summary>
+    /// <summary>With the buckets of Prometheus' client libraries: 5 ms to 10 s.</summary>
     public Durations()
         : this(Usual)
     {
     }
 
-    /// <summary>Ranges for what a disk does: 0.1 ms to 1.6 s.</summary>
+    /// <summary>Buckets for disk operations: 0.1 ms to 1.6 s.</summary>
     public static ImmutableArray<double> OfDisk { get; } = [0.0001, 0.0002, 0.0004, 0.0008, 0.0016, 0.0032, 0.0064, 0.0128, 0.0256, 0.0512,
         0.1024, 0.2048, 0.4096, 0.8192, 1.6384];
 
@@ -23,7 +23,7 @@ public sealed class Durations(ImmutableArray<double> limits)
 
     internal ImmutableArray<double> Limits => limits;
 
-    /// <summary>The durations in each range; the last one is above all limits.</summary>
+    /// <summary>The number of durations in each bucket; the last one is above all limits.</summary>
     internal ImmutableArray<long> Counts => [.. counts.Select((_, i) => Interlocked.Read(ref counts[i]))];
 
     internal TimeSpan Sum => new(Interlocked.Read(ref ticks));

@@ -9,7 +9,7 @@ public enum MetricKind
     /// <summary>Only grows, from zero at the start of what it counts.</summary>
     Counter,
 
-    /// <summary>Durations, counted in ranges.</summary>
+    /// <summary>Durations, counted in buckets.</summary>
     Histogram,
 }
 
@@ -20,8 +20,8 @@ public sealed record Metric(string Name, MetricKind Kind, string Help, Immutable
 /// <param name="Ranges">Only a histogram has them.</param>
 public sealed record MetricPoint(ImmutableArray<(string Name, string Value)> Labels, double Value, DurationRanges? Ranges = null);
 
-/// <param name="Limits">The upper limits of the ranges in seconds, ascending.</param>
-/// <param name="Counts">The durations in each range; the last one is above all limits.</param>
+/// <param name="Limits">The upper limits of the buckets in seconds, ascending.</param>
+/// <param name="Counts">The number of durations in each bucket; the last one is above all limits.</param>
 public sealed record DurationRanges(ImmutableArray<double> Limits, ImmutableArray<long> Counts);
 
 /// <summary>
@@ -43,7 +43,7 @@ public sealed class MetricList
     /// <summary>A gauge whose values have several labels.</summary>
     public MetricList Gauges(string name, string help, IEnumerable<MetricPoint> points) => Add(name, MetricKind.Gauge, help, [.. points]);
 
-    /// <summary>A gauge whose labels are facts, and whose value is always 1.</summary>
+    /// <summary>An info metric: a gauge whose labels carry the information, and whose value is always 1.</summary>
     public MetricList Facts(string name, string help, params ReadOnlySpan<(string Label, string Value)> facts) =>
         Add(name, MetricKind.Gauge, help, [new([.. facts], 1)]);
 

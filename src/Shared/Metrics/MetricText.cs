@@ -43,7 +43,7 @@ public static class MetricText
         text.Append("# TYPE ").Append(metric.Name).Append(' ').Append(kind).Append('\n');
     }
 
-    /// <summary>Here each range also counts the durations of the ranges below it.</summary>
+    /// <summary>Buckets are cumulative here: each also counts the durations of the buckets below it.</summary>
     private static void Histogram(StringBuilder text, string name, MetricPoint point, DurationRanges ranges)
     {
         var all = 0L;

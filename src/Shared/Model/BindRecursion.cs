@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model;
 
-/// <summary>The words of <c>bind-recursive</c> in <c>--mount</c>, and of <c>bind.recursive</c> in stack files.</summary>
+/// <summary>The values of <c>bind-recursive</c> in <c>--mount</c>, and of <c>bind.recursive</c> in stack files.</summary>
 public static class BindRecursion
 {
     /// <summary>Returns the options with the word's setting; null if the word is unknown.</summary>

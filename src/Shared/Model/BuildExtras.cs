@@ -1,8 +1,8 @@
 namespace Orchestrator.Shared.Model;
 
 /// <summary>
-/// What a build needs and Docker's API has no place for. It is JSON in front of the context's archive, and the header <see cref="Header"/>
-/// has its length. So secrets are in no address and no log.
+/// The inputs of a build for which Docker's API has no field. They are JSON in front of the context's archive, and the header
+/// <see cref="Header"/> has its length. So secrets are in no address and no log.
 /// </summary>
 public sealed record BuildExtras
 {

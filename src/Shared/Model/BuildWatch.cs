@@ -37,19 +37,19 @@ public sealed record BuildWatch
     /// <summary>The id of the manager that is building; empty: none is.</summary>
     public string Builder { get => field ?? ""; init; } = "";
 
-    /// <summary>How it went, in a few words.</summary>
+    /// <summary>The result of the build, in a few words.</summary>
     public string State { get => field ?? ""; init; } = "";
 
-    /// <summary>Why the branch cannot be read now; empty: it can.</summary>
+    /// <summary>The reason why the branch cannot be read now; empty: it can.</summary>
     public string Problem { get => field ?? ""; init; } = "";
 
-    /// <summary>When the state changed.</summary>
+    /// <summary>The time at which the state changed.</summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>The last lines of what the last build printed.</summary>
     public string Log { get => field ?? ""; init; } = "";
 
-    /// <summary>Reads a config; null: it is no watch.</summary>
+    /// <summary>Reads a config; null if it is not a watch.</summary>
     public static BuildWatch? Of(ConfigSpec spec)
     {
         string Label(string name) => spec.Labels.GetValueOrDefault(Prefix + name, "");

@@ -11,7 +11,7 @@ public enum CacheKind
     Folder,
 }
 
-/// <summary>Where a build reads or writes the results of steps: one <c>--cache-from</c> or <c>--cache-to</c>.</summary>
+/// <summary>The location of a build cache, which holds the results of steps: one <c>--cache-from</c> or <c>--cache-to</c>.</summary>
 /// <param name="Name">The name of the image or the folder.</param>
 public sealed record CachePlace(CacheKind Kind, string Name)
 {

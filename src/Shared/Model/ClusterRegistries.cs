@@ -11,7 +11,7 @@ public sealed record RegistrySpec
     /// <summary>The port that every node opens.</summary>
     public int Port { get => field == 0 ? UsualPort : field; init; }
 
-    /// <summary>The number of nodes that keep each piece of content.</summary>
+    /// <summary>The number of nodes that keep each blob.</summary>
     public int Copies { get => field == 0 ? UsualCopies : field; init; }
 
     /// <summary>Further names and addresses at which clients reach the nodes. They become part of the nodes' certificates.</summary>
@@ -27,14 +27,14 @@ public sealed record RegistryMirror
     /// <summary>The registry as images name it: <c>docker.io</c> or <c>registry.example:5000</c>.</summary>
     public string Registry { get => field ?? ""; init; } = "";
 
-    /// <summary>Where it is asked, <c>http(s)://HOST[:PORT]</c>; empty: at its own address.</summary>
+    /// <summary>The upstream address, <c>http(s)://HOST[:PORT]</c>; empty: the registry's own address.</summary>
     public string Address { get => field ?? ""; init; } = "";
 
     /// <summary>The folder of its images in the cluster's registry. Repositories have no colon in their names.</summary>
     [JsonIgnore] public string Folder => Registry.Replace(':', '-');
 }
 
-/// <summary>What the bearer of a token may do.</summary>
+/// <summary>The permissions of a token.</summary>
 [JsonConverter(typeof(WordsAlone<RegistryAccess>))]
 public enum RegistryAccess
 {
@@ -59,7 +59,7 @@ public sealed record RegistryToken
 
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>SHA-256 of the secret, hex. Answers of the API do not contain it.</summary>
+    /// <summary>SHA-256 of the secret, hex. API responses do not contain it.</summary>
     public string Hash { get => field ?? ""; init; } = "";
 
     /// <summary>Without the hash.</summary>
@@ -78,7 +78,7 @@ public sealed record RegistryTokenReply
     public override string ToString() => $"token {Id}";
 }
 
-/// <summary>A piece of content: a layer, a config or any other file.</summary>
+/// <summary>A blob: a layer, a config or any other file.</summary>
 public sealed record RegistryBlob
 {
     public required string Digest { get; init; }
@@ -129,13 +129,13 @@ public sealed record RegistryNodeStatus
     [JsonPropertyName("NodeID")] public NodeId NodeId { get; init; }
     public string Hostname { get => field ?? ""; init; } = "";
 
-    /// <summary>The number of pieces of content on this node.</summary>
+    /// <summary>The number of blobs on this node.</summary>
     public int Blobs { get; init; }
 
     /// <summary>Their size in bytes.</summary>
     public long Size { get; init; }
 
-    /// <summary>Pieces that the node still has to copy from others.</summary>
+    /// <summary>Blobs that the node still has to copy from others.</summary>
     public int Missing { get; init; }
 
     /// <summary>The port that the node should open; 0: the registry is off, as far as the node knows.</summary>
@@ -144,11 +144,11 @@ public sealed record RegistryNodeStatus
     /// <summary>Whether that port is open for clients.</summary>
     public bool Open { get; init; }
 
-    /// <summary>Why it is not.</summary>
+    /// <summary>The reason why the port is not open.</summary>
     public string? Problem { get; init; }
 }
 
-/// <summary>The answer to <c>GET /orch/registry</c>.</summary>
+/// <summary>Response of <c>GET /orch/registry</c>.</summary>
 public sealed record RegistryStatus
 {
     /// <summary>Null: the registry is off.</summary>
@@ -158,11 +158,11 @@ public sealed record RegistryStatus
     public int Tags { get; init; }
     public int Manifests { get; init; }
 
-    /// <summary>The size of all different content in bytes, each piece counted once.</summary>
+    /// <summary>The size of all different content in bytes, each blob counted once.</summary>
     public long Size { get; init; }
 }
 
-/// <summary>What <c>registry rm</c> has removed.</summary>
+/// <summary>The tags and manifests that <c>registry rm</c> has removed.</summary>
 public sealed record RegistryRemoveReply
 {
     public IReadOnlyList<string> Untagged { get; init => field = value ?? []; } = [];

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>What runs in a container, independent of its host: part of <c>POST /containers/create</c> and of inspect.</summary>
+/// <summary>A container's configuration that is independent of its host: part of <c>POST /containers/create</c> and of inspect.</summary>
 public record ContainerConfig
 {
     public string? Hostname { get; init; }
@@ -45,7 +45,7 @@ public sealed record ContainerCreateRequest : ContainerConfig
     public NetworkingConfig? NetworkingConfig { get; init; }
 }
 
-/// <summary>How a container uses its host.</summary>
+/// <summary>A container's host-dependent configuration: mounts, ports, limits and privileges.</summary>
 public sealed record HostConfig
 {
     public IReadOnlyList<string> Binds { get; init => field = value ?? []; } = [];

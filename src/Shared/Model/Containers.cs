@@ -60,7 +60,7 @@ public sealed record MountPoint
     public string Propagation { get => field ?? ""; init; } = "";
 }
 
-/// <summary>Answer of <c>GET /containers/{id}/json</c>.</summary>
+/// <summary>Response of <c>GET /containers/{id}/json</c>.</summary>
 public sealed record ContainerInspect
 {
     public required string Id { get; init; }
@@ -105,7 +105,7 @@ public sealed record ContainerStateReply
     public ContainerHealth? Health { get; init; }
 }
 
-/// <summary>What a container's health check found.</summary>
+/// <summary>The results of a container's health check.</summary>
 public sealed record ContainerHealth
 {
     public HealthStatus Status { get; init; }
@@ -147,7 +147,7 @@ public sealed record ContainerNetworkSettings
         System.Collections.Frozen.FrozenDictionary<string, EndpointSettings>.Empty;
 }
 
-/// <summary>Answer of <c>POST /containers/{id}/wait</c>.</summary>
+/// <summary>Response of <c>POST /containers/{id}/wait</c>.</summary>
 public sealed record ContainerWaitReply
 {
     public int StatusCode { get; init; }
@@ -159,7 +159,7 @@ public sealed record ContainerWaitError
     public string Message { get => field ?? ""; init; } = "";
 }
 
-/// <summary>Answer of <c>GET /containers/{id}/top</c>.</summary>
+/// <summary>Response of <c>GET /containers/{id}/top</c>.</summary>
 public sealed record ContainerTopReply
 {
     public IReadOnlyList<string> Titles { get; init => field = value ?? []; } = [];
@@ -170,7 +170,7 @@ public sealed record ContainerTopReply
 /// <param name="Kind">0 modified, 1 added, 2 deleted.</param>
 public sealed record FilesystemChange(string Path, int Kind);
 
-/// <summary>Answer of <c>POST /containers/{id}/update</c>.</summary>
+/// <summary>Response of <c>POST /containers/{id}/update</c>.</summary>
 public sealed record ContainerUpdateReply
 {
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Answer of <c>GET /system/df</c>.</summary>
+/// <summary>Response of <c>GET /system/df</c>.</summary>
 public sealed record DiskUsageReply
 {
     /// <summary>Bytes of all image layers.</summary>
@@ -13,7 +13,7 @@ public sealed record DiskUsageReply
     public IReadOnlyList<BuildCacheRow> BuildCache { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>The images and volumes of one node: a part of the answer of <c>GET /orch/storage</c>.</summary>
+/// <summary>The images and volumes of one node: a part of the response of <c>GET /orch/storage</c>.</summary>
 public sealed record NodeStorage
 {
     [JsonPropertyName("NodeID")] public required NodeId NodeId { get; init; }
@@ -22,7 +22,7 @@ public sealed record NodeStorage
     /// <summary>Without containers; null: not known.</summary>
     public DiskUsageReply? Usage { get; init; }
 
-    /// <summary>Why the usage is not known.</summary>
+    /// <summary>The reason why the usage is not known.</summary>
     public string? Problem { get; init; }
 }
 
@@ -41,21 +41,21 @@ public sealed record BuildCacheRow
     public int UsageCount { get; init; }
 }
 
-/// <summary>Answer of <c>POST /containers/prune</c>.</summary>
+/// <summary>Response of <c>POST /containers/prune</c>.</summary>
 public sealed record ContainerPruneReply
 {
     public IReadOnlyList<string> ContainersDeleted { get; init => field = value ?? []; } = [];
     public long SpaceReclaimed { get; init; }
 }
 
-/// <summary>Answer of <c>POST /images/prune</c>.</summary>
+/// <summary>Response of <c>POST /images/prune</c>.</summary>
 public sealed record ImagePruneReply
 {
     public IReadOnlyList<ImageDeleteItem> ImagesDeleted { get; init => field = value ?? []; } = [];
     public long SpaceReclaimed { get; init; }
 }
 
-/// <summary>Answer of <c>POST /build/prune</c>.</summary>
+/// <summary>Response of <c>POST /build/prune</c>.</summary>
 public sealed record BuildPruneReply
 {
     public IReadOnlyList<string> CachesDeleted { get; init => field = value ?? []; } = [];

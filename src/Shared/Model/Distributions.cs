@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Answer of <c>GET /distribution/{name}/json</c>: what the registry has under an image's name.</summary>
+/// <summary>Response of <c>GET /distribution/{name}/json</c>: what the registry has under an image's name.</summary>
 public sealed record DistributionReply
 {
     public DistributionDescriptor Descriptor { get => field ?? new(); init; } = new();

@@ -27,7 +27,7 @@ public sealed record ExecStartRequest
     public IReadOnlyList<int> ConsoleSize { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>Answer of <c>GET /exec/{id}/json</c>.</summary>
+/// <summary>Response of <c>GET /exec/{id}/json</c>.</summary>
 public sealed record ExecInspect
 {
     [JsonPropertyName("ID")] public required string Id { get; init; }

@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Why the store refused; the API maps it to a status.</summary>
+/// <summary>The kind of an error of the image store; the API maps it to a status.</summary>
 public enum ImageFault
 {
     /// <summary>The request is invalid (400).</summary>
@@ -36,7 +36,7 @@ public sealed class ImageException(ImageFault fault, string message, Exception? 
 {
     public ImageFault Fault { get; } = fault;
 
-    /// <summary>How long the registry asks clients to wait; null: it did not say.</summary>
+    /// <summary>The delay that the registry asks clients to wait; null if it named none.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>The Dockerfile location that the message already names, as in <c>Dockerfile:3</c>; null: none.</summary>

@@ -24,7 +24,7 @@ public sealed record ImageSummary
     public IReadOnlyList<ImageManifestSummary>? Manifests { get; init; }
 }
 
-/// <summary>One manifest of an image: the image for a platform, or a statement about one.</summary>
+/// <summary>One manifest of an image: the image for a platform, or an attestation about one.</summary>
 public sealed record ImageManifestSummary
 {
     [JsonPropertyName("ID")] public string Id { get => field ?? ""; init; } = "";
@@ -65,14 +65,14 @@ public sealed record ImageUnpackedSize
     public long Unpacked { get; init; }
 }
 
-/// <summary>What a statement is about.</summary>
+/// <summary>The subject of an attestation.</summary>
 public sealed record ImageAttestationData
 {
     /// <summary>The digest of an image's manifest.</summary>
     public string For { get => field ?? ""; init; } = "";
 }
 
-/// <summary>Answer of <c>GET /images/{name}/json</c>.</summary>
+/// <summary>Response of <c>GET /images/{name}/json</c>.</summary>
 public sealed record ImageInspect
 {
     public required string Id { get; init; }
@@ -101,7 +101,7 @@ public sealed record ImageInspect
 }
 
 /// <summary>
-/// What an image says about the containers that are made from it. The members that only a container can have are never set.
+/// An image's default configuration for the containers that are made from it. The members that only a container can have are never set.
 /// </summary>
 public sealed record ImageRunConfig : ContainerConfig
 {
@@ -123,7 +123,7 @@ public sealed record ImageMetadata
     public bool? NotBuiltHere { get; init; }
 }
 
-/// <summary>One line of the answer of <c>DELETE /images/{name}</c>.</summary>
+/// <summary>One line of the response of <c>DELETE /images/{name}</c>.</summary>
 public sealed record ImageDeleteItem
 {
     public string? Untagged { get; init; }
@@ -151,7 +151,7 @@ public sealed record ImageSearchResult
     [JsonPropertyName("is_automated")] public bool IsAutomated { get; init; }
 }
 
-/// <summary>The answer of a registry's search service.</summary>
+/// <summary>The response of a registry's search service.</summary>
 public sealed record ImageSearchAnswer
 {
     [JsonPropertyName("results")] public IReadOnlyList<ImageSearchResult> Results { get; init => field = value ?? []; } = [];

@@ -19,7 +19,7 @@ public sealed record InstalledPlugin
     public PluginConfig Config { get => field ?? new(); init; } = new();
 }
 
-/// <summary>What the user can change while the plugin is disabled.</summary>
+/// <summary>The settings that the user can change while the plugin is disabled.</summary>
 public sealed record PluginSettings
 {
     public IReadOnlyList<PluginMount> Mounts { get; init => field = value ?? []; } = [];

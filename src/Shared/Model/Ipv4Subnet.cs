@@ -6,7 +6,7 @@ namespace Orchestrator.Shared.Model;
 /// <summary>An IPv4 range in CIDR form, its address with host bits cleared; numbers are in host byte order.</summary>
 public readonly record struct Ipv4Subnet(uint Address, int PrefixLength)
 {
-    /// <summary>How many addresses, the network's and the broadcast's included.</summary>
+    /// <summary>The number of addresses, including the network and broadcast addresses.</summary>
     public ulong Size => 1UL << (32 - PrefixLength);
 
     /// <summary>The last address, which is the broadcast's.</summary>

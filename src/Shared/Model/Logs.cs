@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Which part of a log is wanted.</summary>
+/// <summary>The options that select a part of a log.</summary>
 public sealed record LogQuery
 {
     public bool Stdout { get; init; } = true;

@@ -10,7 +10,7 @@ public sealed record ManifestList
     public IReadOnlyList<ListedManifest> Manifests { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>One manifest of a list. Answer of <c>GET /orch/manifests/{name}</c>.</summary>
+/// <summary>One manifest of a list. Response of <c>GET /orch/manifests/{name}</c>.</summary>
 public sealed record ListedManifest
 {
     /// <summary>The name by which it was found in its registry.</summary>

@@ -22,7 +22,7 @@ public static class NamePlan
 
     /// <summary>Draws names until one is free. From the fifth on they end in a number, so that there is always a free one.</summary>
     /// <param name="random">Returns random numbers from 0 on.</param>
-    /// <param name="take">Takes the name if it is free, and tells whether it was.</param>
+    /// <param name="take">Takes the name if it is free, and returns whether it was.</param>
     public static string Free(Func<int> random, Func<string, bool> take)
     {
         for (var attempt = 0; ; attempt++)

@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Whether the tunnels of a cluster's network are encrypted, as set by an option of the network.</summary>
+/// <summary>The network option that encrypts the tunnels of a cluster's network.</summary>
 public static class NetworkEncryption
 {
     public const string Option = "encrypted";

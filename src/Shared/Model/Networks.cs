@@ -115,7 +115,7 @@ public sealed record NetworkDisconnectRequest
     public bool Force { get; init; }
 }
 
-/// <summary>Answer of <c>POST /networks/prune</c>.</summary>
+/// <summary>Response of <c>POST /networks/prune</c>.</summary>
 public sealed record NetworkPruneReply
 {
     public IReadOnlyList<string> NetworksDeleted { get; init => field = value ?? []; } = [];

@@ -6,13 +6,13 @@ public sealed record NodeCondition
     /// <summary>One of <see cref="ConditionTypes"/>. It is text, so that a manager passes on the types of later releases.</summary>
     public string Type { get => field ?? ""; init; } = "";
 
-    /// <summary>Tells apart the conditions of one type, as <c>8080/tcp</c> or <c>/var/lib/orch</c> does; may be empty.</summary>
+    /// <summary>Distinguishes the conditions of one type, as <c>8080/tcp</c> or <c>/var/lib/orch</c> does; may be empty.</summary>
     public string Subject { get => field ?? ""; init; } = "";
 
     /// <summary>The fault and its remedy, for the operator.</summary>
     public string Message { get => field ?? ""; init; } = "";
 
-    /// <summary>When the node first noticed the fault, by its own clock.</summary>
+    /// <summary>The time at which the node first noticed the fault, by its own clock.</summary>
     public DateTimeOffset Since { get; init; }
 }
 

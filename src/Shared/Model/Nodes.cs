@@ -34,7 +34,7 @@ public enum Reachability
     [JsonStringEnumMemberName("reachable")] Reachable,
 }
 
-/// <summary>How the other managers see a manager.</summary>
+/// <summary>A manager's state in the gossip between the managers.</summary>
 [JsonConverter(typeof(WordsAlone<SightState>))]
 public enum SightState
 {
@@ -90,7 +90,7 @@ public sealed record NodeUpdateRequest
     public NodeAvailability? Availability { get; init; }
 }
 
-/// <summary>What a host reports about itself when its agent opens a session.</summary>
+/// <summary>The description that a host reports when its agent opens a session.</summary>
 public sealed record NodeDescription
 {
     public string Hostname { get => field ?? ""; init; } = "";
@@ -146,8 +146,8 @@ public sealed record NodeStatus
     public string? Addr { get; init; }
 
     /// <summary>
-    /// When the node's last heartbeat arrived, if the node is down because of its silence: it may come back with its tasks. Null for a node
-    /// that has left the cluster. Not in Docker's API.
+    /// The time of the node's last heartbeat, if the node is down because its heartbeats stopped: it may come back with its tasks. Null for
+    /// a node that has left the cluster. Not in Docker's API.
     /// </summary>
     public DateTimeOffset? SilentSince { get; init; }
 
@@ -168,18 +168,18 @@ public sealed record ManagerStatus
     public ulong? Member { get; init; }
 
     /// <summary>
-    /// How the answering manager sees this one. Not in Docker's API. Null: nothing was heard of it, as with managers of release
-    /// 0.1.0, or there is no other manager.
+    /// This manager's gossip status, as the responding manager sees it. Not in Docker's API. Null: there is no gossip about it, as with
+    /// managers of release 0.1.0, or there is no other manager.
     /// </summary>
     public ManagerSeen? Seen { get; init; }
 }
 
-/// <summary>A manager as the answering manager sees it.</summary>
+/// <summary>A manager's status in the gossip, as the responding manager sees it.</summary>
 public sealed record ManagerSeen
 {
     public SightState State { get; init; }
 
-    /// <summary>Since when, by the clock of the manager that answers.</summary>
+    /// <summary>The start of this state, by the clock of the responding manager.</summary>
     public DateTimeOffset Since { get; init; }
 
     /// <summary>The release that it runs now.</summary>

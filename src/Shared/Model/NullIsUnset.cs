@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>
-/// Reads null as the type's default, and so an empty text where a word of a list stands. Go's clients, and people's, write them for a value
-/// that is not set.
+/// Reads null as the type's default, and also an empty string for an enum. Go clients and hand-written ones send these for a value that is
+/// not set.
 /// </summary>
 /// <param name="plain">Reads and writes everything else.</param>
 internal sealed class NullIsUnset<T>(JsonConverter<T> plain) : JsonConverter<T> where T : struct

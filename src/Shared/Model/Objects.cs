@@ -3,7 +3,7 @@ namespace Orchestrator.Shared.Model;
 /// <summary>The version of a stored object: the log index of its last change. An update must name the current one.</summary>
 public sealed record ObjectVersion(ulong Index);
 
-/// <summary>A mistake in what a user sent, and its place.</summary>
+/// <summary>A validation error in a user's input, and its location.</summary>
 /// <param name="Where">A field path such as <c>TaskTemplate.ContainerSpec.Image</c>, or <c>file:line:column</c>.</param>
 /// <param name="Message">One sentence that names the mistake and says what would be right.</param>
 public sealed record Problem(string Where, string Message)
@@ -24,13 +24,13 @@ public sealed record ErrorReply
     public required string Message { get; init; }
 }
 
-/// <summary>The Engine API's answer when an exec or an image was made.</summary>
+/// <summary>The Engine API's response when an exec or an image was made.</summary>
 public sealed record IdReply
 {
     public required string Id { get; init; }
 }
 
-/// <summary>The Engine API's answer to a creation.</summary>
+/// <summary>The Engine API's response to a creation.</summary>
 public sealed record CreatedReply
 {
     [System.Text.Json.Serialization.JsonPropertyName("ID")]

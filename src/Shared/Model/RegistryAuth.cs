@@ -105,7 +105,7 @@ public sealed record RegistryAuth
     }
 }
 
-/// <summary>Answer of <c>POST /auth</c>.</summary>
+/// <summary>Response of <c>POST /auth</c>.</summary>
 public sealed record RegistryLoginReply
 {
     public string Status { get => field ?? ""; init; } = "";

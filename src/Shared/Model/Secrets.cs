@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>The name, labels and bytes of a secret or config. No API answer contains a secret's bytes.</summary>
+/// <summary>The name, labels and bytes of a secret or config. No API response contains a secret's bytes.</summary>
 public abstract record PayloadSpec
 {
     public string Name { get => field ?? ""; init; } = "";

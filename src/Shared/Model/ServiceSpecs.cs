@@ -35,7 +35,7 @@ public sealed record ServiceMode
 
 public sealed record ReplicatedMode
 {
-    /// <summary>How many tasks; absent means 1.</summary>
+    /// <summary>The number of tasks; absent means 1.</summary>
     public ulong? Replicas { get; init; }
 }
 
@@ -43,9 +43,9 @@ public sealed record GlobalMode;
 
 public sealed record ReplicatedJobMode
 {
-    /// <summary>How many tasks run at once; absent means 1.</summary>
+    /// <summary>The number of tasks that run at once; absent means 1.</summary>
     public ulong? MaxConcurrent { get; init; }
-    /// <summary>How many tasks have to complete; absent means as many as run at once.</summary>
+    /// <summary>The number of tasks that have to complete; absent means as many as run at once.</summary>
     public ulong? TotalCompletions { get; init; }
 }
 

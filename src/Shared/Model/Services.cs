@@ -24,7 +24,9 @@ public sealed record Service
     /// <summary>Set while the service's tasks are being removed; such a service no longer shows in the API.</summary>
     public bool PendingDelete { get; init; }
 
-    /// <summary>Where slots have their local volumes, as far as only deleted tasks told it. Not in Docker's API.</summary>
+    /// <summary>
+    /// The nodes on which slots have their local volumes, where only deleted tasks had recorded that. Not in Docker's API.
+    /// </summary>
     public IReadOnlyList<VolumeLocation> VolumeLocations { get; init => field = value ?? []; } = [];
 }
 
@@ -38,7 +40,7 @@ public sealed record VolumeLocation
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>What the allocator gave the service.</summary>
+/// <summary>The ports and virtual IPs that the allocator gave the service.</summary>
 public sealed record ServiceEndpoint
 {
     public EndpointSpec Spec { get => field ?? new(); init; } = new();
@@ -70,7 +72,7 @@ public sealed record UpdateStatus
     [JsonIgnore] public bool IsCompleted => State is UpdateState.Completed or UpdateState.RollbackCompleted;
 }
 
-/// <summary>Which run of a job this is.</summary>
+/// <summary>The current run of a job.</summary>
 public sealed record JobStatus
 {
     /// <summary>Identifies the run by the log index of the request for it. Each of its tasks carries this value.</summary>
@@ -85,14 +87,14 @@ public sealed record ServiceStatus
     public ulong CompletedTasks { get; init; }
 }
 
-/// <summary>Answer of <c>POST /services/create</c>.</summary>
+/// <summary>Response of <c>POST /services/create</c>.</summary>
 public sealed record ServiceCreateReply
 {
     [JsonPropertyName("ID")] public required ServiceId Id { get; init; }
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>Answer of <c>POST /services/{id}/update</c>.</summary>
+/// <summary>Response of <c>POST /services/{id}/update</c>.</summary>
 public sealed record ServiceUpdateReply
 {
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];

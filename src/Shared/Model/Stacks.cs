@@ -19,7 +19,7 @@ public sealed record StackSpec
     public bool Prune { get; init; }
 }
 
-/// <summary>What a stack deploy did, by object name.</summary>
+/// <summary>The changes that a stack deploy made, by object name.</summary>
 public sealed record StackReply
 {
     public IReadOnlyList<StackChange> Changes { get; init => field = value ?? []; } = [];
@@ -28,7 +28,7 @@ public sealed record StackReply
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>Answer of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>
+/// <summary>Response of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>
 public sealed record StackPreview
 {
     public IReadOnlyList<StackChange> Changes { get; init => field = value ?? []; } = [];

@@ -2,7 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Body of <c>POST /orch/swarm/backup</c>, whose answer is the backup: what seals it. Exactly one member is given.</summary>
+/// <summary>
+/// Body of <c>POST /orch/swarm/backup</c>: the passphrase or key that seals the backup. The response is the backup. Exactly one member is
+/// given.
+/// </summary>
 public sealed record SwarmBackupRequest
 {
     public string? Passphrase { get; init; }
@@ -36,12 +39,12 @@ public sealed record SwarmRestoreRequest
     public override string ToString() => $"restore of {Backup.Length} bytes";
 }
 
-/// <summary>Answer of <c>POST /orch/swarm/restore</c>.</summary>
+/// <summary>Response of <c>POST /orch/swarm/restore</c>.</summary>
 public sealed record SwarmRestoreReply
 {
     [JsonPropertyName("NodeID")] public string NodeId { get => field ?? ""; init; } = "";
 
-    /// <summary>When the backup was made.</summary>
+    /// <summary>The time at which the backup was made.</summary>
     public DateTimeOffset Created { get; init; }
 
     /// <summary>The host name of the former manager whose id and labels this node has; empty: it is a new node.</summary>

@@ -15,7 +15,7 @@ public sealed record Swarm
     public IReadOnlyList<string> DefaultAddrPool { get; init => field = value ?? []; } = [];
     public uint SubnetSize { get => field == 0 ? 24 : field; init; }
 
-    /// <summary>Filled in for API answers, never stored with the cluster.</summary>
+    /// <summary>Filled in for API responses, never stored with the cluster.</summary>
     [JsonPropertyName("TLSInfo")] public TlsInfo? TlsInfo { get; init; }
 
     /// <summary>Filled in for <c>GET /swarm</c> only.</summary>
@@ -66,7 +66,7 @@ public sealed record SwarmEncryptionOptions
 /// <summary>Settings of the cluster's CA.</summary>
 public sealed record SwarmCaOptions
 {
-    /// <summary>How long a node's certificate is valid.</summary>
+    /// <summary>The validity period of a node's certificate.</summary>
     [JsonConverter(typeof(NanosecondsConverter))]
     public TimeSpan NodeCertExpiry { get => field == TimeSpan.Zero ? TimeSpan.FromDays(90) : field; init; }
 
@@ -95,7 +95,7 @@ public sealed record SwarmExternalCa
 
 public sealed record SwarmOrchestrationOptions
 {
-    /// <summary>How many old tasks of a slot are kept for <c>service ps</c>.</summary>
+    /// <summary>The number of old tasks of a slot that are kept for <c>service ps</c>.</summary>
     public long? TaskHistoryRetentionLimit { get => field ?? 5; init; }
 }
 
@@ -165,7 +165,7 @@ public sealed record SwarmUnlockRequest
     public override string ToString() => "unlock";
 }
 
-/// <summary>Answer of <c>GET /swarm/unlockkey</c>.</summary>
+/// <summary>Response of <c>GET /swarm/unlockkey</c>.</summary>
 public sealed record UnlockKeyReply
 {
     public string UnlockKey { get => field ?? ""; init; } = "";

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Answer of <c>GET /version</c>.</summary>
+/// <summary>Response of <c>GET /version</c>.</summary>
 public sealed record VersionReply
 {
     public VersionPlatform Platform { get => field ?? new(); init; } = new();
@@ -30,7 +30,7 @@ public sealed record VersionComponent
     public IReadOnlyDictionary<string, string> Details { get; init => field = value ?? Empty.Map; } = Empty.Map;
 }
 
-/// <summary>Answer of <c>GET /info</c>: only the members for which orch has a value.</summary>
+/// <summary>Response of <c>GET /info</c>: only the members for which orch has a value.</summary>
 public sealed record InfoReply
 {
     [JsonPropertyName("ID")] public string Id { get => field ?? ""; init; } = "";
@@ -92,7 +92,7 @@ public sealed record InfoReply
         System.Collections.Frozen.FrozenDictionary<string, InfoRuntime>.Empty;
 }
 
-/// <summary>How the daemon reaches registries.</summary>
+/// <summary>The daemon's settings for registries.</summary>
 public sealed record RegistryFacts
 {
     /// <summary>Ranges of addresses whose registries need no valid certificate.</summary>
@@ -148,18 +148,20 @@ public sealed record PeerNode
     [JsonPropertyName("NodeID")] public string NodeId { get => field ?? ""; init; } = "";
     public string Addr { get => field ?? ""; init; } = "";
 
-    /// <summary>How the answering manager sees this one. Not in Docker's API. Null: nothing was heard of it.</summary>
+    /// <summary>
+    /// This manager's gossip status, as the responding manager sees it. Not in Docker's API. Null: there is no gossip about it.
+    /// </summary>
     public ManagerSeen? Seen { get; init; }
 }
 
-/// <summary>Answer of <c>GET /orch/health</c>.</summary>
+/// <summary>Response of <c>GET /orch/health</c>.</summary>
 public sealed record HealthReply
 {
-    /// <summary>Why the answering manager cannot serve, in a sentence; empty when it can.</summary>
+    /// <summary>The reason why the responding manager cannot serve; empty when it can.</summary>
     public string Problem { get => field ?? ""; init; } = "";
     public IReadOnlyList<ManagerHealth> Managers { get; init => field = value ?? []; } = [];
 
-    /// <summary>The scheduled backups of the answering manager; null if it makes none. A failed one leaves the manager healthy.</summary>
+    /// <summary>The scheduled backups of the responding manager; null if it makes none. A failed one leaves the manager healthy.</summary>
     public BackupReport? Backups { get; init; }
 
     /// <summary>The nodes that are not down and have conditions. They leave the manager healthy.</summary>
@@ -200,10 +202,10 @@ public sealed record NodeHealth
 /// <summary>The state of a manager's scheduled backups.</summary>
 public sealed record BackupReport
 {
-    /// <summary>When the newest backup was made; null before the first one.</summary>
+    /// <summary>The time of the newest backup; null before the first one.</summary>
     public DateTimeOffset? Newest { get; init; }
 
-    /// <summary>Why the last attempt failed; empty if it did not.</summary>
+    /// <summary>The error of the last attempt; empty if it did not fail.</summary>
     public string Problem { get => field ?? ""; init; } = "";
 }
 

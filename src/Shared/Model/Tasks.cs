@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>The stage of a task's life. A task's observed state only moves forward.</summary>
+/// <summary>The stage of a task's lifecycle. A task's observed state only moves forward.</summary>
 [JsonConverter(typeof(WordsAlone<TaskState>))]
 public enum TaskState
 {
@@ -55,10 +55,12 @@ public sealed record ServiceTask
     /// <summary>The service's spec version this task was made from.</summary>
     public ObjectVersion? SpecVersion { get; init; }
 
-    /// <summary>When the replacement's desired state may become running: after the restart policy's delay.</summary>
+    /// <summary>The time from which the replacement's desired state may become running: after the restart policy's delay.</summary>
     public DateTimeOffset? NotBefore { get; init; }
 
-    /// <summary>When the manager learned that the task is running. A task with a health check is running once it is healthy.</summary>
+    /// <summary>
+    /// The time at which the manager learned that the task is running. A task with a health check is running once it is healthy.
+    /// </summary>
     public DateTimeOffset? RunningSince { get; init; }
 
     /// <summary>
@@ -70,17 +72,20 @@ public sealed record ServiceTask
     /// <summary>The ports of the service that this task publishes on its own host (mode <c>host</c>).</summary>
     public IReadOnlyList<PortConfig> HostPorts { get; init => field = value ?? []; } = [];
 
-    /// <summary>Set when the task replaces one on a drained or silent node.</summary>
+    /// <summary>Set when the task replaces one on a drained or unresponsive node.</summary>
     public TaskRelief? Relief { get; init; }
 }
 
-/// <summary>A task on a drained or silent node keeps its slot until its replacement runs.</summary>
+/// <summary>
+/// The link from a replacement to the task that it replaces. A task on a drained or unresponsive node keeps its slot until its replacement
+/// runs.
+/// </summary>
 public sealed record TaskRelief
 {
     /// <summary>The task to stop.</summary>
     [JsonPropertyName("TaskID")] public required TaskId TaskId { get; init; }
 
-    /// <summary>When the old task is stopped even if the replacement does not run.</summary>
+    /// <summary>The time at which the old task is stopped even if the replacement does not run.</summary>
     public DateTimeOffset Until { get; init; }
 }
 
@@ -89,13 +94,13 @@ public sealed record ServiceTaskStatus
     public DateTimeOffset Timestamp { get; init; }
     public TaskState State { get; init; }
     public string? Message { get; init; }
-    /// <summary>Why the task makes no progress, in a sentence.</summary>
+    /// <summary>The error that keeps the task from making progress.</summary>
     public string? Err { get; init; }
     /// <summary>
-    /// When the failed step is tried again. The node reports it for an image that it waits for; the API fills it in otherwise.
+    /// The time at which the failed step is retried. The node reports it for an image that it waits for; the API fills it in otherwise.
     /// </summary>
     public DateTimeOffset? NextAttempt { get; init; }
-    /// <summary>Why the failed step is not tried again, in a sentence. Filled in by the API, never stored.</summary>
+    /// <summary>The reason why the failed step is not retried. Filled in by the API, never stored.</summary>
     public string? GivenUp { get; init; }
     /// <summary>Whether the container has been started and its <c>post_start</c> hooks have not ended yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsHooks { get; init; }
@@ -122,7 +127,7 @@ public sealed record TaskPortStatus
     public IReadOnlyList<PortConfig> Ports { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>A task's attachment to a network. In the store it has the network's id only; REST answers include the network.</summary>
+/// <summary>A task's attachment to a network. In the store it has the network's id only; REST responses include the network.</summary>
 public sealed record NetworkAttachment
 {
     public TaskNetwork? Network { get; init; }

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>
-/// A command as the Engine API takes it: a list of words, or one text, which is one word. It is always written as a list.
+/// Reads a command as the Engine API takes it: a list of strings, or one string, which is one argument. It is always written as a list.
 /// </summary>
 public sealed class TextOrList : JsonConverter<IReadOnlyList<string>>
 {

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Answer of <c>GET /containers/{id}/stats</c>, one reading.</summary>
+/// <summary>Response of <c>GET /containers/{id}/stats</c>, one sample.</summary>
 public sealed record ContainerStats
 {
     [JsonPropertyName("id")] public required string Id { get; init; }

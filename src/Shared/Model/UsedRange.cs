@@ -8,6 +8,6 @@ public sealed record UsedRange
     /// <summary>In CIDR form.</summary>
     public string Subnet { get => field ?? ""; init; } = "";
 
-    /// <summary>What uses them, as it appears in messages: <c>the host's route 10.0.0.0/16 on eth1</c>.</summary>
+    /// <summary>The user of the addresses, as it appears in messages: <c>the host's route 10.0.0.0/16 on eth1</c>.</summary>
     public string By { get => field ?? ""; init; } = "";
 }

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>One manager that was asked for a session. If it grants one, this object carries the session.</summary>
+/// <summary>An attempt to open a session with one manager. If the manager grants it, this object carries the session.</summary>
 internal sealed class AskedManager : IAsyncDisposable
 {
     private readonly CancellationTokenSource ends;
@@ -22,7 +22,7 @@ internal sealed class AskedManager : IAsyncDisposable
     internal IAsyncEnumerator<Assignments> Messages { get; }
     internal Task<bool> First { get; }
 
-    /// <summary>When the manager counts as silent and is given up.</summary>
+    /// <summary>The time at which the manager counts as unresponsive and is given up.</summary>
     internal TimeSpan Until { get; }
 
     /// <summary>Whether the manager did not answer. Its connection is then not used again, even if it seems to work.</summary>

@@ -47,13 +47,13 @@ public sealed record AttachReply
     public IReadOnlyList<AttachedAddress> Addresses { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>The answer to a container's request for an address.</summary>
+/// <summary>The response to a container's request for an address.</summary>
 public sealed record AttachedAddress
 {
     /// <summary>Plain IPv4; empty if there is a problem.</summary>
     public string Address { get => field ?? ""; init; } = "";
 
-    /// <summary>Why the container has no address, in a sentence.</summary>
+    /// <summary>The reason why the container has no address.</summary>
     public string? Problem { get; init; }
 }
 
@@ -72,6 +72,6 @@ public sealed record FindNetworkReply
     /// <summary>Null: the cluster has no such network.</summary>
     public Network? Network { get; init; }
 
-    /// <summary>Why no container may be attached to it, in a sentence.</summary>
+    /// <summary>The reason why no container may be attached to the network.</summary>
     public string? Problem { get; init; }
 }

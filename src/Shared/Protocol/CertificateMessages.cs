@@ -12,11 +12,11 @@ public sealed record RootReply
     public required string RootsPem { get; init; }
 }
 
-/// <summary>A host that is not yet a member asks to become one.</summary>
+/// <summary>The request of a host that is not yet a member for its first certificate, which makes it one.</summary>
 public sealed record IssueRequest
 {
     /// <summary>
-    /// PKCS #10, DER. The node's id is derived from its key, so that asking again after a lost answer does not create a second node.
+    /// PKCS #10, DER. The node's id is derived from its key, so that asking again after a lost response does not create a second node.
     /// </summary>
     public required byte[] Csr { get; init; }
 
@@ -36,14 +36,14 @@ public sealed record IssueRequest
     public override string ToString() => $"issue to {Address}";
 }
 
-/// <summary>A member asks for its next certificate, with a new key.</summary>
+/// <summary>A member's request for its next certificate, with a new key.</summary>
 public sealed record RenewRequest
 {
     /// <summary>PKCS #10, DER.</summary>
     public required byte[] Csr { get; init; }
 }
 
-/// <summary>A certificate, and what its node needs to know.</summary>
+/// <summary>An issued certificate, with the node's identity, the trusted roots and the managers.</summary>
 public sealed record IssueReply
 {
     [JsonPropertyName("NodeID")] public required NodeId NodeId { get; init; }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>A manager's CA as other nodes see it. Refusals are an <see cref="RpcException"/> with a sentence.</summary>
+/// <summary>A manager's CA as other nodes see it. Refusals are an <see cref="RpcException"/> with an error message.</summary>
 public interface ICertificates
 {
     Task<RootReply> RootAsync(CancellationToken stop);

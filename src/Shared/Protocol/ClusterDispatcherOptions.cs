@@ -2,7 +2,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>How a node finds the leading manager.</summary>
+/// <summary>The options of a node's search for the leading manager.</summary>
 public sealed record ClusterDispatcherOptions
 {
     /// <summary>The managers that the node knew when it last ran.</summary>
@@ -24,20 +24,20 @@ public sealed record ClusterDispatcherOptions
     /// <summary>Receives every message of a session before the agent does. The node handles the managers, role and roots in it.</summary>
     public Action<Assignments> Heard { get; init; } = _ => { };
 
-    /// <summary>How long a manager may be silent before the next one is asked, too.</summary>
+    /// <summary>The time without a response from a manager after which the next one is asked, too.</summary>
     public TimeSpan Hedge
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long to wait for a manager's first message. The time grows with each silence. A leader answers at once.</summary>
+    /// <summary>The timeout for a manager's first message. It grows each time that it expires. A leader responds at once.</summary>
     public Backoff Silence { get; init; } = new() { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromSeconds(3), Factor = 1.5 };
 
     /// <summary>The delay before a manager that refused is asked again.</summary>
     public Backoff Again { get; init; } = new() { First = TimeSpan.FromMilliseconds(100), Most = TimeSpan.FromSeconds(1) };
 
-    /// <summary>How long to look for a session before the caller gets an error.</summary>
+    /// <summary>The time limit of the search for a session, after which the caller gets an error.</summary>
     public TimeSpan Patience
     {
         get;

@@ -55,7 +55,7 @@ public static class ClusterJoin
             "the manager's root certificate is not the one that the token names: the address belongs to another cluster, or the CA was rotated after the token was printed; print a new token there with \"orch swarm join-token\"");
     }
 
-    /// <summary>Takes the credentials from a manager's answer.</summary>
+    /// <summary>Takes the credentials from a manager's response.</summary>
     /// <exception cref="RpcException">The certificate, the roots and the key do not match.</exception>
     public static NodeCredentials Take(IssueReply reply, SigningRequest key, DateTimeOffset now)
     {

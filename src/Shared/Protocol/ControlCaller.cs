@@ -2,7 +2,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>Calls the leading manager. It tries the known managers in turn, and next the one that a refusal names as leader.</summary>
+/// <summary>Calls the leading manager. It tries the known managers in order, and follows a refusal's hint to the leader.</summary>
 /// <param name="managers">Returns the known managers. Called at each round.</param>
 /// <param name="dial">Returns a client for an address; null when the address is not valid.</param>
 public sealed class ControlCaller(Func<IReadOnlyList<ManagerPeer>> managers, Func<string, IControl?> dial, TimeProvider time)
@@ -10,7 +10,7 @@ public sealed class ControlCaller(Func<IReadOnlyList<ManagerPeer>> managers, Fun
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <param name="call">The call, which may be made several times.</param>
-    /// <param name="patience">How long to keep trying while there is no leader.</param>
+    /// <param name="patience">The time to keep trying while there is no leader.</param>
     /// <exception cref="RpcException">The leader's refusal, or the last manager's failure when no leader was found in time.</exception>
     public async Task<T> CallAsync<T>(Func<IControl, CancellationToken, Task<T>> call, TimeSpan patience, CancellationToken stop)
     {

@@ -28,7 +28,7 @@ internal sealed class DialOrder
             candidates.Add(peer.Address, new(peer) { Due = hedge * candidates.Count });
     }
 
-    /// <summary>When the next manager is due; null while all are being asked.</summary>
+    /// <summary>The time at which the next manager is due; null while all are being asked.</summary>
     internal TimeSpan? Next => candidates.Values.Where(c => !c.Busy).Select(c => (TimeSpan?)c.Due).Min();
 
     /// <summary>Returns the manager that has been due for longest and marks it as being asked; null when none is due.</summary>

@@ -29,7 +29,10 @@ public sealed record ManagerPeer
     public ulong? Member { get; init; }
 }
 
-/// <summary>What a node has to run and to know. <see cref="Complete"/> says whether this replaces or changes what the agent has.</summary>
+/// <summary>
+/// A session's message to a node: its tasks, and the cluster's data that it needs. <see cref="Complete"/> says whether this replaces or
+/// changes what the agent has.
+/// </summary>
 public sealed record Assignments
 {
     /// <summary>Identifies the session in heartbeats and reports.</summary>
@@ -58,7 +61,7 @@ public sealed record Assignments
     public IReadOnlyList<Network>? Networks { get; init; }
     /// <summary>All names, backends and published ports; null: unchanged.</summary>
     public EndpointTable? Endpoints { get; init; }
-    /// <summary>How to reach all tasks on other nodes; null: unchanged.</summary>
+    /// <summary>The overlay table for reaching all tasks on other nodes; null: unchanged.</summary>
     public OverlayTable? Overlay { get; init; }
     /// <summary>
     /// All managers of the cluster; null: unchanged. The node stores them, so that it finds another manager when this one is gone.
@@ -167,7 +170,7 @@ public sealed record HeartbeatRequest
 
 public sealed record HeartbeatReply
 {
-    /// <summary>When the next heartbeat is due.</summary>
+    /// <summary>The time until the next heartbeat is due.</summary>
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Period { get; init; }
 
     /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>

@@ -10,8 +10,8 @@ namespace Orchestrator.Shared.Protocol;
 public interface IControl
 {
     /// <summary>
-    /// Adds another manager's command to the log, and completes when the leader has applied it. A refused command is an answer, not an
-    /// exception.
+    /// Adds another manager's command to the log, and completes when the leader has applied it. A refused command is a normal response, not
+    /// an exception.
     /// </summary>
     Task<ProposeReply> ProposeAsync(ProposeRequest request, CancellationToken stop);
 

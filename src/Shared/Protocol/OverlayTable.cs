@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>What a node needs to know to reach tasks on other nodes. Addresses are plain IPv4.</summary>
+/// <summary>The peers, networks and endpoints that a node needs to reach tasks on other nodes. Addresses are plain IPv4.</summary>
 public sealed record OverlayTable
 {
     /// <summary>

@@ -34,15 +34,15 @@ public static class ReachRoutes
         new("GET", "/exec/{id}/json"),
     ];
 
-    /// <summary>Routes for the node itself. Managers ask every node, and the answers are put together.</summary>
+    /// <summary>Routes for the node itself. Managers ask every node, and the responses are put together.</summary>
     public static IReadOnlyList<ReachRoute> Node { get; } =
     [
         new("GET", "/system/df"), // nodes of release 0.1.0 answer 404
     ];
 
     /// <summary>
-    /// Routes that would start, stop, change or remove a container. They are refused with a sentence for a task's container on another
-    /// node, because its service decides about it.
+    /// Routes that would start, stop, change or remove a container. They are refused with an error message for a task's container on
+    /// another node, because its service decides about it.
     /// </summary>
     public static IReadOnlyList<ReachRoute> Refused { get; } =
     [
@@ -63,7 +63,7 @@ public sealed record ReachRoute(string Method, string Template)
     /// <summary>Whether the connection becomes the program's stdio. The client may then end its input and go on reading.</summary>
     public bool Hijacks { get; init; }
 
-    /// <summary>Whether the answer is the id of a new exec.</summary>
+    /// <summary>Whether the response is the id of a new exec.</summary>
     public bool MakesExec { get; init; }
 
     /// <summary>

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>What every node knows about the cluster's registry.</summary>
+/// <summary>The settings, nodes and tokens of the cluster's registry, which every node receives.</summary>
 public sealed record RegistryTable
 {
     /// <summary>Null: the registry is off. The node still deletes content that no repository names any more.</summary>
@@ -63,10 +63,10 @@ public sealed record ManifestRemove
     public required string Reference { get; init; }
 }
 
-/// <summary>The answer to a change.</summary>
+/// <summary>The response to a change of a manifest or tag.</summary>
 public sealed record ManifestChange
 {
-    /// <summary>Why nothing was changed; null: it was.</summary>
+    /// <summary>The reason why nothing was changed; null: the change was made.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>The manifest or tag is not there.</summary>
@@ -140,7 +140,7 @@ public sealed record PortCertificateReply
     public required string CertificatePem { get; init; }
 }
 
-/// <summary>A node that received a push asks another one to keep a copy.</summary>
+/// <summary>The request of a node that received a push for another node to store a replica.</summary>
 public sealed record KeepRequest
 {
     public IReadOnlyList<RegistryBlob> Blobs { get; init => field = value ?? []; } = [];

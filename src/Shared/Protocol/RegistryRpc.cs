@@ -5,8 +5,8 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
-/// The names in the cluster's registry, as a manager offers them. Reads return the newest state, or without a leader what this manager
-/// knows: images can still be pulled then.
+/// The catalog of the cluster's registry (repositories, tags and manifests), as a manager offers it. Reads return the newest state, or
+/// without a leader what this manager knows: images can still be pulled then.
 /// </summary>
 public interface IRegistryBook
 {
@@ -29,7 +29,7 @@ public interface IRegistryBook
     Task<PortCertificateReply> CertifyAsync(PortCertificateRequest request, PeerIdentity peer, CancellationToken stop);
 }
 
-/// <summary>Client and server of the gRPC service with the registry's names.</summary>
+/// <summary>Client and server of the gRPC service with the registry's catalog.</summary>
 public static class RegistryRpc
 {
     private const string Service = "orch.Registry";
@@ -43,7 +43,9 @@ public static class RegistryRpc
     private static readonly RpcMethod<PortCertificateRequest, PortCertificateReply> Certify =
         Method<PortCertificateRequest, PortCertificateReply>("Certify");
 
-    /// <summary>Serves calls from the book that <paramref name="current"/> returns; null means that this node is not a manager.</summary>
+    /// <summary>
+    /// Serves calls from the catalog that <paramref name="current"/> returns; null means that this node is not a manager.
+    /// </summary>
     public static void Map(RpcServer server, Func<IRegistryBook?> current) => server
         .MapUnary(Find, RpcAccess.Member, (request, call) => Require(current).FindAsync(request, call.Stop))
         .MapUnary(Blobs, RpcAccess.Member, (request, call) => Require(current).BlobsAsync(request, call.Stop))

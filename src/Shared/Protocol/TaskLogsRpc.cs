@@ -73,7 +73,7 @@ public static class TaskLogsRpc
             yield return batch;
     }
 
-    /// <summary>A log that can't be read is not a failure of the node: the caller gets the sentence.</summary>
+    /// <summary>A log that can't be read is not a failure of the node: the caller gets the error message.</summary>
     private static async Task<bool> NextAsync(IAsyncEnumerator<LogRecord> reader)
     {
         try

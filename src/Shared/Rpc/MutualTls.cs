@@ -92,8 +92,8 @@ public static class MutualTls
 
     /// <summary>
     /// The server's side. Every handshake uses the credentials of that moment. A client may come without a certificate, as a joining host
-    /// does. A client with an invalid certificate gets through the handshake, because a TLS alert cannot carry a sentence; then every call
-    /// over the connection is answered with <see cref="IPeerFeature.Refusal"/>.
+    /// does. A client with an invalid certificate gets through the handshake, because a TLS alert cannot carry an error message; then every
+    /// call over the connection is refused with <see cref="IPeerFeature.Refusal"/>.
     /// </summary>
     public static void Server(ListenOptions endpoint, CredentialBox box, TimeProvider time, ILogger log) =>
         endpoint.UseTls(() => Handshake(box.Current, time, log, endpoint.IPEndPoint?.ToString() ?? ""), time, log);

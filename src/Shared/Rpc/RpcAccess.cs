@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Rpc;
 
-/// <summary>Who may call a method. Checked before the handler runs and, in streams, at every message.</summary>
+/// <summary>The callers that a method allows. Checked before the handler runs and, in streams, at every message.</summary>
 public enum RpcAccess
 {
     /// <summary>Any client, even without a certificate. Such a method asks for another proof, or returns only public information.</summary>

@@ -10,7 +10,7 @@ public sealed record RpcCallOptions
 
     public RpcMetadata Metadata { get; init; } = RpcMetadata.Empty;
 
-    /// <summary>How long the whole call may take. The server receives the deadline. Null: no limit.</summary>
+    /// <summary>The time limit of the whole call. The server receives the deadline. Null: no limit.</summary>
     public TimeSpan? Timeout
     {
         get;
@@ -18,7 +18,7 @@ public sealed record RpcCallOptions
     }
 }
 
-/// <summary>The call that a handler answers.</summary>
+/// <summary>The call that a handler serves.</summary>
 public sealed class RpcServerCall
 {
     private readonly ServerCallContext context;
@@ -35,6 +35,6 @@ public sealed class RpcServerCall
     /// <summary>Cancelled when the deadline passes or the caller disconnects.</summary>
     public CancellationToken Stop => context.CancellationToken;
 
-    /// <summary>Begins the answer with headers. Only possible before the first message.</summary>
+    /// <summary>Begins the response with headers. Only possible before the first message.</summary>
     public Task BeginAsync(RpcMetadata headers) => context.WriteResponseHeadersAsync(headers.Entries);
 }

@@ -6,7 +6,7 @@ using Grpc.Net.Client;
 
 namespace Orchestrator.Shared.Rpc;
 
-/// <summary>How a channel connects to its server.</summary>
+/// <summary>The options of a channel's connection to its server.</summary>
 public sealed record RpcChannelOptions
 {
     public required RpcConnect Connect { get; init; }
@@ -22,9 +22,7 @@ public sealed record RpcChannelOptions
 
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// How long a connection with open calls may be silent before it is probed, and how long the answer to the probe may take.
-    /// </summary>
+    /// <summary>The idle time after which a connection with open calls is probed, and also the timeout of the probe.</summary>
     public TimeSpan KeepAlive { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The connection cannot be opened a second time, so all calls use it as long as it lasts.</summary>
@@ -59,7 +57,7 @@ public sealed class RpcChannel : IDisposable
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             InitialHttp2StreamWindowSize = 1 << 20,
 
-            // Shorter than a fifth of the shortest certificate's life. Nodes renew their certificates before the last fifth, so no call
+            // Shorter than a fifth of the shortest certificate's lifetime. Nodes renew their certificates before the last fifth, so no call
             // begins on a connection whose certificate has expired.
             PooledConnectionLifetime = options.HasOneConnection ? Timeout.InfiniteTimeSpan : TimeSpan.FromMinutes(10),
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,

@@ -12,7 +12,7 @@ internal static class RpcEnd
         var (status, detail) = ((RpcStatus)ended.StatusCode, ended.Status.Detail);
         switch (ended.Status.DebugException)
         {
-            case null: // the server's answer, or the client's deadline
+            case null: // the server's response, or the client's deadline
                 break;
             case RpcException unreadable:
                 return unreadable;

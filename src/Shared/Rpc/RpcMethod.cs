@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Rpc;
 
-/// <summary>Which sides of a call are streams.</summary>
+/// <summary>The streaming mode of a call: which of its sides are streams.</summary>
 public enum RpcKind
 {
     Unary,

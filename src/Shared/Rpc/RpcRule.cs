@@ -4,10 +4,10 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Shared.Rpc;
 
-/// <summary>Decides whether a call may start and whether it may continue. Every refusal is a sentence.</summary>
+/// <summary>Decides whether a call may start and whether it may continue. Every refusal has an error message.</summary>
 internal sealed record RpcRule(RpcAccess Access, Func<PeerIdentity, RpcAccess, string?> Gate, TimeProvider Time)
 {
-    /// <param name="presented">What the handshake showed; null on a connection without TLS.</param>
+    /// <param name="presented">The result of the TLS handshake; null on a connection without TLS.</param>
     /// <param name="caller">The caller's identity, from its certificate or from the local socket.</param>
     /// <exception cref="RpcException">The call is refused.</exception>
     internal void Enter(PathString path, IPeerFeature? presented, PeerIdentity? caller)

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Shared.Rpc;
 
-/// <summary>Answers gRPC calls that arrive at Kestrel. All methods are mapped to their handlers before the first call.</summary>
+/// <summary>Serves gRPC calls that arrive at Kestrel. All methods are mapped to their handlers before the first call.</summary>
 public sealed class RpcServer
 {
     private static readonly WriteOptions WithStatus = new(WriteFlags.BufferHint);
@@ -32,7 +32,7 @@ public sealed class RpcServer
     /// </summary>
     public Func<PeerIdentity, RpcAccess, string?> Gate { get; init; } = (_, _) => null;
 
-    /// <summary>Every method by its path, and who may call it.</summary>
+    /// <summary>Every method by its path, and the callers that it allows.</summary>
     public IReadOnlyDictionary<string, RpcAccess> Methods => answers.ToDictionary(m => m.Key, m => m.Value.Access, StringComparer.Ordinal);
 
     public RpcServer MapUnary<TRequest, TResponse>(
@@ -72,7 +72,7 @@ public sealed class RpcServer
         return this;
     }
 
-    /// <summary>Answers the request if it is a gRPC call, even of an unknown method. False leaves the request untouched.</summary>
+    /// <summary>Handles the request if it is a gRPC call, even of an unknown method. False leaves the request untouched.</summary>
     public async Task<bool> TryHandleAsync(HttpContext context)
     {
         var contentType = context.Request.ContentType;

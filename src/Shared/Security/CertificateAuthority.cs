@@ -12,7 +12,7 @@ public sealed class CertificateAuthority
     /// <summary>Certificates are valid from an hour before they are made, because hosts' clocks differ (swarmkit's CertBackdate).</summary>
     public static readonly TimeSpan Backdate = TimeSpan.FromHours(1);
 
-    /// <summary>How long a node's certificate is valid by default (swarmkit's DefaultNodeCertExpiration).</summary>
+    /// <summary>The default validity period of a node's certificate (swarmkit's DefaultNodeCertExpiration).</summary>
     public static readonly TimeSpan DefaultValidity = TimeSpan.FromDays(90);
 
     private static readonly TimeSpan RootValidity = TimeSpan.FromDays(365 * 20);

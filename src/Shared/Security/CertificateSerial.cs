@@ -24,8 +24,8 @@ internal static class CertificateSerial
     }
 
     /// <summary>
-    /// When the certificate was made, to the millisecond. For a certificate with another kind of serial number it is NotBefore, which is no
-    /// later.
+    /// The time at which the certificate was issued, to the millisecond. For a certificate with another kind of serial number it is
+    /// NotBefore, which is no later.
     /// </summary>
     internal static DateTimeOffset MadeAt(X509Certificate2 certificate)
     {

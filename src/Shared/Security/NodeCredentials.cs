@@ -36,7 +36,7 @@ public sealed class NodeCredentials
     /// <summary>The trusted roots. The one that issues certificates now comes first; during a rotation there are two.</summary>
     public X509Certificate2Collection Roots { get; }
 
-    /// <summary>When the certificate was made and when it ends.</summary>
+    /// <summary>The times at which the certificate was issued and at which it expires.</summary>
     public (DateTimeOffset Begins, DateTimeOffset Ends) Life =>
         (Self.Issued ?? new DateTimeOffset(Certificate.NotBefore), new DateTimeOffset(Certificate.NotAfter));
 
@@ -47,7 +47,7 @@ public sealed class NodeCredentials
 
     internal SslStreamCertificateContext Tls { get; }
 
-    /// <summary>Builds credentials from a manager's answer and the key of the request.</summary>
+    /// <summary>Builds credentials from a manager's response and the key of the request.</summary>
     /// <exception cref="CryptographicException">This node cannot use the certificate; the message says why.</exception>
     public static NodeCredentials Take(string chainPem, string rootsPem, ECDsa key, DateTimeOffset now)
     {

@@ -7,22 +7,24 @@ namespace Orchestrator.Shared.Security;
 /// </summary>
 public sealed record PeerIdentity(NodeId NodeId, NodeRole Role, string ClusterId)
 {
-    /// <summary>When the certificate was made; null on connections that need none.</summary>
+    /// <summary>The time at which the certificate was issued; null on connections that need none.</summary>
     public DateTimeOffset? Issued { get; init; }
 
-    /// <summary>When the certificate expires; null on connections that need none.</summary>
+    /// <summary>The time at which the certificate expires; null on connections that need none.</summary>
     public DateTimeOffset? Expires { get; init; }
 
     /// <summary>The CA that issued the certificate; null on connections that need none.</summary>
     public CertificateIssuer? Issuer { get; init; }
 }
 
-/// <summary>What the handshake of a TLS connection showed about the other end. Set on every TLS connection.</summary>
+/// <summary>
+/// The result of the TLS handshake: the identity of the other end, or the reason to refuse it. Set on every TLS connection.
+/// </summary>
 public interface IPeerFeature
 {
     /// <summary>The identity from a valid certificate; null without one.</summary>
     PeerIdentity? Identity { get; }
 
-    /// <summary>Why the certificate is not accepted. Every call over the connection is answered with this sentence.</summary>
+    /// <summary>The reason why the certificate is not accepted. Every call over the connection is refused with this message.</summary>
     string? Refusal { get; }
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Orchestrator.Shared.Security;
 
-/// <summary>What a node has to do about its certificate.</summary>
+/// <summary>The action that a node's certificate needs.</summary>
 public enum RenewalAct
 {
     /// <summary>Nothing before <see cref="RenewalPlan.At"/>, unless a manager sends new roots before that.</summary>
@@ -17,9 +17,10 @@ public enum RenewalAct
 }
 
 /// <summary>
-/// When a node renews its certificate: between 50 and 80 % of its life (swarmkit's ca package), and at once for a new root. Pure.
+/// Decides when a node renews its certificate: between 50 and 80 % of its lifetime (swarmkit's ca package), and at once for a new root.
+/// Pure.
 /// </summary>
-/// <param name="Act">What to do now.</param>
+/// <param name="Act">The action to take now.</param>
 /// <param name="At">When waiting: the time at which to renew.</param>
 public sealed record RenewalPlan(RenewalAct Act, DateTimeOffset At)
 {
@@ -27,9 +28,12 @@ public sealed record RenewalPlan(RenewalAct Act, DateTimeOffset At)
     private const double Latest = 0.8;
 
     /// <param name="own">The credentials in use.</param>
-    /// <param name="toldRoots">The roots that a manager said to trust, PEM, the issuing root first; null before the first message.</param>
-    /// <param name="spread">In [0, 1), a fixed value for this certificate, so that nodes that joined together do not renew
-    /// together.</param>
+    /// <param name="toldRoots">
+    /// The roots that a manager announced as trusted, PEM, the issuing root first; null before the first message.
+    /// </param>
+    /// <param name="spread">
+    /// In [0, 1), a fixed value for this certificate, so that nodes that joined together do not renew together.
+    /// </param>
     public static RenewalPlan Of(NodeCredentials own, string? toldRoots, double spread, DateTimeOffset now)
     {
         if (spread is < 0 or >= 1)

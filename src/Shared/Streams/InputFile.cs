@@ -51,7 +51,7 @@ public static class InputFile
         return all.ToArray();
     }
 
-    /// <summary>The sentence that refuses a file for its length.</summary>
+    /// <summary>The error message that refuses a file for its length.</summary>
     public static string TooLong(string name, int maxBytes) =>
         $"{name} is longer than {(maxBytes % (1 << 20) == 0 ? $"{maxBytes >> 20} MiB" : $"{maxBytes >> 10} KiB")}";
 

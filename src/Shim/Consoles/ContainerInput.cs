@@ -36,7 +36,7 @@ internal sealed class ContainerInput(SafeFileHandle target, bool once)
     /// <summary>Returns the number of bytes written, -1 when the container accepts none now, or <see cref="Fifo.NobodyReads"/>.</summary>
     internal int Write(ReadOnlySpan<byte> bytes) => Closed ? Fifo.NobodyReads : Fifo.Write(target, bytes);
 
-    /// <summary>Calls <paramref name="ready"/> once, when there is room or the container no longer reads.</summary>
+    /// <summary>Calls <paramref name="ready"/> once, when the input is writable or the container no longer reads.</summary>
     internal void WhenReady(EventLoop loop, Action ready)
     {
         waiting.Add(ready);

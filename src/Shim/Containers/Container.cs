@@ -38,7 +38,7 @@ internal sealed class Container
 
     internal required Parent Parent { get; init; }
 
-    /// <summary>The notes in the directory of the container's FIFOs.</summary>
+    /// <summary>The state files in the directory of the container's FIFOs.</summary>
     internal required ContainerNotes Notes { get; init; }
 
     /// <summary>The container's stdin or terminal, if it has one.</summary>

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Shim.Containers;
 
 /// <summary>
-/// Completes the log of a container that has ended, writes the exit's note, and then reports the exit. Used on the loop's thread.
+/// Completes the log of a container that has ended, writes the exit's state file, and then reports the exit. Used on the loop's thread.
 /// </summary>
 internal sealed class ContainerEnds(EventLoop loop, LoopWork work, ExitFeed exits, TimeProvider time, ILogger log)
 {
@@ -42,7 +42,7 @@ internal sealed class ContainerEnds(EventLoop loop, LoopWork work, ExitFeed exit
         exits.Publish(container, exit);
     }
 
-    /// <summary>Reports an exit that an earlier shim has noted.</summary>
+    /// <summary>Reports an exit that an earlier shim has recorded.</summary>
     internal void EndAsNoted(Container container, ContainerExit exit)
     {
         Finish(container);

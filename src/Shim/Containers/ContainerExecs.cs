@@ -10,8 +10,8 @@ using Orchestrator.Shim.Plan;
 namespace Orchestrator.Shim.Containers;
 
 /// <summary>
-/// Further programs in containers. They are launched on separate threads: entering a container can take as long as its file systems need,
-/// and must not delay the event loop or the start of other containers.
+/// Launches and watches execs in containers. They are launched on separate threads: entering a container can take as long as its file
+/// systems need, and must not delay the event loop or the start of other containers.
 /// </summary>
 internal sealed class ContainerExecs(
     ContainerTable containers, Launcher launcher, EventLoop loop, OrphanReaper orphans, LoopServices services) : IDisposable

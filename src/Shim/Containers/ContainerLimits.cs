@@ -6,7 +6,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Shim.Containers;
 
-/// <summary>Pausing, limits and usage of running containers: everything that their cgroups know and do.</summary>
+/// <summary>Pauses running containers, updates their limits and reads their usage, all through their cgroups.</summary>
 internal sealed class ContainerLimits(ContainerTable containers, WorkThreads threads, CgroupLayout layout, ILogger log)
 {
     internal Task PauseAsync(string id) => OnRunningAsync(id, container =>

@@ -11,7 +11,8 @@ using Orchestrator.Shim.Consoles;
 namespace Orchestrator.Shim.Containers;
 
 /// <summary>
-/// What an earlier shim has left: containers that go on or have ended since, and others that it was creating or removing when it died.
+/// Recovers the containers of an earlier shim: adopts those that still run or have ended since, and removes those that it was creating or
+/// removing when it died.
 /// </summary>
 internal sealed class EarlierShim(string directory, Launcher launcher, UsedParents parents, TimeProvider time, ILogger log)
 {
@@ -56,7 +57,8 @@ internal sealed class EarlierShim(string directory, Launcher launcher, UsedParen
         var cgroup = Cgroup.Adopt(CgroupPlan.For(layout, launch.CgroupsPath, new OciResources()));
         if (notes.Started is not { } started)
         {
-            // The daemon was not told of this container. Its process may not have executed its program yet; it is killed with the cgroup.
+            // The daemon was not notified of this container. Its process may not have executed its program yet; it is killed with the
+            // cgroup.
             cgroup.Remove();
             notes.Delete();
             log.LeftoverRemoved($"the partly created container {launch.Id}");
@@ -118,7 +120,7 @@ internal sealed class EarlierShim(string directory, Launcher launcher, UsedParen
     }
 
     /// <summary>
-    /// Removes cgroups that belong to no known container: of a launch without a note, or of a container whose directory was deleted.
+    /// Removes cgroups that belong to no known container: of a launch without a state file, or of a container whose directory was deleted.
     /// </summary>
     private void RemoveStrangers(CgroupLayout layout, string root, IReadOnlyCollection<string> kept)
     {

@@ -36,7 +36,7 @@ internal sealed partial class Launcher
                 LaunchFailedException failed => EnterPlan.Explain(launch.Process, failed),
                 RuntimeException known => known,
                 LinuxException e when container.Exit is not null || e.Errno == Errno.ESRCH => EnterPlan.Ended(container.Id),
-                // The kernel also answers ENOMEM when the first process of the pid namespace is ending.
+                // The kernel also returns ENOMEM when the first process of the pid namespace is ending.
                 LinuxException { Errno: Errno.ENOMEM } =>
                     new RuntimeException($"exec in {container.Id}: the container is ending, or the host is out of memory", error)
                     {

@@ -92,8 +92,8 @@ internal sealed partial class Launcher
     }
 
     /// <summary>
-    /// Restores a container's traits from its note. The default filter is not in the note, because it only depends on the container's
-    /// capabilities.
+    /// Restores a container's process settings from its launch record. The default filter is not in the record, because it only depends on
+    /// the container's capabilities.
     /// </summary>
     internal Traits TraitsOf(LaunchNote note) =>
         note.DefaultFilterFor is { IsDefault: false } capabilities ? note.Traits with { Filter = DefaultFilter(capabilities) }

@@ -35,7 +35,7 @@ internal sealed partial class Launcher : IDisposable
         Directory.CreateDirectory(directory);
     }
 
-    /// <summary>How the host's cgroups are mounted.</summary>
+    /// <summary>The layout of the host's cgroup mounts.</summary>
     internal CgroupLayout Layout => host.Cgroups;
 
     /// <summary>The mount points of the host's cgroup hierarchies.</summary>
@@ -102,7 +102,7 @@ internal sealed partial class Launcher : IDisposable
         init.Dispose();
     }
 
-    /// <summary>Ends a container for which no note could be written: the next shim would not find it.</summary>
+    /// <summary>Ends a container for which no state file could be written: the next shim would not find it.</summary>
     private static void End(LaunchedProcess process)
     {
         PidFd.Signal(process.PidFd, Signals.Kill);
@@ -161,7 +161,7 @@ internal sealed partial class Launcher : IDisposable
             + filter.Flags, filter);
 
     /// <summary>
-    /// Checks what exists at a path. The content of /proc and /sys does not change while the shim runs, so these answers are kept.
+    /// Checks what exists at a path. The content of /proc and /sys does not change while the shim runs, so these results are cached.
     /// </summary>
     private PathKind Look(string path) =>
         path.StartsWith("/proc/", StringComparison.Ordinal) || path.StartsWith("/sys/", StringComparison.Ordinal)

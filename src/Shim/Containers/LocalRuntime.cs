@@ -172,7 +172,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         starts.PausedAsync(async () =>
     {
         log.Becoming(arguments[0]);
-        // On the loop's thread, so that no output is between a FIFO and a log, and no status between its collection and its note.
+        // On the loop's thread, so that no output is between a FIFO and a log, and no status between its collection and its state file.
         var reason = await loop.CallAsync(() => Become(arguments, environment));
         log.BecomingFailed(reason.Message);
         return reason;

@@ -8,7 +8,7 @@ namespace Orchestrator.Shim.Containers;
 /// <summary>
 /// Keeps output that was read from a container and is not in its log yet, in files beside its FIFOs. So a shim that is killed loses no
 /// output, and the next one writes nothing twice. Output moves from the FIFO to the spool within the kernel, then it is written to the log,
-/// and then the log's position is noted. The next shim cuts the log back to the noted position and continues from there.
+/// and then the log's position is recorded. The next shim cuts the log back to the recorded position and continues from there.
 /// </summary>
 /// <remarks>
 /// The files are not synced, because they only have to survive the shim and not a crash of the machine. They are created at the first
@@ -50,7 +50,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
     }
 
     /// <summary>
-    /// Notes that everything read from the stream is in the log, except for the last <paramref name="held"/> bytes, whose line is not
+    /// Records that everything read from the stream is in the log, except for the last <paramref name="held"/> bytes, whose line is not
     /// complete. The log ends at the given position.
     /// </summary>
     internal void Commit(int number, int held, LogPosition log)
@@ -64,7 +64,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
             Note(log);
             if (held == 0 && part.Length > Reclaim)
             {
-                // If the next shim finds the file shorter than the noted position, there is nothing left to log.
+                // If the next shim finds the file shorter than the recorded position, there is nothing left to log.
                 RandomAccess.SetLength(part.File, 0);
                 part.Length = part.Done = part.Dropped = 0;
                 Note(log);
@@ -83,7 +83,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
     }
 
     /// <summary>
-    /// Opens the spool of an earlier shim and returns the log's position that it noted last; null if the container had not written
+    /// Opens the spool of an earlier shim and returns the log's position that it recorded last; null if the container had not written
     /// anything.
     /// </summary>
     internal LogPosition? Resume()
@@ -219,7 +219,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
     }
 }
 
-/// <summary>Where a container's output is read from.</summary>
+/// <summary>The source of a container's output: FIFOs or a terminal.</summary>
 internal enum SpoolFrom
 {
     Fifos,

@@ -7,11 +7,11 @@ using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Shim.Containers;
 
-/// <summary>Opens and creates what a launch plan wants in advance: groups, namespaces, and mounts that are not attached yet.</summary>
+/// <summary>Opens and creates the files that a launch plan needs in advance: cgroups, namespaces, and detached mounts.</summary>
 internal static class PlannedFiles
 {
     /// <summary>
-    /// Adds all of it to <paramref name="files"/>, and a sentence to <paramref name="warnings"/> for each mount that is not as the plan
+    /// Adds all of it to <paramref name="files"/>, and a warning to <paramref name="warnings"/> for each mount that is not as the plan
     /// wants it.
     /// </summary>
     internal static void Open(LaunchRequest request, LaunchPlan plan, Cgroup cgroup, OpenFiles files, ICollection<string> warnings)

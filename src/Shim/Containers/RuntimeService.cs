@@ -127,7 +127,7 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
         }
         finally
         {
-            runtime.Execs.Watch(exec); // even while a slow daemon has not received the answer yet
+            runtime.Execs.Watch(exec); // even while a slow daemon has not received the reply yet
         }
         await told;
         await answer(new RuntimeReply { Exit = await exec.Ended.WaitAsync(stop) }, []);

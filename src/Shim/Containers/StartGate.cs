@@ -3,7 +3,7 @@ using Orchestrator.Runtime;
 
 namespace Orchestrator.Shim.Containers;
 
-/// <summary>The starts in progress. New ones wait while this process is being replaced.</summary>
+/// <summary>Tracks the container starts in progress. New ones wait while this process is being replaced.</summary>
 internal sealed class StartGate
 {
     private readonly ConcurrentDictionary<string, Task> starting = new();

@@ -3,7 +3,7 @@ using Orchestrator.Runtime.Cgroups;
 
 namespace Orchestrator.Shim.Containers;
 
-/// <summary>The cgroups above the containers' own. The empty ones are removed when the runtime ends.</summary>
+/// <summary>Tracks the parent cgroups of containers. The empty ones are removed when the runtime ends.</summary>
 internal sealed class UsedParents
 {
     private readonly ConcurrentDictionary<string, bool> paths = new();

@@ -18,14 +18,14 @@ internal readonly record struct DnsQuery
 
     internal required ushort Class { get; init; }
 
-    /// <summary>Where the question section ends.</summary>
+    /// <summary>The offset at which the question section ends.</summary>
     internal required int QuestionEnd { get; init; }
 
     /// <summary>The largest datagram that the client accepts; null without EDNS.</summary>
     internal int? EdnsSize { get; init; }
 }
 
-/// <summary>The result of a query, RFC 1035 section 4.1.1.</summary>
+/// <summary>The response code (RCODE) of a query, RFC 1035 section 4.1.1.</summary>
 internal enum DnsResult
 {
     Ok = 0,
@@ -34,7 +34,7 @@ internal enum DnsResult
     NotImplemented = 4,
 }
 
-/// <summary>Reads queries and writes answers, RFC 1035.</summary>
+/// <summary>Reads queries and writes responses, RFC 1035.</summary>
 internal static class DnsCodec
 {
     internal const int HeaderLength = 12;
@@ -56,8 +56,8 @@ internal static class DnsCodec
     private const int MaximumName = 255;
 
     /// <summary>
-    /// Reads a query. False if it is not a standard query with one question. Then <paramref name="problem"/> is the error to answer; null:
-    /// send no answer.
+    /// Reads a query. False if it is not a standard query with one question. Then <paramref name="problem"/> is the error to respond with;
+    /// null: send no response.
     /// </summary>
     internal static bool TryReadQuery(ReadOnlySpan<byte> message, out DnsQuery query, out DnsResult? problem)
     {
@@ -122,7 +122,7 @@ internal static class DnsCodec
     }
 
     /// <summary>
-    /// Answers with addresses. If <paramref name="limit"/> is too small for all of them, the answer is marked as truncated.
+    /// Writes a response with addresses. If <paramref name="limit"/> is too small for all of them, the response is marked as truncated.
     /// </summary>
     internal static int WriteAddresses(
         ReadOnlySpan<byte> request, in DnsQuery query, ReadOnlySpan<IPAddress> addresses, int limit, Span<byte> answer)
@@ -143,7 +143,9 @@ internal static class DnsCodec
         return Finish(query, answer, end);
     }
 
-    /// <summary>Answers with a name. Users choose names, so one may be too long for DNS: then the answer has no record.</summary>
+    /// <summary>
+    /// Writes a response with a name. Users choose names, so one may be too long for DNS: then the response has no record.
+    /// </summary>
     internal static int WritePointer(ReadOnlySpan<byte> request, in DnsQuery query, string name, Span<byte> answer)
     {
         var labels = name.Split('.', StringSplitOptions.RemoveEmptyEntries);
@@ -165,11 +167,11 @@ internal static class DnsCodec
         return Finish(query, answer, end);
     }
 
-    /// <summary>An answer without records: a known name without that type, or a failure.</summary>
+    /// <summary>Writes a response without records: a known name without that type, or a failure.</summary>
     internal static int WriteEmpty(ReadOnlySpan<byte> request, in DnsQuery query, DnsResult result, Span<byte> answer)
         => Finish(query, answer, Start(request, query, result, 0, answer));
 
-    /// <summary>Writes only the header, as the answer to a query that could not be read.</summary>
+    /// <summary>Writes only the header, as the response to a query that could not be read.</summary>
     internal static int WriteProblem(ReadOnlySpan<byte> request, DnsResult result, Span<byte> answer)
     {
         answer[..HeaderLength].Clear();

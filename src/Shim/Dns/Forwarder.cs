@@ -7,8 +7,9 @@ using Orchestrator.Shim.Ports;
 namespace Orchestrator.Shim.Dns;
 
 /// <summary>
-/// Asks other resolvers, one after the other, from the host's network namespace, where a resolver on the host's loopback can be reached,
-/// too. Queries and answers pass unchanged, EDNS included. Each query has its own socket, and so a random source port.
+/// Forwards DNS queries to upstream resolvers, one after the other, from the host's network namespace, where a resolver on the host's
+/// loopback can be reached, too. Queries and responses pass unchanged, EDNS included. Each query has its own socket, and so a random source
+/// port.
 /// </summary>
 internal sealed class Forwarder(HostSockets host, ResolvConf usual, TimeProvider time)
 {
@@ -20,8 +21,8 @@ internal sealed class Forwarder(HostSockets host, ResolvConf usual, TimeProvider
     internal ImmutableArray<IPAddress> Usual => usual.Servers;
 
     /// <summary>
-    /// Returns the first useful answer. If there is none, returns the first failure that a resolver answered; null when no resolver
-    /// answered.
+    /// Returns the first useful response. If there is none, returns the first failure that a resolver sent; null when no resolver
+    /// responded.
     /// </summary>
     internal async Task<ReadOnlyMemory<byte>?> AskAsync(
         ImmutableArray<IPAddress> servers, ReadOnlyMemory<byte> request, DnsQuery query, SocketType transport, CancellationToken stop)

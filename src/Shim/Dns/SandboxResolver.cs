@@ -102,7 +102,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
     }
 
     /// <summary>
-    /// Each socket's loop has a <see cref="LoopWork"/> of its own, and so do the forwarded queries: a failure makes only its own loop rest.
+    /// Each socket's loop has a <see cref="LoopWork"/> of its own, and so do the forwarded queries: a failure pauses only its own loop.
     /// </summary>
     private LoopWork Work() => new($"names of sandbox {Listen.SandboxId}", time, log);
 
@@ -118,7 +118,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the length of the answer; 0 for no answer, null when another resolver has to be asked.</summary>
+    /// <summary>Returns the length of the response; 0 for no response, null when another resolver has to be asked.</summary>
     private int? Answer(ReadOnlySpan<byte> request, Span<byte> answer)
     {
         if (!DnsCodec.TryReadQuery(request, out var query, out var problem))

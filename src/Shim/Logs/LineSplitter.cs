@@ -4,7 +4,7 @@ using Orchestrator.Runtime.Logs;
 namespace Orchestrator.Shim.Logs;
 
 /// <summary>
-/// Splits one output stream into log lines. A line longer than 16 KiB is written in pieces of that size. Only the last piece ends with a
+/// Splits one output stream into log lines. A line longer than 16 KiB is written in chunks of that size. Only the last chunk ends with a
 /// newline, and all have the time of the first. A rest at the end of the stream has no newline.
 /// </summary>
 internal sealed class LineSplitter(ReadOnlyMemory<byte> stream, LineFormat? format = null)

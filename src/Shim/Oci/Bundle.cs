@@ -5,7 +5,7 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Shim.Oci;
 
-/// <summary>A folder with a config.json and the root file system that it names.</summary>
+/// <summary>An OCI bundle: a directory with a config.json and the root file system that it names.</summary>
 /// <param name="Folder">Absolute.</param>
 /// <param name="Root">Absolute.</param>
 internal sealed record Bundle(string Folder, string Root, OciSpec Spec)

@@ -33,7 +33,7 @@ internal static class ConfigCheck
         ("linux.resources.rdma", "orch does not limit RDMA"),
     ];
 
-    /// <summary>One sentence for each such member that is set.</summary>
+    /// <summary>One error message for each such member that is set.</summary>
     internal static IEnumerable<string> Problems(JsonElement config) => Unsupported
         .SelectMany(u => Find(config, u.Path.Split('.'), "").Select(path => $"config.json: {path} is not supported: {u.Reason}"));
 

@@ -4,7 +4,7 @@ using Orchestrator.Runtime;
 
 namespace Orchestrator.Shim.Oci;
 
-/// <summary>Lines of <c>events</c> with the names that runc gives them (its <c>types/events.go</c>).</summary>
+/// <summary>Formats the lines of <c>events</c> with the names that runc gives them (its <c>types/events.go</c>).</summary>
 internal static class EventText
 {
     internal static string OutOfMemory(string id) => Write(json =>

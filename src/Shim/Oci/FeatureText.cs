@@ -7,7 +7,7 @@ using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Shim.Oci;
 
-/// <summary>What this runtime supports, in the form of the runtime specification's features.md.</summary>
+/// <summary>The features that this runtime supports, in the form of the runtime specification's features.md.</summary>
 internal static class FeatureText
 {
     private static readonly string[] Actions =

@@ -11,10 +11,10 @@ using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Shim.Oci;
 
-/// <summary>Where a hook runs.</summary>
+/// <summary>The namespaces and working directory of a hook.</summary>
 /// <param name="Process">The container's first process; null: the hook runs on the host.</param>
 /// <param name="Namespaces">The namespaces of the process that the hook enters.</param>
-/// <param name="Folder">Where the hook starts, as the container's process sees it.</param>
+/// <param name="Folder">The hook's working directory, as the container's process sees it.</param>
 internal sealed record HookPlace(SafeFileHandle? Process, ulong Namespaces, string Folder)
 {
     /// <summary>All namespaces of the container but the one for processes, which a process enters only when it is created.</summary>

@@ -6,7 +6,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Shim.Oci;
 
-/// <summary>The standard streams of <c>orch runtime</c>, which its caller means for the container.</summary>
+/// <summary>The standard streams of <c>orch runtime</c>, which its caller passes for the container.</summary>
 internal static class OwnStdio
 {
     /// <summary>

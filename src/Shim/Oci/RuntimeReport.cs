@@ -6,8 +6,8 @@ using Orchestrator.Runtime;
 namespace Orchestrator.Shim.Oci;
 
 /// <summary>
-/// The messages of <c>orch runtime</c>, in the formats of runc's log. containerd and Podman read the last error from it, so that the user
-/// sees the reason.
+/// Writes the messages of <c>orch runtime</c>, in the formats of runc's log. containerd and Podman read the last error from it, so that the
+/// user sees the reason.
 /// </summary>
 internal sealed class RuntimeReport(TimeProvider time, TextWriter stderr)
 {

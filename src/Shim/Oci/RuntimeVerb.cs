@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace Orchestrator.Shim.Oci;
 
 /// <summary>A flag of <c>orch runtime</c>.</summary>
-/// <param name="Value">What the flag's value is; null: it has none.</param>
+/// <param name="Value">The name of the flag's value; null: it has none.</param>
 /// <param name="Letter">Its short form, as in <c>-b</c>.</param>
-/// <param name="Refusal">Why the flag is refused, if it is known from runc and orch cannot do what it asks for.</param>
+/// <param name="Refusal">The reason for refusing the flag, if it is known from runc and orch cannot do what it asks for.</param>
 internal sealed record RuntimeFlag(string Name, string Help, string? Value = null, char? Letter = null, string? Refusal = null);
 
 /// <summary>A command of <c>orch runtime</c>, with runc's names.</summary>
@@ -13,7 +13,7 @@ internal sealed record RuntimeVerb(string Name, string Arguments, string Help, p
 {
     private const string NoCheckpoints = "orch cannot save or restore running containers";
 
-    /// <summary>How many arguments there must be.</summary>
+    /// <summary>The allowed number of arguments.</summary>
     public int Least { get; init; } = 1;
 
     public int Most { get; init; } = 1;

@@ -5,7 +5,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Shim.Oci;
 
-/// <summary>What the commands after <c>create</c> must know of a container. The kernel knows the rest.</summary>
+/// <summary>The stored state of a container, for the commands after <c>create</c>. The kernel knows the rest.</summary>
 internal sealed record SavedContainer
 {
     public required string Id { get; init; }
@@ -72,7 +72,7 @@ internal static class ContainerStatusNames
 [JsonSerializable(typeof(ContainerState))]
 internal sealed partial class SavedJson : JsonSerializerContext;
 
-/// <summary>The output of which tools read one line.</summary>
+/// <summary>JSON on a single line, for tools that read the output by lines.</summary>
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

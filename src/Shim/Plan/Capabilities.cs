@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shim.Plan;
 
-/// <summary>Sets of capabilities. A capability's number is its place in <see cref="CapabilityNames.All"/> (linux/capability.h).</summary>
+/// <summary>Sets of capabilities. A capability's number is its index in <see cref="CapabilityNames.All"/> (linux/capability.h).</summary>
 internal static class Capabilities
 {
     internal const int SysResource = 24;

@@ -30,7 +30,7 @@ internal static class EnterPlan
     private const ulong UserNamespace = 0x10000000;
     private const int KeyctlJoinSession = 1;
 
-    /// <param name="warnings">Receives a sentence for each setting that this host can only apply in part.</param>
+    /// <param name="warnings">Receives a warning for each setting that this host can only apply in part.</param>
     internal static ImmutableArray<LaunchStep> For(
         EnteredContainer container, ExecLaunch launch, LaunchFacts host, ImmutableArray<string>.Builder warnings) =>
     [

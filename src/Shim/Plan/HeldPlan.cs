@@ -4,10 +4,10 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Shim.Plan;
 
-/// <summary>What the caller of <c>orch runtime create</c> decides about a launch.</summary>
+/// <summary>The options of a launch by <c>orch runtime create</c>, which is held until <c>start</c>.</summary>
 internal sealed record HeldOptions
 {
-    /// <summary>How many descriptors from number 3 on the container's program gets.</summary>
+    /// <summary>The number of descriptors, from number 3 on, that the container's program inherits.</summary>
     public int PassedFiles { get; init; }
 
     /// <summary>Whether to wait before the root changes, too, so that hooks can run there.</summary>
@@ -18,12 +18,12 @@ internal sealed record HeldOptions
 }
 
 /// <summary>
-/// Turns a launch into one that tells when everything but the program is ready, and then waits for a byte before it executes that. Until
-/// then the process is the container.
+/// Plans a launch that is held between <c>create</c> and <c>start</c>: the process reports when everything but the program is ready, and
+/// waits for a byte before it executes the program. Until then the process is the container.
 /// </summary>
 internal static class HeldPlan
 {
-    /// <summary>The name of the descriptor (a pipe) that tells the launching process how far the launch is.</summary>
+    /// <summary>The name of the descriptor (a pipe) that reports the launch's progress to the launching process.</summary>
     internal const string Progress = "progress";
 
     /// <summary>The name of the descriptor (a FIFO) whose bytes let the launch go on.</summary>

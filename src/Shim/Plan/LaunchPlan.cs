@@ -30,7 +30,9 @@ internal sealed record TerminalMount(ImmutableArray<KeyValuePair<string, string>
 /// <summary>A file that the launching process opens for the new one.</summary>
 internal readonly record struct FileToOpen(string Name, string Path);
 
-/// <summary>What to open in advance, which namespaces to create, and the steps of the new process.</summary>
+/// <summary>
+/// The plan of a container's launch: the files to open in advance, the namespaces to create, and the steps of the new process.
+/// </summary>
 internal sealed record LaunchPlan
 {
     /// <summary>CLONE_NEW* flags.</summary>
@@ -55,7 +57,7 @@ internal sealed record LaunchPlan
     /// <summary>The devpts to create in advance, if the process has a terminal.</summary>
     public TerminalMount? Terminal { get; init; }
 
-    /// <summary>A sentence for each setting that this host can only apply in part.</summary>
+    /// <summary>A warning for each setting that this host can only apply in part.</summary>
     public required ImmutableArray<string> Warnings { get; init; }
 
     /// <summary>The names of the descriptors that the launching process provides.</summary>
@@ -69,7 +71,7 @@ internal sealed record LaunchPlan
 
     /// <param name="cgroup">The container's cgroups.</param>
     /// <param name="filter">The compiled system call filter, if there is one.</param>
-    /// <param name="look">Returns what exists at a path on the host.</param>
+    /// <param name="look">Returns the kind of file at a path on the host.</param>
     internal static LaunchPlan For(
         LaunchRequest request, LaunchFacts host, CgroupPlan cgroup, SeccompFilter? filter, Func<string, PathKind> look)
     {

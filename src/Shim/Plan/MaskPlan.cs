@@ -67,7 +67,7 @@ internal sealed class MaskPlan(OciSpec spec, Func<string, PathKind> look, bool f
         : new LaunchStep($"mount /dev/null on {path}", SystemCall.move_mount, Operand.File(detach("/dev/null", new MountOptions())), "",
             AtCwd, path, MoveEmptyPath);
 
-    /// <summary>What exists at a path of /proc or /sys, which have the same content on the host.</summary>
+    /// <summary>The kind of file at a path of /proc or /sys, which have the same content on the host.</summary>
     private PathKind Kind(string path) => IsKernels(spec, path) ? look(path) : PathKind.Missing;
 
     /// <summary>Whether the path is in a mount of the kernel's proc or sysfs: the user may have mounted something else on /sys.</summary>

@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shim.Plan;
 
-/// <summary>The place of a new process.</summary>
+/// <summary>The circumstances in which a new process starts.</summary>
 /// <param name="IsSecond">Whether a first process has already done the steps of <see cref="ProcessPlan.OfTheHost"/>.</param>
 /// <param name="InUserNamespace">Whether its ids differ from the host's.</param>
 /// <param name="UnderInit">Whether orch's own init runs as pid 1 and the program as pid 2.</param>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Shim.Ports;
 
 /// <summary>
-/// Relays datagrams from [::1] to the same port of 127.0.0.1. Each client has its own socket, so that answers reach it. When there are too
+/// Relays datagrams from [::1] to the same port of 127.0.0.1. Each client has its own socket, so that replies reach it. When there are too
 /// many clients, the oldest one is dropped.
 /// </summary>
 internal sealed class UdpRelay(Socket listener, HostSockets host)

@@ -31,10 +31,10 @@ internal sealed record AgentOptions
     /// <summary>The host's conditions, which the agent reports and adds to. Null: it reports none (the simulation).</summary>
     public NodeConditions? Conditions { get; init; }
 
-    /// <summary>The folder of the agent's task records; null: it keeps none (the simulation).</summary>
+    /// <summary>The directory of the agent's task records; null: it keeps none (the simulation).</summary>
     public string? RecordsRoot { get; init; }
 
-    /// <summary>Receives records that cannot be read; null: they go into a folder below <see cref="RecordsRoot"/>.</summary>
+    /// <summary>Receives records that cannot be read; null: they go into a directory below <see cref="RecordsRoot"/>.</summary>
     public SetAside? Unreadable { get; init; }
 
     public Backoff Retry { get; init; } = new() { First = TimeSpan.FromMilliseconds(50), Most = TimeSpan.FromSeconds(5) };
@@ -48,7 +48,7 @@ internal sealed record AgentOptions
     /// <summary>Returns random numbers in [0, 1).</summary>
     public required Func<double> Jitter { get; init; }
 
-    /// <summary>How many containers are created or started at the same time.</summary>
+    /// <summary>The maximum number of containers that are created or started at the same time.</summary>
     public int MostParallel
     {
         get;
@@ -56,8 +56,8 @@ internal sealed record AgentOptions
     } = 16;
 
     /// <summary>
-    /// The longest time between the end of new connections to a task and its stop signal, while the connected clients have all their
-    /// answers: one of them may be about to send another request. Only for tasks behind a published port or a virtual address.
+    /// The maximum time between the end of new connections to a task and its stop signal, while the connected clients have all their
+    /// responses: one of them may be about to send another request. Only for tasks behind a published port or a virtual address.
     /// </summary>
     public TimeSpan Drain
     {
@@ -66,7 +66,7 @@ internal sealed record AgentOptions
     } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// As <see cref="Drain"/>, while a client waits for an answer. A client that never gets one delays an update by this much for each
+    /// As <see cref="Drain"/>, while a client waits for a response. A client that never gets one delays an update by this much for each
     /// task.
     /// </summary>
     public TimeSpan LongestAnswer
@@ -75,7 +75,7 @@ internal sealed record AgentOptions
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The shortest such time, even if no client is connected: a connection may be on its way.</summary>
+    /// <summary>The minimum drain time, even if no client is connected: a connection may be on its way.</summary>
     public TimeSpan ShortestDrain
     {
         get;
@@ -93,8 +93,8 @@ internal sealed record AgentOptions
     } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// How long a started task without a health check gets no traffic while its program neither listens nor uses any CPU. If no program
-    /// ever listens on a published port, this delays an update for each task.
+    /// The maximum time for which a started task without a health check gets no traffic while its program neither listens nor uses any CPU.
+    /// If no program ever listens on a published port, this delays an update for each task.
     /// </summary>
     public TimeSpan LongestSilence
     {

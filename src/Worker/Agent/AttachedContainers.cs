@@ -19,7 +19,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// <summary>A request fails when there has been no session for this long. Finding another leader takes less.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>The longest wait between an assigned address and the message that brings its network.</summary>
+    /// <summary>The maximum wait between an assigned address and the message that brings its network.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
 
     private const string NoSession = "this node has no session with a manager";
@@ -240,6 +240,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// <param name="Since">When the last session ended.</param>
     private sealed record Membership(IDispatcher Dispatcher, NodeId Node, string? Session, ulong Sequence, long Since);
 
+    /// <summary>A request for an address that is not yet in the container's record.</summary>
     private sealed class Wanted(AttachedContainer container)
     {
         internal AttachedContainer Container { get; private set; } = container;

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>Judges this node's clock by the leader's, which the reply to a heartbeat carries.</summary>
+/// <summary>Measures the skew of this node's clock against the leader's, which the reply to a heartbeat carries.</summary>
 internal static class ClockSkewPlan
 {
     private static readonly TimeSpan RaiseAbove = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ClearBelow = TimeSpan.FromSeconds(1);
 
-    /// <summary>How far this node's clock is ahead, as it is to be reported; zero: it is right.</summary>
+    /// <summary>The skew to report: the time by which this node's clock is ahead; zero: it is right.</summary>
     /// <param name="reported">The result of the previous call.</param>
     /// <remarks>
     /// The leader read its clock between <paramref name="sent"/> and <paramref name="received"/>. Only the distance from that interval

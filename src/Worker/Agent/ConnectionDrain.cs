@@ -3,7 +3,9 @@ using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>Gives a task's existing connections time to get their answers, after new connections have ceased to come.</summary>
+/// <summary>
+/// Drains a task's connections: gives the existing ones time to get their responses after new ones have stopped arriving.
+/// </summary>
 internal static class ConnectionDrain
 {
     private static readonly TimeSpan Check = TimeSpan.FromMilliseconds(10);

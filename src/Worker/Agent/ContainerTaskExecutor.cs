@@ -25,7 +25,7 @@ internal sealed class ContainerTaskExecutor(
     private readonly ConcurrentDictionary<ServiceId, ImmutableHashSet<ContainerPort>> listened = new();
 
     /// <summary>
-    /// Networks that could not be created. They are tried again when a task needs them, because the obstacle may be gone by then.
+    /// Networks that could not be created. They are tried again when a task needs them, because the cause may be gone by then.
     /// </summary>
     private readonly ConcurrentDictionary<string, Shared.Model.Network> missing = new(StringComparer.Ordinal);
 

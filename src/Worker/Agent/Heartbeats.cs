@@ -76,7 +76,7 @@ internal sealed class Heartbeats(
         news.Beat();
     }
 
-    /// <summary>The timer beats the pulse: a cancellation would cost an idle node an exception for each heartbeat.</summary>
+    /// <summary>The timer sets the signal: a cancellation would cost an idle node an exception for each heartbeat.</summary>
     private async Task DueAsync(TimeSpan period, CancellationToken stop)
     {
         var next = news.NextAsync(stop);

@@ -37,7 +37,7 @@ internal static class HookPlan
         : startedEarlier ? HookState.Failed
         : HookState.Due;
 
-    /// <summary>How long hooks may delay the stop signal.</summary>
+    /// <summary>The maximum time by which hooks may delay the stop signal.</summary>
     internal static TimeSpan MostBeforeStop(TimeSpan grace) => grace - (Farewell < grace / 2 ? Farewell : grace / 2);
 
     /// <summary>

@@ -60,7 +60,7 @@ internal interface ITaskExecutor
     /// </summary>
     Task<ImmutableHashSet<ContainerPort>?> ListenedAsync(TaskAssignment task, CancellationToken stop);
 
-    /// <summary>The processor time that the task's program has used so far.</summary>
+    /// <summary>The CPU time that the task's program has used so far.</summary>
     Task<TimeSpan> ReadProcessorTimeAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>
@@ -68,7 +68,7 @@ internal interface ITaskExecutor
     /// </summary>
     Task<ImmutableHashSet<ContainerPort>> ListenedByOthersAsync(TaskAssignment task, CancellationToken stop);
 
-    /// <summary>Whether clients are connected to the task now, and whether one of them waits for an answer.</summary>
+    /// <summary>Whether clients are connected to the task now, and whether one of them waits for a response.</summary>
     Task<ServedClients> ReadClientsAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>
@@ -91,7 +91,7 @@ internal interface ITaskExecutor
 /// <param name="Earlier">An earlier daemon started the container.</param>
 internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, DateTimeOffset At);
 
-/// <summary>How a task's container ended.</summary>
+/// <summary>The exit status of a task's container.</summary>
 internal sealed record TaskExit
 {
     public required TaskContainerStatus Container { get; init; }
@@ -116,7 +116,7 @@ internal sealed record TaskHealth(HealthState State, string? Complaint)
     internal static TaskHealth Unchecked { get; } = new(HealthState.Unchecked, null);
 }
 
-/// <summary>A task cannot go on; the message is the sentence that <c>service ps</c> shows.</summary>
+/// <summary>A task cannot go on; the message is the error that <c>service ps</c> shows.</summary>
 internal sealed class TaskFailedException(string message, Exception? inner = null) : Exception(message, inner)
 {
     public TaskContainerStatus? Container { get; init; }

@@ -51,7 +51,7 @@ internal static class ListenPlan
     internal static IReadOnlyList<string> Reported(ImmutableHashSet<ContainerPort> listened) =>
         [.. InOrder(Alike(listened)).Take(MostReported).Select(p => p.ToString())];
 
-    /// <summary>Reads what another node has reported. Text that is no port is left out.</summary>
+    /// <summary>Parses the ports that another node has reported. Invalid entries are skipped.</summary>
     internal static ImmutableHashSet<ContainerPort> Read(IReadOnlyList<string> reported) =>
     [
         .. reported.Select(text => text.Split('/') is [var number, var protocol and ("tcp" or "udp")]
@@ -60,7 +60,7 @@ internal static class ListenPlan
             : (ContainerPort?)null).OfType<ContainerPort>(),
     ];
 
-    /// <summary>Returns the time until the next look at a running task's ports, or null when the survey is over.</summary>
+    /// <summary>Returns the time until the next scan of a running task's ports, or null when scanning is over.</summary>
     /// <remarks>Programs open their ports when they start.</remarks>
     internal static TimeSpan? NextSurvey(TimeSpan waited, AgentOptions options) =>
         waited >= options.LongestStart ? null : FirstSurvey + (waited / 2);
@@ -84,7 +84,7 @@ internal static class ListenPlan
     internal static bool MayBegin(TimeSpan waited, TimeSpan computed, AgentOptions options) =>
         waited < options.LongestSilence || (waited < options.LongestStart && waited - computed < Rest(options));
 
-    /// <summary>How long a program must use no CPU before it counts as idle.</summary>
+    /// <summary>The time without CPU use after which a program counts as idle.</summary>
     internal static TimeSpan Rest(AgentOptions options) => options.LongestSilence / 2;
 
     /// <summary>The text that <c>service ps</c> shows for a waiting task.</summary>

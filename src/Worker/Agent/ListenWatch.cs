@@ -5,8 +5,9 @@ using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <param name="Waits">What the task waits for; null: it can get traffic.</param>
-/// <param name="Ports">The ports that the managers are to know; empty: none, or no news.</param>
+/// <summary>A change of a task's readiness.</summary>
+/// <param name="Waits">The reason why the task waits; null: it can get traffic.</param>
+/// <param name="Ports">The ports to report to the managers; empty: none, or no change.</param>
 internal sealed record ListeningNews(string? Waits, IReadOnlyList<string> Ports);
 
 /// <summary>Checks a started task until its program listens on the ports that clients will use.</summary>
@@ -36,7 +37,9 @@ internal sealed class ListenWatch(TaskRunnerServices services, TaskAssignment ta
         return watch.Awaited() is { IsEmpty: true } ? null : watch;
     }
 
-    /// <summary>What this host sees comes first: it is newer than any report, and managers before release 0.10.0 pass none on.</summary>
+    /// <summary>
+    /// The ports observed on this host come first: they are newer than any report, and managers before release 0.10.0 pass none on.
+    /// </summary>
     private static async Task<ImmutableHashSet<ContainerPort>> AlikeAsync(
         TaskRunnerServices services, TaskAssignment task, CancellationToken stop) =>
         ListenPlan.Alike(await services.Executor.ListenedByOthersAsync(task, stop)) is { IsEmpty: false } here

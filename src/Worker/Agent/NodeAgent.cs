@@ -262,7 +262,7 @@ internal sealed class NodeAgent(
         await work.TryAsync("removing networks", () => executor.PruneNetworksAsync(stop), stop);
     }
 
-    /// <summary>How a task comes to this node's agent.</summary>
+    /// <summary>The way in which a task reaches this node's agent.</summary>
     private enum TaskComes
     {
         Assigned,
@@ -270,7 +270,7 @@ internal sealed class NodeAgent(
         /// <summary>It ran before this daemon started.</summary>
         FromRecord,
 
-        /// <summary>It has to stop, and may still have connections that it must answer first.</summary>
+        /// <summary>It has to stop, and may still have connections that it must serve first.</summary>
         AfterConnections,
     }
 }

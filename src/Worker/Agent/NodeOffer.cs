@@ -4,9 +4,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Agent;
 
 /// <summary>
-/// The node's description, kept up to date while the daemon runs: the host's routes change, which the cluster's networks must avoid; its
-/// plugins change, and tasks must go where their volumes' driver is; the operator changes the engine's labels; and the host replaces
-/// its key for encrypted tunnels.
+/// Keeps the node's description up to date while the daemon runs. The host's routes change, which the cluster's networks must avoid; its
+/// plugins change, and tasks must go where their volumes' driver is; the operator changes the engine's labels; and the host replaces its
+/// key for encrypted tunnels.
 /// </summary>
 internal sealed class NodeOffer(AgentOptions options, TimeProvider time, ILogger log)
 {

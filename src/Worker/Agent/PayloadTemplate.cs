@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>What a template can refer to besides its task. Each function returns null for an unknown name.</summary>
+/// <summary>The values that a template can refer to besides its task. Each function returns null for an unknown name.</summary>
 internal sealed record TemplateSources(Func<string, string?> Environment, Func<string, string?> Secret, Func<string, string?> Config);
 
 /// <summary>

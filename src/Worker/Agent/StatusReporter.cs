@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Agent;
 /// </summary>
 internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions options, TimeProvider time, ILogger log)
 {
-    /// <summary>The most updates in one report, because the size of a message is limited.</summary>
+    /// <summary>The maximum number of updates in one report, because the size of a message is limited.</summary>
     private const int Most = 1000;
 
     private readonly Mailbox<Message> inbox = new(4096, WhenFull.Wait);

@@ -5,8 +5,8 @@ using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>A task waits because its image could not be downloaded a short time ago.</summary>
-/// <param name="Reason">The sentence that <c>service ps</c> shows.</param>
+/// <summary>A pull backoff: a task waits because its image could not be downloaded a short time ago.</summary>
+/// <param name="Reason">The message that <c>service ps</c> shows.</param>
 /// <param name="Until">The time of the next attempt.</param>
 internal sealed record ImageWait(string Reason, DateTimeOffset Until);
 

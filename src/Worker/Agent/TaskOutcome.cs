@@ -3,7 +3,7 @@ using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>Describes a task's end in Swarm's words, where Swarm has any.</summary>
+/// <summary>Builds the status of a task that has ended, with Swarm's messages where Swarm has any.</summary>
 internal static class TaskOutcome
 {
     internal static ServiceTaskStatus Of(TaskExit exit, DateTimeOffset now)
@@ -23,10 +23,12 @@ internal static class TaskOutcome
         };
     }
 
-    /// <summary>What <c>service ps</c> shows of a task whose container was found unhealthy.</summary>
+    /// <summary>The message that <c>service ps</c> shows for a task whose container was found unhealthy.</summary>
     internal static string Unhealthy(TaskHealth health) => $"unhealthy container: {health.Complaint ?? "its health check failed"}";
 
-    /// <summary>What <c>service ps</c> shows until a container's health check succeeds for the first time; null: nothing.</summary>
+    /// <summary>
+    /// The message that <c>service ps</c> shows until a container's health check succeeds for the first time; null: none.
+    /// </summary>
     internal static string? NotYetHealthy(TaskHealth health) => health.Complaint is { } said ? $"health check: {said}" : null;
 
     /// <summary>A task that fails before its start is rejected, not failed: it never ran on this node.</summary>

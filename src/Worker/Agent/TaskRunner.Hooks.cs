@@ -8,7 +8,7 @@ internal sealed partial class TaskRunner
 {
     private const int Killed = 137;
 
-    /// <summary>The longest time between the end of a container's programs and the report that the container has ended.</summary>
+    /// <summary>The maximum time between the end of a container's programs and the report that the container has ended.</summary>
     private static readonly TimeSpan EndReported = TimeSpan.FromSeconds(1);
 
     private HookState hookState;

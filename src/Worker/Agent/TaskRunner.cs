@@ -5,7 +5,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>What the runners of one agent share.</summary>
+/// <summary>The dependencies that the task runners of one agent share.</summary>
 internal sealed record TaskRunnerServices(
     ITaskExecutor Executor, StatusReporter Reporter, TaskRecords Records, BackendAddresses Backends, Func<EndpointTable?> Endpoints,
     AgentOptions Options, SemaphoreSlim Slots,
@@ -14,10 +14,10 @@ internal sealed record TaskRunnerServices(
     internal required LoopWork Work { get; init; }
 }
 
-/// <summary>The only owner of a task on this node. It brings the task to its desired state one step at a time.</summary>
+/// <summary>Runs one task on this node, as its only owner: brings the task to its desired state one step at a time.</summary>
 internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssignment first)
 {
-    /// <summary>How long an unhealthy task waits until ports and names no longer lead to it.</summary>
+    /// <summary>The maximum time that an unhealthy task waits until ports and names no longer lead to it.</summary>
     private static readonly TimeSpan LeavePorts = TimeSpan.FromSeconds(2);
 
     /// <summary>The time between two reports of why a task does not get traffic yet.</summary>

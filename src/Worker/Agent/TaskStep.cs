@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Agent;
 
-/// <summary>What an agent does next for a task.</summary>
+/// <summary>The next action of an agent for a task.</summary>
 internal enum TaskWork
 {
     /// <summary>Nothing until something changes.</summary>
@@ -45,7 +45,7 @@ internal enum TaskWork
     Remove,
 }
 
-/// <summary>What a runner knows of its task's container.</summary>
+/// <summary>The state of a task's container as its runner has observed it.</summary>
 /// <param name="Started">This daemon has started the container or found it started.</param>
 /// <param name="Watched">The runner watches for the container's end and changes of its health.</param>
 /// <param name="Hooks">The progress of its <c>post_start</c> hooks.</param>

@@ -36,7 +36,7 @@ internal sealed class AttachApi(EngineParts parts)
         }
     }
 
-    /// <param name="take">Answers the client and takes its connection over.</param>
+    /// <param name="take">Responds to the client and takes its connection over.</param>
     private async Task AttachAsync(ApiRequest request, LogFraming framing, Func<Task<HijackedConnection>> take)
     {
         var container = parts.Containers.Inspect(request.Argument("id"));
@@ -45,7 +45,7 @@ internal sealed class AttachApi(EngineParts parts)
         var (logs, live) = (request.Flag("logs"), request.Flag("stream"));
         if (!logs && !live)
             throw new ApiException(400, "nothing to attach to: ask for logs=1, stream=1 or both");
-        // Attach before answering the client: it starts the container as soon as it has the answer.
+        // Attach before responding to the client: it starts the container as soon as it has the response.
         await using var attachment = live ? await parts.Containers.AttachAsync(container.Id, request.Stop) : null;
         var client = await take();
         if (logs)

@@ -12,7 +12,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Api;
 
-/// <summary>Reads the query of <c>POST /build</c>. All mistakes are reported together.</summary>
+/// <summary>Parses the query of <c>POST /build</c>. All errors are reported together.</summary>
 internal sealed class BuildQuery
 {
     private const string InSession = "client-session";
@@ -34,7 +34,7 @@ internal sealed class BuildQuery
         query.problems.AddRange(check(host));
         if (query.problems.Count == 0)
             return build with { Host = host };
-        // About a platform, Docker's own sentence stays as it is.
+        // Docker's own error message about a platform stays as it is.
         var text = query.problems is [{ Where: "platform" } only] ? only.Message : string.Join("; ", query.problems);
         throw new ApiException(400, text, query.problems);
     }

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Api;
 /// <summary><c>/containers</c>: creates, lists, starts, stops and removes this host's containers.</summary>
 internal sealed class ContainerApi(EngineParts parts)
 {
-    /// <summary>What stock clients may ask for without an effect on Linux, and Docker's names for its defaults.</summary>
+    /// <summary>The options that stock clients may send without an effect on Linux, and Docker's names for its defaults.</summary>
     private static readonly string[] WithoutEffect =
     [
         "HostConfig.Runtime=\"runc\"", "HostConfig.Runtime=\"io.containerd.runc.v2\"", "HostConfig.Isolation=\"default\"",

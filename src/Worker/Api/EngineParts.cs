@@ -12,7 +12,7 @@ using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Api;
 
-/// <summary>What the engine's part of the API needs from the daemon.</summary>
+/// <summary>The dependencies of the engine's API routes, which the daemon provides.</summary>
 public sealed record EngineParts
 {
     public required ContainerHost Containers { get; init; }

@@ -31,7 +31,7 @@ internal sealed class EventApi(EngineParts parts)
 
         using var end = until is { } last ? new CancellationTokenSource((last - now).Held(), parts.Time) : new CancellationTokenSource();
         using var both = CancellationTokenSource.CreateLinkedTokenSource(end.Token, request.Stop);
-        var events = parts.Events.Watch(since, both.Token); // subscribed before the answer begins, so that the client misses no event
+        var events = parts.Events.Watch(since, both.Token); // subscribed before the response begins, so that the client misses no event
         var lines = await request.LinesAsync();
         try
         {

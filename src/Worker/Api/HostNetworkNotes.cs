@@ -21,12 +21,13 @@ internal sealed record HostNetworkNote
     /// <summary>The configuration-only network that this one was made from.</summary>
     public string? ConfigFrom { get; init; }
 
-    /// <summary>The request for a configuration-only network, which exists only as this note.</summary>
+    /// <summary>The request for a configuration-only network, which exists only as this metadata.</summary>
     public NetworkCreateRequest? Template { get; init; }
 }
 
 /// <summary>
-/// Keeps the notes of all networks in one file, which each change replaces. Networks work without notes, also when the file is damaged.
+/// Stores the metadata of all networks in one file, which each change replaces. Networks work without metadata, also when the file is
+/// damaged.
 /// </summary>
 internal sealed class HostNetworkNotes(string path, SetAside unreadable)
 {

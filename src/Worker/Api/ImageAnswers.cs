@@ -4,10 +4,10 @@ using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Api;
 
-/// <summary>Converts image records to the Engine API's answers.</summary>
+/// <summary>Converts image records to the Engine API's responses.</summary>
 internal static class ImageAnswers
 {
-    /// <summary>The versions from which on answers lack something.</summary>
+    /// <summary>The API versions from which on responses omit a field.</summary>
     private static readonly ApiVersion NamelessIsEmpty = new(1, 43), NoVirtualSize = new(1, 44), NoContainerConfig = new(1, 45);
 
     internal static ImageSummary Summary(ImageRecord image, ApiVersion version) => new()

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Api;
 /// <summary>Calls that pause containers, change their limits, and show their processes and usage.</summary>
 internal sealed class LimitApi(EngineParts parts)
 {
-    /// <summary>The time between two readings, the same as Docker's.</summary>
+    /// <summary>The time between two samples, the same as Docker's.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     internal void Map(ApiRouter router)
@@ -42,7 +42,7 @@ internal sealed class LimitApi(EngineParts parts)
             await parts.Containers.Usage.ListProcessesAsync(request.Argument("id"), request.Query("ps_args"), request.Stop));
 
     /// <summary>
-    /// In a stream, the first reading has no previous one. A single answer waits for a second reading, unless <c>one-shot</c> is set.
+    /// In a stream, the first sample has no previous one. A single response waits for a second sample, unless <c>one-shot</c> is set.
     /// </summary>
     private async Task StatsAsync(ApiRequest request)
     {

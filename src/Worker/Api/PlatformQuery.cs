@@ -8,9 +8,9 @@ namespace Orchestrator.Worker.Api;
 /// <summary>Reads the platform in a call about images.</summary>
 internal static class PlatformQuery
 {
-    /// <param name="name">The parameter: an OCI platform as JSON, or words as in <c>linux/amd64</c>.</param>
+    /// <param name="name">The parameter: an OCI platform as JSON, or text such as <c>linux/amd64</c>.</param>
     /// <returns>Null: the call names no platform.</returns>
-    /// <exception cref="ApiException">The text is no platform, or there are several.</exception>
+    /// <exception cref="ApiException">The text is not a valid platform, or there are several.</exception>
     internal static OciPlatform? One(ApiRequest request, string name) => All(request, name) switch
     {
         [] => null,

@@ -5,8 +5,8 @@ using Orchestrator.Worker.Images;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>
-/// Runs an image operation and streams its progress as JSON lines. A failure before the first line is an ordinary error answer;
-/// after it, the last line carries the error, as Docker's clients expect.
+/// Runs an image operation and streams its progress as JSON lines. A failure before the first line is an ordinary error response; after it,
+/// the last line carries the error, as Docker's clients expect.
 /// </summary>
 internal sealed class ProgressLines : IProgress<ProgressMessage>
 {

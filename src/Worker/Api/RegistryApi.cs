@@ -47,7 +47,7 @@ internal sealed class RegistryApi(EngineParts parts)
     /// <summary><c>POST /images/create?fromImage=…</c>; without a tag or digest, every tag of the repository is pulled.</summary>
     internal static Task PullAsync(EngineParts parts, ApiRequest request)
     {
-        // orch's own word: Docker's clients know no way to pull the images for all platforms.
+        // orch's own value: Docker's clients have no way to pull the images for all platforms.
         var choice = request.Query("platform") == "all" ? new PullChoice { IsWhole = true }
             : PlatformQuery.One(request, "platform") is { } platform ? new() { Platform = platform }
             : PullChoice.Usual;

@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Sharing;
 
 namespace Orchestrator.Worker.Api;
 
-/// <summary>Sends pieces of layers to other members of the cluster. The caller's certificate has been checked before.</summary>
+/// <summary>Sends chunks of layers to other members of the cluster. The caller's certificate has been checked before.</summary>
 public sealed class SharedLayers(ImageStore images)
 {
     /// <summary>Whether the request is for these routes.</summary>

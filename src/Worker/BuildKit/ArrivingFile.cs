@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.BuildKit;
 /// The content of a file that a client sends: in memory, or on disk once it is large. Nothing is opened before the first part arrives,
 /// because the builder asks for all files of a folder at once, and clients send only a few at a time.
 /// </summary>
-/// <param name="path">Where a large file waits until it is complete.</param>
+/// <param name="path">The temporary path of a large file until it is complete.</param>
 internal sealed class ArrivingFile(TarEntry entry, string path) : IDisposable
 {
     private const int MostInMemory = 1 << 20;
@@ -27,7 +27,7 @@ internal sealed class ArrivingFile(TarEntry entry, string path) : IDisposable
         content.Write(part);
     }
 
-    /// <summary>Everything that has arrived, from the beginning.</summary>
+    /// <summary>Reads the content that has arrived, from the beginning.</summary>
     internal Stream Read()
     {
         content.Position = 0;

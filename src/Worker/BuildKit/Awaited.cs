@@ -2,11 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Orchestrator.Worker.BuildKit;
 
-/// <summary>Objects by name, which callers may ask for a moment before they exist.</summary>
+/// <summary>A map of objects by name, in which a lookup waits briefly for an object that does not exist yet.</summary>
 internal sealed class Awaited<T>(TimeProvider time)
     where T : class
 {
-    /// <summary>How long a caller waits.</summary>
+    /// <summary>The maximum time that a lookup waits.</summary>
     internal static TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
@@ -22,7 +22,7 @@ internal sealed class Awaited<T>(TimeProvider time)
         }
     }
 
-    /// <summary>What has been added and not removed.</summary>
+    /// <summary>The objects that have been added and not removed.</summary>
     internal IReadOnlyList<T> All
     {
         get

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.BuildKit;
 /// One build of a client. Its calls come in any order: Solve names the outputs, Status reads the progress, and the gateway's calls start
 /// the build and end it.
 /// </summary>
-/// <param name="request">What Solve was called with.</param>
+/// <param name="request">The request of Solve.</param>
 internal sealed class BuildJob(SolveRequest request, TimeProvider time) : IDisposable
 {
     private readonly TaskCompletionSource<ReturnRequest> returned = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -21,7 +21,7 @@ internal sealed class BuildJob(SolveRequest request, TimeProvider time) : IDispo
 
     internal SolveRequest Request => request;
 
-    /// <summary>What the client asks the frontend for. It comes with Solve or by the gateway.</summary>
+    /// <summary>The client's request to the frontend. It comes with Solve or by the gateway.</summary>
     internal FrontendRequest? Frontend { get; set; }
 
     /// <summary>The client has finished with the gateway.</summary>
@@ -30,7 +30,7 @@ internal sealed class BuildJob(SolveRequest request, TimeProvider time) : IDispo
     /// <summary>Cancelled when Solve ends.</summary>
     internal CancellationToken Ended => ended.Token;
 
-    /// <summary>What Solve answers.</summary>
+    /// <summary>The results in the response of Solve.</summary>
     internal ConcurrentDictionary<string, string> Results { get; } = new(StringComparer.Ordinal);
 
     internal void Return(ReturnRequest result) => returned.TrySetResult(result);

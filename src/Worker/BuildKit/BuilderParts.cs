@@ -4,7 +4,7 @@ using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 
-/// <summary>What BuildKit's services need from the engine.</summary>
+/// <summary>The parts of the engine that BuildKit's services depend on.</summary>
 internal sealed record BuilderParts
 {
     public required ImageStore Images { get; init; }

@@ -21,7 +21,7 @@ internal sealed class ClientFile : AsyncForwardStream
 
     private bool isSent;
 
-    /// <param name="call">Sends the parts of the file. The client answers nothing; the call ends when it has closed the file.</param>
+    /// <param name="call">Sends the parts of the file. The client sends no response; the call ends when it has closed the file.</param>
     internal ClientFile(Func<IAsyncEnumerable<Chunk>, IAsyncEnumerable<Chunk>> call, CancellationToken stop)
     {
         into = pipe.Writer.AsStream();

@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 
-/// <summary>A folder of the client, or a part of it.</summary>
+/// <summary>A request for a folder of the client, or for a part of it.</summary>
 /// <param name="Name">The client's name for it.</param>
 /// <param name="Title">The name of the step that reads it; null: clients see no step for it.</param>
 internal sealed record FolderWish(string Name, string? Title)
@@ -41,7 +41,7 @@ internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientS
     /// <summary>Named contexts, with the client's names for their folders.</summary>
     public ImmutableSortedDictionary<string, string> Named { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>Copies the files into a new folder below <paramref name="folder"/>, or into the one that the wish names.</summary>
+    /// <summary>Copies the files into a new folder below <paramref name="folder"/>, or into the one that the request names.</summary>
     /// <exception cref="ImageException">The client has no such folder, or cannot read it.</exception>
     internal async Task<ReadFolder> ReadAsync(FolderWish wish, string folder, IProgress<BuildEvent> events, CancellationToken stop)
     {

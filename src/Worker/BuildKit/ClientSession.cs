@@ -5,7 +5,7 @@ using Orchestrator.Worker.BuildKit.Messages;
 
 namespace Orchestrator.Worker.BuildKit;
 
-/// <summary>A connection on which a client answers calls: the builder asks for files, secrets and credentials.</summary>
+/// <summary>A BuildKit session: a connection on which the builder calls the client for files, secrets and credentials.</summary>
 internal sealed class ClientSession : IDisposable
 {
     private readonly ImmutableHashSet<string> methods;

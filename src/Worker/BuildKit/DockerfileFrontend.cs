@@ -11,7 +11,7 @@ internal sealed class DockerfileFrontend(BuilderParts parts, ClientSessions sess
 {
     private const string Name = "dockerfile.v0";
 
-    /// <summary>Returns the image's ID, and puts what the client wants to know into the job's results.</summary>
+    /// <summary>Returns the image's ID, and puts the metadata for the client into the job's results.</summary>
     /// <exception cref="RpcException">The build failed. It says why, and the client can show the lines of the Dockerfile.</exception>
     internal async Task<string> RunAsync(BuildJob job, FrontendRequest request, CancellationToken stop)
     {

@@ -11,9 +11,9 @@ using Orchestrator.Worker.Images.Unpack;
 namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>
-/// Makes a folder equal to a folder of the client. Files that have not changed since an earlier transfer are not sent again. The client
-/// describes every file, in the order of a walk; this side asks for the content of regular files by their place in that order, and content
-/// of several files may come at the same time.
+/// Synchronises a local folder with a folder of the client. Files that have not changed since an earlier transfer are not sent again. The
+/// client describes every file, in the order of a walk; this side asks for the content of regular files by their index in that order, and
+/// content of several files may come at the same time.
 /// </summary>
 /// <param name="scratch">A folder for files that are not complete yet.</param>
 /// <param name="excludes">Returns whether a path is left out. The client is not asked for its content.</param>
@@ -36,7 +36,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
     /// <summary>The paths that the client still has.</summary>
     private readonly HashSet<string> seen = new(StringComparer.Ordinal);
 
-    /// <summary>Excluded directories above the present place. They are made if something in them is included again.</summary>
+    /// <summary>Excluded directories above the current path. They are made if something in them is included again.</summary>
     private readonly List<TarEntry> hidden = [];
 
     private uint count;
@@ -54,7 +54,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
     /// <summary>The bytes that have arrived.</summary>
     internal long Received { get; private set; }
 
-    /// <summary>What is sent to the client.</summary>
+    /// <summary>The packets to send to the client.</summary>
     internal IAsyncEnumerable<Packet> Requests => requests.Reader.ReadAllAsync();
 
     /// <summary>Reads to the end of the transfer.</summary>

@@ -17,7 +17,7 @@ internal sealed class FileSender(ImmutableArray<ViewNode> folders)
 
     private readonly Channel<uint> wanted = Channel.CreateUnbounded<uint>(new() { SingleReader = true });
 
-    /// <summary>The regular files by their place in the list. Written before the client can ask for one.</summary>
+    /// <summary>The regular files by their index in the list. Written before the client can ask for one.</summary>
     private readonly Dictionary<uint, string> paths = [];
 
     /// <summary>Takes what the client sends: the files that it wants, and the end.</summary>
@@ -42,7 +42,7 @@ internal sealed class FileSender(ImmutableArray<ViewNode> folders)
         }
     }
 
-    /// <summary>What is sent to the client.</summary>
+    /// <summary>Produces the packets to send to the client.</summary>
     internal async IAsyncEnumerable<Packet> SendAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
         var inodes = new Dictionary<(ulong, ulong), string>();

@@ -15,7 +15,7 @@ internal sealed class GatewayService(BuildJobs jobs, DockerfileFrontend frontend
         ["solve.base", "return", "returnmap", "proto.refarray", "reference.output", "frontend.inputs", "gateway.solve.metadata",
             "gateway.evaluate", "readfile", "statfile", "gateway.solve.evaluate", "frontend.caps"];
 
-    /// <summary>What definitions may contain. Clients ask for the files of a remote context by a definition.</summary>
+    /// <summary>The LLB capabilities that definitions may use. Clients ask for the files of a remote context by a definition.</summary>
     private static readonly string[] builder =
     [
         "source.image", "source.local", "exporter.multiple", "exporter.image.attestations", "platform", "constraints", "meta.description",

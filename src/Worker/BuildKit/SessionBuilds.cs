@@ -16,7 +16,7 @@ internal sealed class SessionBuilds(BuilderParts parts, ClientSessions sessions)
 {
     private readonly ConcurrentDictionary<string, CancellationTokenSource> running = new(StringComparer.Ordinal);
 
-    /// <summary>Builds, and answers with lines that hold the status in BuildKit's form.</summary>
+    /// <summary>Builds, and responds with lines that hold the status in BuildKit's form.</summary>
     internal async Task RunAsync(ApiRequest call, BuildRequest request)
     {
         var session = await sessions.FindAsync(call.Query("session") ?? "", call.Stop);
@@ -79,5 +79,5 @@ internal sealed class SessionBuilds(BuilderParts parts, ClientSessions sessions)
     }
 }
 
-/// <summary>One line of the answer, as Docker's clients know it.</summary>
+/// <summary>One line of a build's response, as Docker's clients know it.</summary>
 internal sealed record TraceLine([property: JsonPropertyName("id")] string Id, [property: JsonPropertyName("aux")] byte[] Aux);

@@ -12,7 +12,7 @@ using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.BuildKit;
 
-/// <summary>A client with a session: it is asked for each thing when the build needs it.</summary>
+/// <summary>A build client with a BuildKit session: files, secrets and credentials are requested when the build needs them.</summary>
 internal sealed class SessionClient(ClientSession session, ClientFolders folders, IProgress<BuildEvent> events) : IBuildClient
 {
     private const string DockerHub = "registry-1.docker.io";

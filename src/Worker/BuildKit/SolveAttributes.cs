@@ -80,7 +80,7 @@ internal sealed class SolveAttributes
         Host = Host,
     };
 
-    /// <summary>Reads what the image shall say about itself: <c>attest:TYPE</c>.</summary>
+    /// <summary>Reads the requested attestations: <c>attest:TYPE</c>.</summary>
     private void ReadStatements()
     {
         foreach (var (type, value) in With("attest:"))

@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>The outputs that a client asks for.</summary>
 /// <param name="Pushed">The names to push to their registries afterwards.</param>
-/// <param name="Caches">Where the results of the steps go.</param>
+/// <param name="Caches">The destinations of the exported cache.</param>
 internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<CachePlace> Caches)
 {
     /// <summary>Attributes that orch follows, or that say what it does anyway.</summary>
@@ -51,7 +51,7 @@ internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, Immutab
         }
         var caches = (request.Cache?.Exports ?? []).Select(c => CachePlace.Read(CachePlace.To, c.Type, c.Attributes, problems))
             .OfType<CachePlace>().ToList();
-        // The answer has room for one manifest, which the client enters into all its folders.
+        // The response can hold only one manifest, which the client enters into all its folders.
         if (caches.Where(c => c.Kind == CacheKind.Folder).DistinctBy(c => c.HasAllStages).Skip(1).Any())
             problems.Add(new(CachePlace.To, "all caches of type local need the same mode"));
         if (problems.Count > 0)

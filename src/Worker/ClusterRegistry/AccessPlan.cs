@@ -4,7 +4,9 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Decides what a caller may do. The cluster's own nodes may do everything, and others what their token allows.</summary>
+/// <summary>
+/// A caller of the registry, with its permissions. The cluster's own nodes may do everything, and others what their token allows.
+/// </summary>
 /// <param name="Token">Null: one of the cluster's nodes.</param>
 internal readonly record struct RegistryCaller(RegistryToken? Token)
 {

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Reads, mounts and deletes content of a repository, wherever in the cluster it is.</summary>
+/// <summary>Reads, mounts and deletes the blobs of a repository, wherever in the cluster they are.</summary>
 internal sealed class BlobCalls(KeptContent content, FreshBlobs fresh, NodeCopies copies, RegistryParts parts)
 {
     /// <summary>Content in a repository; null: the repository does not have it.</summary>
@@ -34,7 +34,7 @@ internal sealed class BlobCalls(KeptContent content, FreshBlobs fresh, NodeCopie
             await SendAsync(http, blob, range);
     }
 
-    /// <summary>Writes the head of the answer, and returns which part of the content follows; null: none was asked for.</summary>
+    /// <summary>Writes the response headers, and returns which part of the content follows; null: none was asked for.</summary>
     /// <exception cref="RegistryFault">The content does not have the part that was asked for.</exception>
     internal static RangePlan? WriteHead(HttpContext http, RegistryBlob blob)
     {

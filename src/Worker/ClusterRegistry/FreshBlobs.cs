@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Orchestrator.Worker.ClusterRegistry;
 
 /// <summary>
-/// Content that was pushed or mounted to a repository and that no manifest there may name yet. Only this node knows it, and only for a
-/// while.
+/// Blobs that were pushed or mounted to a repository and that no manifest there may reference yet. Only this node knows them, and only for
+/// a while.
 /// </summary>
 internal sealed class FreshBlobs(TimeProvider time)
 {

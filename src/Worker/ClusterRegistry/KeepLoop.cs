@@ -6,14 +6,14 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Copies the content that this node should keep, and deletes what it need not keep any more.</summary>
-/// <param name="tidy">Forgets what clients have left behind. Called in every turn.</param>
+/// <summary>Replicates the blobs that this node should store, and deletes those that it no longer needs.</summary>
+/// <param name="tidy">Removes what clients have left behind. Called in every turn.</param>
 internal sealed class KeepLoop(KeptContent content, NodeCopies copies, RegistryParts parts, Action tidy)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// How long a node may be down before others copy its content. A reboot takes less, and copying takes a lot of the network.
+    /// The time that a node may be down before others replicate its blobs. A reboot takes less, and replication needs much bandwidth.
     /// </summary>
     private static readonly TimeSpan Settle = TimeSpan.FromMinutes(10);
 
@@ -22,7 +22,7 @@ internal sealed class KeepLoop(KeptContent content, NodeCopies copies, RegistryP
     private bool isKnown;
     private volatile int missing;
 
-    /// <summary>How much content this node still has to copy from others.</summary>
+    /// <summary>The number of blobs that this node still has to copy from others.</summary>
     internal int Missing => missing;
 
     internal async Task RunAsync(CancellationToken stop)

@@ -6,21 +6,21 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>What a node does about the registry's content.</summary>
+/// <summary>Decides which of the registry's blobs a node fetches and which it releases.</summary>
 /// <param name="Fetch">Content that it should keep and does not have.</param>
 /// <param name="Release">Content that other nodes keep, or that no repository names any more.</param>
 internal sealed record KeepPlan(ImmutableArray<RegistryBlob> Fetch, ImmutableArray<string> Release)
 {
     /// <summary>
-    /// The nodes in the order in which they keep a piece of content (rendezvous hashing): the first ones have it. If a node comes or goes,
-    /// only the content that it keeps has to move.
+    /// The nodes in the order in which they keep a blob (rendezvous hashing): the first ones have it. If a node comes or goes, only the
+    /// content that it keeps has to move.
     /// </summary>
     internal static ImmutableArray<NodeId> Rank(string digest, IEnumerable<NodeId> nodes) =>
         [.. nodes.OrderByDescending(n => Weight(digest, n)).ThenBy(n => n)];
 
     /// <summary>
-    /// The other nodes in the order in which a node asks them for a piece of content: those first that keep it. Each node begins with
-    /// another one of them, so that many nodes that pull the same image do not all wait for one.
+    /// The other nodes in the order in which a node asks them for a blob: those first that keep it. Each node begins with another one of
+    /// them, so that many nodes that pull the same image do not all wait for one.
     /// </summary>
     /// <param name="nodes">All of them, in the same order on every node.</param>
     internal static ImmutableArray<NodeId> Sources(string digest, NodeId self, IReadOnlyList<NodeId> nodes, int copies)

@@ -3,12 +3,12 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>The registry's content on this node, and when each piece was last needed. Any thread may use it.</summary>
+/// <summary>The registry's blobs on this node, each with the time of its last use. Thread-safe.</summary>
 internal sealed class KeptContent
 {
     /// <summary>
-    /// How long content stays after its last use if nothing names it or other nodes keep it. A push names its layers only at its end, so
-    /// this is also the longest time that a push can take.
+    /// The time that content stays after its last use if nothing names it or other nodes keep it. A push names its layers only at its end,
+    /// so this is also the longest time that a push can take.
     /// </summary>
     internal static readonly TimeSpan Grace = TimeSpan.FromHours(2);
 

@@ -104,7 +104,7 @@ internal sealed class ManifestCalls(KeptContent content, FreshBlobs fresh, NodeC
         await ShowReferrersAsync(http, shown);
     }
 
-    /// <summary>Answers with a list of manifests, of which the caller may want one kind alone.</summary>
+    /// <summary>Responds with a list of manifests, of which the caller may want one kind alone.</summary>
     internal static async Task ShowReferrersAsync(HttpContext http, List<ReferrerText> shown)
     {
         if (http.Request.Query[TypeFilter] is [{ Length: > 0 } type])

@@ -10,7 +10,7 @@ internal static class ManifestPlan
     /// <summary>The largest manifest (distribution-spec, "Pushing Manifests").</summary>
     internal const int Longest = 4 << 20;
 
-    /// <summary>How much one manifest may name: the managers keep a record of each piece in memory.</summary>
+    /// <summary>The maximum number of descriptors in one manifest: the managers keep a record of each in memory.</summary>
     internal const int MostNamed = 1000;
 
     private static readonly string[] indexes = [MediaTypes.Index, MediaTypes.DockerList];

@@ -4,7 +4,8 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.ClusterRegistry;
 
 /// <summary>
-/// What the registry reads of a pushed manifest or index (image-spec manifest.md and image-index.md). It stores the text as it was sent.
+/// The fields that the registry reads from a pushed manifest or index (image-spec manifest.md and image-index.md). It stores the text as it
+/// was sent.
 /// </summary>
 internal sealed record ManifestText
 {

@@ -4,12 +4,12 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Copies content between the nodes that keep it.</summary>
+/// <summary>Copies blobs between the nodes that store their replicas.</summary>
 internal sealed class NodeCopies(KeptContent content, RegistryParts parts) : IDisposable
 {
     private const int Piece = 256 * 1024;
 
-    /// <summary>How many pieces this node copies at the same time, for all callers together.</summary>
+    /// <summary>The maximum number of blobs that this node copies at the same time, for all callers together.</summary>
     private const int MostFetches = 4;
 
     private readonly BlobDownloads fetches = new(MostFetches);

@@ -8,7 +8,8 @@ using Orchestrator.Worker.ClusterRegistry.Mirrors;
 namespace Orchestrator.Worker.ClusterRegistry;
 
 /// <summary>
-/// Answers the registries of other nodes: it sends them content from this node's disk, and copies what they ask it to keep.
+/// Handles requests from the registries of other nodes: sends them blobs from this node's disk, and copies the blobs that they ask it to
+/// store.
 /// </summary>
 internal sealed class PeerCalls(KeptContent content, NodeCopies copies, MirrorCalls mirrors, Func<RegistryNodeStatus> status)
 {

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.ClusterRegistry;
 /// <param name="End">The position after the last byte.</param>
 internal readonly record struct RangePlan(long From, long End, bool IsPart)
 {
-    /// <returns>Null: there is no such part, which is answered with status 416.</returns>
+    /// <returns>Null: there is no such part, so the response has status 416.</returns>
     internal static RangePlan? Of(string? header, long length)
     {
         if (header is null || !header.StartsWith("bytes=", StringComparison.OrdinalIgnoreCase)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Writes answers in the registries' protocol.</summary>
+/// <summary>Writes HTTP responses in the format of distribution-spec.</summary>
 internal static class RegistryAnswer
 {
     internal const string DigestHeader = "Docker-Content-Digest";
@@ -27,7 +27,7 @@ internal static class RegistryAnswer
         return http.JsonAsync(new FaultReply { Errors = [new(fault.Code, fault.Message)] }, ServedJson.Plain.FaultReply);
     }
 
-    /// <summary>Answers without a body, with the place of what was made.</summary>
+    /// <summary>Responds without a body, with the location of the created object.</summary>
     internal static Task Place(this HttpContext http, int status, string location, string? digest = null)
     {
         http.Response.StatusCode = status;

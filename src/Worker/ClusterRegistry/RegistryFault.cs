@@ -16,7 +16,7 @@ internal sealed class RegistryFault(int status, string code, string message, Exc
 
     internal static RegistryFault Denied(string message) => new(StatusCodes.Status403Forbidden, "DENIED", message);
 
-    /// <summary>The node has no room, or cannot reach what it needs. The same call may succeed later.</summary>
+    /// <summary>The node has no disk space, or cannot reach what it needs. The same call may succeed later.</summary>
     internal static RegistryFault Unavailable(string message, Exception? inner = null) =>
         new(StatusCodes.Status503ServiceUnavailable, "UNAVAILABLE", message, inner);
 }
@@ -38,7 +38,7 @@ internal sealed record CatalogReply
     [JsonPropertyName("repositories")] public IReadOnlyList<string> Repositories { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>The JSON of the registry's answers, and of the manifests that clients push.</summary>
+/// <summary>The JSON of the registry's responses, and of the manifests that clients push.</summary>
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(FaultReply))]
@@ -48,7 +48,7 @@ internal sealed record CatalogReply
 [JsonSerializable(typeof(ReferrersReply))]
 internal sealed partial class ServedJson : JsonSerializerContext
 {
-    /// <summary>Writes quotation marks as such, because people read the sentences.</summary>
+    /// <summary>Writes quotation marks as such, because people read the messages.</summary>
     internal static ServedJson Plain { get; } = new(new()
     {
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

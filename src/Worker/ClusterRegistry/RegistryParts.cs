@@ -5,8 +5,8 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Worker.ClusterRegistry;
 
 /// <summary>
-/// Calls to the registries of other nodes. A node that does not answer, or answers with an error, is an <see cref="IOException"/> with a
-/// sentence.
+/// Calls to the registries of other nodes. A node that does not respond, or responds with an error, is an <see cref="IOException"/> with a
+/// message.
 /// </summary>
 public interface IRegistryPeers
 {
@@ -16,12 +16,12 @@ public interface IRegistryPeers
     /// <summary>Completes when the node has all of the content on its disk.</summary>
     Task KeepAsync(RegistryNode node, KeepRequest request, CancellationToken stop);
 
-    /// <summary>Passes a client's call for a mirrored image on to the node. The caller disposes the answer.</summary>
+    /// <summary>Passes a client's call for a mirrored image on to the node. The caller disposes the response.</summary>
     /// <param name="range">The part of the content that the client asks for; null: all.</param>
     Task<HttpResponseMessage> MirrorAsync(RegistryNode node, string method, string query, string? range, CancellationToken stop);
 }
 
-/// <summary>What the registry on a node uses of its cluster.</summary>
+/// <summary>The parts of the cluster that the registry on a node depends on.</summary>
 public sealed record RegistryParts
 {
     public required NodeId Self { get; init; }

@@ -3,7 +3,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>What a call of the registry's protocol is about (distribution-spec, "Endpoints").</summary>
+/// <summary>The kind of resource that a registry request addresses (distribution-spec, "Endpoints").</summary>
 internal enum RegistrySubject
 {
     Base,
@@ -19,7 +19,8 @@ internal enum RegistrySubject
     Upload,
 }
 
-/// <param name="Reference">The tag, the digest or the upload's id; empty: the subject has none.</param>
+/// <summary>The parsed path of a registry request.</summary>
+/// <param name="Reference">The tag, the digest or the upload's id; empty: the resource has none.</param>
 internal readonly record struct RegistryRoute(RegistrySubject Subject, string Repository = "", string Reference = "")
 {
     private static readonly (string Between, RegistrySubject Subject)[] parts =

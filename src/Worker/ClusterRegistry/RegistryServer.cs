@@ -12,8 +12,8 @@ namespace Orchestrator.Worker.ClusterRegistry;
 public sealed class RegistryServer : IDisposable
 {
     /// <summary>
-    /// Where clients get a bearer token for their name and password. A registry with mirrors also gives one without them, for mirrored
-    /// images.
+    /// The path at which clients get a bearer token for their name and password. A registry with mirrors also gives one without them, for
+    /// mirrored images.
     /// </summary>
     private const string TokenPath = "/v2/token";
 
@@ -57,7 +57,7 @@ public sealed class RegistryServer : IDisposable
     /// <summary>As <see cref="KeepAsync"/>, but only once.</summary>
     internal Task TurnAsync(CancellationToken stop) => keeping.TurnAsync(stop);
 
-    /// <summary>What this node has.</summary>
+    /// <summary>The status of this node's content.</summary>
     public RegistryNodeStatus Status
     {
         get
@@ -67,7 +67,7 @@ public sealed class RegistryServer : IDisposable
         }
     }
 
-    /// <summary>Answers a client.</summary>
+    /// <summary>Handles a client's request.</summary>
     /// <param name="isNode">The caller is this node's engine, which needs no token.</param>
     public Task HandleAsync(HttpContext http, bool isNode) => AnswerAsync(http, async () =>
     {
@@ -97,7 +97,7 @@ public sealed class RegistryServer : IDisposable
                 http, RegistryRoute.Of(path), caller.Value, isNode ? http.Request.Host.Value : http.Request.Query["ns"].ToString());
     });
 
-    /// <summary>Answers another node's registry.</summary>
+    /// <summary>Handles a request from another node's registry.</summary>
     /// <param name="status">Describes this node.</param>
     public Task HandlePeerAsync(HttpContext http, NodeId caller, Func<RegistryNodeStatus> status) =>
         AnswerAsync(http, () => new PeerCalls(content, copies, mirrors, status).CallAsync(http, caller));
@@ -110,8 +110,8 @@ public sealed class RegistryServer : IDisposable
     }
 
     /// <summary>
-    /// How clients may log in. Docker's registry as a mirror of this one knows tokens only. Docker's daemon asks mirrors without
-    /// credentials and would give up if it were offered to send a password.
+    /// The authentication challenge for clients. Docker's registry as a mirror of this one knows tokens only. Docker's daemon asks mirrors
+    /// without credentials and would give up if it were offered to send a password.
     /// </summary>
     private static StringValues Challenge(HostString host, string path, bool takesGuests)
     {

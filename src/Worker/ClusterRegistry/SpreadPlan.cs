@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Where content is after it has been spread.</summary>
+/// <summary>The nodes that hold content after its replication.</summary>
 /// <param name="Nodes">The nodes that are up and have not failed to take it.</param>
 /// <param name="Up">How many nodes are up.</param>
 internal sealed record Spread(IReadOnlyList<NodeId> Nodes, int Up, int Copies)
@@ -18,7 +18,7 @@ internal sealed record Spread(IReadOnlyList<NodeId> Nodes, int Up, int Copies)
         KeepPlan.Rank(digest, Nodes).Take(Copies).Count(keeper => keeper != node) == Copies;
 }
 
-/// <summary>Decides which other nodes have to take which content, so that the stated number of nodes has each piece.</summary>
+/// <summary>Decides which other nodes have to take which content, so that the stated number of nodes has each blob.</summary>
 internal static class SpreadPlan
 {
     /// <param name="nodes">The nodes that answer, this one included.</param>

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Receives content: in one call, in chunks, or as a stream (distribution-spec, "Pushing Blobs").</summary>
+/// <summary>Handles blob uploads: in one request, in chunks, or as a stream (distribution-spec, "Pushing Blobs").</summary>
 internal sealed class UploadCalls(Uploads uploads, KeptContent content, FreshBlobs fresh, BlobCalls blobs)
 {
     internal async Task BeginAsync(HttpContext http, string repository, RegistryCaller caller)

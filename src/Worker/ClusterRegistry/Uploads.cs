@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
-/// <summary>Content that a client is sending, in one call or in several. The calls for one upload take turns.</summary>
+/// <summary>A blob upload that a client sends in one request or in several. The requests for one upload run one at a time.</summary>
 internal sealed class Upload(string id, string repository, BlobWriter writer, Pins.Scope scope) : IDisposable
 {
     /// <summary>No layer that a host could unpack is as large.</summary>
@@ -13,7 +13,7 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 
     private const int Piece = 256 * 1024;
 
-    /// <summary>How often the free space is looked at, in bytes.</summary>
+    /// <summary>The number of bytes between two checks of the free space.</summary>
     private const long Look = 64 << 20;
 
     internal string Id { get; } = id;
@@ -24,7 +24,7 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 
     internal SemaphoreSlim Turn { get; } = new(1);
 
-    /// <summary>When the last call for it ended. Protected by its turn.</summary>
+    /// <summary>The time at which the last request for it ended. Protected by its lock.</summary>
     internal long Touched { get; set; }
 
     internal bool IsOver { get; private set; }
@@ -102,7 +102,7 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 /// <summary>The uploads at this node. They end with the daemon: clients then begin again.</summary>
 internal sealed class Uploads(KeptContent content, TimeProvider time) : IDisposable
 {
-    /// <summary>How long a client may be silent between two calls.</summary>
+    /// <summary>The maximum time between two requests of a client.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
 
     /// <summary>Each one has an open file.</summary>

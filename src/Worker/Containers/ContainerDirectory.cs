@@ -65,7 +65,7 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
     internal StoredState? ReadState() => Read(StateName, ContainerJson.Default.StoredState, _ => true);
 
     /// <summary>
-    /// Deletes the record first. After a crash, a folder without a record is a leftover, so half a container never comes back.
+    /// Deletes the record first. After a crash, a directory without a record is a leftover, so half a container never comes back.
     /// </summary>
     internal void Delete()
     {

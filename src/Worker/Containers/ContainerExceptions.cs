@@ -13,7 +13,7 @@ internal sealed class ContainerConflictException(string message) : Exception(mes
 internal sealed class LogsNotKeptException() : Exception("configured logging driver does not support reading");
 
 /// <summary>
-/// The container's program could not be started, and the container is not running. As in Docker, the answer is 400 for codes 126 and 127,
+/// The container's program could not be started, and the container is not running. As in Docker, the status is 400 for codes 126 and 127,
 /// else 500.
 /// </summary>
 internal sealed class ContainerStartException(string message, int exitCode, Exception? inner = null) : Exception(message, inner)

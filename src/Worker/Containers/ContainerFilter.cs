@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Containers;
 /// <summary>The filters of <c>docker ps</c>, pure.</summary>
 internal static class ContainerFilter
 {
-    /// <summary>The longest time that an expression takes for one name. Backtracking makes it exponential for some short ones.</summary>
+    /// <summary>The maximum time that an expression may take for one name. Backtracking makes it exponential for some short ones.</summary>
     internal static readonly TimeSpan NameTimeout = TimeSpan.FromSeconds(1);
 
     internal static IReadOnlyList<ContainerSnapshot> Apply(ContainerQuery query, IReadOnlyList<ContainerSnapshot> all)

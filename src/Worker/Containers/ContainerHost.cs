@@ -44,7 +44,7 @@ public sealed class ContainerHost : IAsyncDisposable
     /// <summary>The containers' files.</summary>
     internal ContainerContent Content { get; }
 
-    /// <summary>What the running containers use.</summary>
+    /// <summary>The resource usage of the running containers.</summary>
     internal UsageReader Usage { get; }
 
     /// <summary>The limits that this host can enforce.</summary>
@@ -334,7 +334,7 @@ public sealed class ContainerHost : IAsyncDisposable
     /// <summary>Every container as it is now.</summary>
     internal IReadOnlyList<ContainerSnapshot> Snapshots() => [.. index.All().Select(l => l.Snapshot)];
 
-    /// <summary>Stops the loop of every container's owner. The containers keep running.</summary>
+    /// <summary>Stops the loop of every container's supervisor. The containers keep running.</summary>
     public async ValueTask DisposeAsync()
     {
         if (isClosed)

@@ -8,7 +8,7 @@ using Orchestrator.Worker.Containers.Payloads;
 
 namespace Orchestrator.Worker.Containers;
 
-/// <summary>What a container needs of the host's other containers.</summary>
+/// <summary>The callbacks through which a container's supervisor reaches the host's other containers.</summary>
 /// <param name="Find">Finds another container of this host.</param>
 /// <param name="Forget">Called when the container has been removed.</param>
 /// <param name="Moved">Called when the container may have got another address on the default network.</param>
@@ -16,11 +16,11 @@ internal sealed record HostSide(
     Func<string, ContainerSnapshot?> Find, Action<ContainerLife> Forget, Func<string, Task> Moved, LogForwarding Forwarding);
 
 /// <summary>
-/// The only owner of a container: everything that happens to the container passes through its inbox, one message at a time.
+/// Supervises one container, as its only owner: everything that happens to the container passes through its inbox, one message at a time.
 /// </summary>
 /// <remarks>
 /// The inbox does not wait for long operations, such as the grace period of a stop, so that a kill can still get through. The parts in
-/// <c>Life</c> do their work on the owner's loop, and never wait for the inbox.
+/// <c>Supervision</c> do their work on the supervisor's loop, and never wait for the inbox.
 /// </remarks>
 internal sealed partial class ContainerLife
 {

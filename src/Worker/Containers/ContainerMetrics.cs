@@ -2,7 +2,7 @@ using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Worker.Containers;
 
-/// <summary>What happened to this host's containers since the daemon began.</summary>
+/// <summary>The metrics of this host's containers since the daemon started: actions and health checks.</summary>
 public sealed class ContainerMetrics(TimeProvider time)
 {
     internal const string Create = "create", Start = "start", Stop = "stop", Delete = "delete";

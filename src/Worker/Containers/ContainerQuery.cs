@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Containers;
 
-/// <summary>Which containers a list shows.</summary>
+/// <summary>The filters and limit of a list of containers.</summary>
 internal sealed record ContainerQuery
 {
     /// <summary>The supported filters of <c>GET /containers/json</c>.</summary>
@@ -24,7 +24,7 @@ internal sealed record ContainerQuery
     public IReadOnlySet<string> Descendants { get; init; } = new HashSet<string>();
 }
 
-/// <summary>What <see cref="ContainerHost.WaitAsync"/> waits for.</summary>
+/// <summary>The condition that <see cref="ContainerHost.WaitAsync"/> waits for.</summary>
 internal enum WaitCondition
 {
     /// <summary>The container's exit; returns at once when it is not running.</summary>

@@ -28,7 +28,8 @@ public sealed record ContainerServices
     public Func<UserRemap, string>? UserNamespace { get; init; }
 
     /// <summary>
-    /// The folder below <c>EXEC-ROOT</c> where secrets and configs are mounted while a container starts, each on a file system in memory.
+    /// The directory below <c>EXEC-ROOT</c> where secrets and configs are mounted while a container starts, each on a file system in
+    /// memory.
     /// </summary>
     public required string MemoryRoot { get; init; }
 

@@ -1,8 +1,9 @@
 namespace Orchestrator.Worker.Containers;
 
-/// <summary>An immutable view of a container at one moment, for everything except its owner.</summary>
-/// <param name="LogEnded">Completes when the current run has written its last log line. Already complete when the container is not
-/// running.</param>
+/// <summary>An immutable view of a container at one moment, for everything except its supervisor.</summary>
+/// <param name="LogEnded">
+/// Completes when the current run has written its last log line. Already complete when the container is not running.
+/// </param>
 public sealed record ContainerSnapshot(StoredContainer Container, StoredState State, Task LogEnded)
 {
     internal string Id => Container.Id;

@@ -15,7 +15,7 @@ public sealed class DockerSocket(string? apiSocket, string hostRoot = "/")
     /// <summary>The link's target if the daemon has the default exec root, as the packaged one has.</summary>
     private const string DefaultTarget = "orch/orch.sock";
 
-    /// <summary>The places of Docker's daemon. Its client alone does not count.</summary>
+    /// <summary>The paths at which Docker's daemon is installed. Its client alone does not count.</summary>
     private static readonly string[] Installations =
         ["usr/bin/dockerd", "usr/sbin/dockerd", "usr/local/bin/dockerd", "usr/local/sbin/dockerd", "snap/docker/current"];
 

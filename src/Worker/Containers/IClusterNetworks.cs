@@ -24,8 +24,8 @@ public interface IClusterNetworks
 }
 
 /// <summary>
-/// A new address that is not yet in the container's record. Until this is disposed, the managers are told that the container has the
-/// address.
+/// A new address that is not yet in the container's record. Until this is disposed, the agent reports to the managers that the container
+/// has the address.
 /// </summary>
 public sealed class GivenAddress(IPAddress address, Action recorded) : IDisposable
 {

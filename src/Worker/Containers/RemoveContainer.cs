@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Containers;
 
-/// <summary>How a container is removed.</summary>
+/// <summary>The options for removing a container.</summary>
 public readonly record struct RemoveContainer
 {
     /// <summary>Kills the container if it is running.</summary>

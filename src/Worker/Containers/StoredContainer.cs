@@ -35,7 +35,7 @@ public sealed record StoredContainer
     /// </summary>
     public UserRemap? Remap { get; init; }
 
-    /// <summary>Where the container sees secrets and configs; their bytes are never stored.</summary>
+    /// <summary>The paths at which the container sees secrets and configs; their bytes are never stored.</summary>
     public IReadOnlyList<string>? MemoryFiles { get; init; }
 
     /// <summary>

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images;
 
-/// <summary>What containers need of images: a config to start from and directories to mount.</summary>
+/// <summary>Provides containers with their images: a config to start from and directories to mount.</summary>
 public interface IImageLayers
 {
     /// <summary>Finds an image by name, name and digest, id or unambiguous id prefix; null when this host has none.</summary>

@@ -17,7 +17,7 @@ internal sealed record ImageDocument
     [JsonPropertyName("history")] public ImmutableArray<ImageHistoryEntry>? History { get; init; }
 }
 
-/// <summary>What a container of the image starts with; the Engine API shows it as <c>Config</c> under the same names.</summary>
+/// <summary>The default settings for containers of an image; the Engine API shows them as <c>Config</c> under the same names.</summary>
 public sealed record ImageConfig
 {
     public string? User { get; init; }

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Worker.Images;
 
-/// <summary>What happened to this host's images since the daemon began.</summary>
+/// <summary>The metrics of this host's image operations since the daemon started.</summary>
 internal sealed class ImageMetrics(TimeProvider time)
 {
     internal const string Pull = "pull", Push = "push", Load = "load", Import = "import", Commit = "commit", Delete = "delete";

@@ -25,7 +25,9 @@ public sealed record ImageRecord
     public string Comment { get; init; } = "";
     public DateTimeOffset? Created { get; init; }
 
-    /// <summary>When the image last got a name on this host; null: its names came with it from a registry or an archive.</summary>
+    /// <summary>
+    /// The time at which the image last got a name on this host; null: its names came with it from a registry or an archive.
+    /// </summary>
     public DateTimeOffset? Tagged { get; init; }
 
     /// <summary>It has been <see cref="Tagged"/> here, but not built.</summary>
@@ -61,10 +63,10 @@ internal sealed record HistoryLine(
 /// <summary>One effect of <see cref="ImageStore.RemoveAsync"/>: exactly one of the two is set.</summary>
 internal sealed record RemovedItem(string? Untagged, string? Deleted);
 
-/// <summary>What a prune has removed, and how many bytes it has freed.</summary>
+/// <summary>The result of a prune: the removed items and the freed bytes.</summary>
 internal sealed record PruneReport(ImmutableArray<RemovedItem> Removed, long SpaceReclaimed);
 
-/// <summary>How to remove an image.</summary>
+/// <summary>The options for removing an image.</summary>
 internal sealed record RemoveOptions
 {
     /// <summary>Untag although a stopped container uses it, and delete although several names point to it.</summary>
@@ -74,7 +76,7 @@ internal sealed record RemoveOptions
     public Func<string, bool> IsRunning { get; init; } = _ => false;
 }
 
-/// <summary>Which images a prune removes.</summary>
+/// <summary>The options that select the images for a prune.</summary>
 internal sealed record PruneOptions
 {
     /// <summary>False: only dangling images. True: every image that no holder uses.</summary>

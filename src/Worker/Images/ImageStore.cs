@@ -27,7 +27,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
 
     internal int Count => content.Catalog.State.Images.Count;
 
-    /// <summary>What this host stores, for the cluster's registry.</summary>
+    /// <summary>The storage of this host, for the cluster's registry.</summary>
     internal ImageContent Content => content;
 
     /// <summary>Pulls and pushes images.</summary>

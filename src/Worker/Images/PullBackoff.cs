@@ -4,9 +4,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Images;
 
 /// <summary>
-/// The pulls for tasks, which a restart policy repeats. One pull serves all tasks of an image. After a failure the registry is not asked
-/// again for a delay that grows with each further failure. The delay ends early when the service is updated or the image arrives in another
-/// way.
+/// Applies a backoff to the image pulls of tasks, which a restart policy repeats. One pull serves all tasks of an image. After a failure
+/// the registry is not asked again for a delay that grows with each further failure. The delay ends early when the service is updated or
+/// the image arrives in another way.
 /// </summary>
 internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
 {

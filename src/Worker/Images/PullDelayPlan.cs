@@ -15,7 +15,7 @@ internal static class PullDelayPlan
     /// <summary>The longest <c>Retry-After</c> that is respected.</summary>
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromHours(1);
 
-    /// <param name="number">How many have failed in a row, this one included.</param>
+    /// <param name="number">The number of consecutive failures, this one included.</param>
     /// <param name="jitter">A random number in [0, 1).</param>
     internal static TimeSpan After(Exception failure, int number, double jitter)
     {

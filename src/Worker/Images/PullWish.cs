@@ -20,8 +20,8 @@ internal sealed record PullWish
     public required bool IsRepeated { get; init; }
 }
 
-/// <summary>Why the last pull of an image failed, and when its registry is asked again.</summary>
-/// <param name="Number">How many pulls have failed in a row.</param>
+/// <summary>The last failed pull of an image: its reason, and the time of the next attempt.</summary>
+/// <param name="Number">The number of consecutive failures.</param>
 internal sealed record PullFailure(string Reason, DateTimeOffset NextAttempt, int Number);
 
 /// <summary>A pull failed, just now or a short time ago.</summary>
@@ -30,6 +30,6 @@ internal sealed class PullFailedException(PullFailure failure, Exception? inner)
     internal PullFailure Failure { get; } = failure;
 }
 
-/// <summary>Where images come from.</summary>
+/// <summary>The functions that check for an image and pull it.</summary>
 /// <param name="IsHere">Whether this host has the image.</param>
 internal sealed record ImageSource(Func<string, bool> IsHere, Func<PullWish, CancellationToken, Task> Pull);

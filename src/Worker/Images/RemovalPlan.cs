@@ -5,11 +5,11 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images;
 
 /// <summary>The image that a user's reference means.</summary>
-/// <param name="Written">What the user wrote, for error messages.</param>
+/// <param name="Written">The reference as written, for error messages.</param>
 /// <param name="Name">The canonical name by which it was found; null when it was an id.</param>
 internal sealed record FoundImage(string Written, string Id, string? Name);
 
-/// <summary>What a removal deletes.</summary>
+/// <summary>Decides which names and which image a removal deletes.</summary>
 /// <param name="Untag">Canonical names to remove.</param>
 /// <param name="Delete">Whether the image is deleted, too.</param>
 internal sealed record RemovalPlan(string ImageId, ImmutableArray<string> Untag, bool Delete)

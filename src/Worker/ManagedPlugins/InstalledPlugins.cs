@@ -17,7 +17,7 @@ namespace Orchestrator.Worker.ManagedPlugins;
 public sealed class InstalledPlugins(ContainerServices services, string root, string execRoot, Func<string, Task<string?>> userOf)
     : IDisposable
 {
-    /// <summary>Docker's client sends 0 for "as usual".</summary>
+    /// <summary>Docker's client sends 0 for the default.</summary>
     private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(30);
 
     /// <summary>Ends the name of a folder with another version of a plugin, until it replaces the present one.</summary>
@@ -39,7 +39,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     internal InstalledPlugin Find(string reference) =>
         FindOrNull(reference) ?? throw new ApiException(404, $"plugin \"{reference}\" not found");
 
-    /// <summary>Where an enabled plugin listens; null: there is none of this name.</summary>
+    /// <summary>The address at which an enabled plugin listens; null: no plugin has this name.</summary>
     internal PluginPlace? PlaceOf(string name) => FindOrNull(name) is { Enabled: true } plugin && IsNamed(plugin, name)
         ? new PluginPlace(name, new Uri("unix://" + programs.SocketOf(plugin)))
         {

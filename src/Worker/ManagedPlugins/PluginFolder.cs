@@ -24,13 +24,13 @@ internal sealed class PluginFolder(string path)
     /// <summary>The root file system as it was installed, for a push.</summary>
     internal string Layer => System.IO.Path.Combine(path, "layer.tar.gz");
 
-    /// <summary>What the program has written to its output.</summary>
+    /// <summary>The log of the program's output.</summary>
     internal string Log => System.IO.Path.Combine(path, "output.log");
 
     /// <summary>The directory of the host that the plugin has as its <c>PropagatedMount</c>.</summary>
     internal string Propagated => System.IO.Path.Combine(path, "propagated-mount");
 
-    /// <summary>Whether the plugin has been installed to the end.</summary>
+    /// <summary>Whether the plugin's installation is complete.</summary>
     internal bool IsWhole => File.Exists(Record);
 
     private string Record => System.IO.Path.Combine(path, "plugin.json");

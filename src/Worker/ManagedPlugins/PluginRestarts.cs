@@ -5,7 +5,7 @@ using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.ManagedPlugins;
 
-/// <summary>Starts plugins again that have ended. One that ends soon after each start waits longer each time.</summary>
+/// <summary>Restarts plugins that have ended, with backoff: one that ends soon after each start waits longer each time.</summary>
 /// <param name="restart">Starts the plugin with this ID, if it is enabled and does not run.</param>
 internal sealed class PluginRestarts(ContainerServices services, Func<string, Task> restart)
 {

@@ -14,7 +14,7 @@ internal sealed record ProgramFolders(PluginFolder Own, string Sockets, string F
 /// <summary>The OCI specification of a plugin's program.</summary>
 internal static class PluginSpecPlan
 {
-    /// <summary>Where a plugin creates its socket.</summary>
+    /// <summary>The directory in which a plugin creates its socket.</summary>
     private const string Sockets = "/run/docker/plugins";
 
     private const string Host = "host";
@@ -22,7 +22,7 @@ internal static class PluginSpecPlan
     /// <summary>The settings of a container with a plugin's permissions.</summary>
     internal static HostConfig HostOf(InstalledPlugin plugin) => new()
     {
-        NetworkMode = Host, // see Of
+        NetworkMode = Host, // see Build
         PidMode = plugin.Config.PidHost ? Host : "",
         IpcMode = plugin.Config.IpcHost ? Host : "",
         CapAdd = plugin.Config.Linux.Capabilities,

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Orchestrator.Worker.Network;
 
-/// <summary>How a local network's bridge differs from others.</summary>
+/// <summary>The settings of a local network's bridge.</summary>
 public sealed record BridgeSettings
 {
     /// <summary>

@@ -19,7 +19,7 @@ public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
     public ImmutableArray<IPAddress>? Reserved { get; init; }
 }
 
-/// <summary>What a network's plugins are asked for.</summary>
+/// <summary>The settings of a network for its plugins.</summary>
 public sealed record NetworkPlugins
 {
     /// <summary>The options for the network's driver, which only a plugin understands.</summary>
@@ -46,7 +46,7 @@ public sealed record HostNetwork
     /// <summary><c>bridge</c>, <c>overlay</c> (a bridge too, joined to other hosts' by tunnels), or the name of a plugin.</summary>
     public string Driver { get; init; } = "bridge";
 
-    /// <summary>Null: no plugin has to do with the network.</summary>
+    /// <summary>Null: the network uses no plugin.</summary>
     public NetworkPlugins? Plugins { get; init; }
 
     /// <summary>

@@ -26,7 +26,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
 
-    /// <summary>With <see cref="SilentBackends.AnswerTime"/> less than the second after which a client asks again.</summary>
+    /// <summary>Together with <see cref="SilentBackends.AnswerTime"/> less than the second after which a client retries.</summary>
     private static readonly TimeSpan BetweenAnswers = TimeSpan.FromMilliseconds(250);
 
     private readonly ILogger<HostNetworks> log;
@@ -189,7 +189,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     }
 
     /// <summary>
-    /// Follows what others change on this host, backends that do not answer, and plugins that were away, until cancelled.
+    /// Follows other programs' changes on this host, backends that do not respond, and plugins that were unreachable, until cancelled.
     /// </summary>
     internal Task WatchAsync(CancellationToken stop) => Task.WhenAll(
         new ReconcileLoop(kernel, reconciler, RetryContainersAsync, time, log).RunAsync(stop),
@@ -217,7 +217,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     internal Task ProbeTunnelsAsync() =>
         kernel.Thread.RunAsync(() => kernel.Probe.Run(kernel.Tunnels.Table, kernel.Tunnels.IsFailing ? 0 : kernel.Monitor.MeshIndex));
 
-    /// <summary>Sends new connections, and those that wait for an answer, to backends that do answer.</summary>
+    /// <summary>Sends new connections, and those that wait for a reply, to backends that do respond.</summary>
     internal async Task FollowAnswersAsync(CancellationToken stop)
     {
         var changed = await kernel.Thread.RunAsync(() =>

@@ -46,10 +46,10 @@ internal sealed class HostState
     /// <summary>The last service table. Of its ports, only those that are published on this host.</summary>
     internal ServiceTable Services { get; set; } = new() { Version = 0 };
 
-    /// <summary>The services' backends that get no new connections now, because they did not answer the last ones.</summary>
+    /// <summary>The services' backends that get no new connections now, because they did not respond to the last ones.</summary>
     internal ImmutableHashSet<IPAddress> Silent { get; set; } = [];
 
-    /// <summary>The service table without the backends that do not answer.</summary>
+    /// <summary>The service table without the ejected backends.</summary>
     internal ServiceTable AnsweringServices => SilencePlan.Answering(Services, Silent);
 
     /// <summary>The running containers whose rules for virtual addresses could not be written, each with the error.</summary>
@@ -104,7 +104,9 @@ internal sealed class HostState
             endpoints, (wanted, endpoint) => (endpoint, wanted,
                 endpoint.Gateway is null ? null : Networks.GetValueOrDefault(endpoint.NetworkId)?.Network)));
 
-    /// <summary>Whether a plugin leaves it to orch to give the container a way out, and none of its other networks has one.</summary>
+    /// <summary>
+    /// Whether a plugin leaves it to orch to give the container a default gateway, and none of its other networks has one.
+    /// </summary>
     internal bool LacksWayOut(SandboxFile file)
     {
         var asked = file.Request.Endpoints.Zip(file.Sandbox.Endpoints).Where(pair => !pair.Second.IsOnlyWayOut).ToList();
@@ -136,7 +138,7 @@ internal sealed class HostState
         ? network
         : throw new NetworkException($"container {container.Hostname}: network {wanted.NetworkId} does not exist on this host");
 
-    /// <exception cref="NetworkException">Plugins have to do with the network, but their record of it is lost.</exception>
+    /// <exception cref="NetworkException">The network uses plugins, but the record of their hold is lost.</exception>
     internal static void CheckPlugin(HostNetwork network, EndpointRequest wanted)
     {
         if (network.Plugins is not null && wanted.HoldId is null)
@@ -172,7 +174,7 @@ internal sealed class HostState
     /// <summary>Whether the same port on both addresses conflicts; null means every address.</summary>
     internal static bool Meet(IPAddress? a, IPAddress? b) => a is null || b is null || a.Equals(b);
 
-    // The address that has the default route, so that answers come back through this host. Null: the container has no network any more.
+    // The address that has the default route, so that replies come back through this host. Null: the container has no network any more.
     private IPAddress? PublishedAddress(SandboxFile file)
         => (WayOut(file.Request.Endpoints, file.Sandbox.Endpoints) ?? file.Sandbox.Endpoints.FirstOrDefault())?.Address;
 }

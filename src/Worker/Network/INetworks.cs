@@ -45,7 +45,7 @@ public interface INetworks
     /// </summary>
     Task<ImmutableHashSet<ContainerPort>> ListListenedAsync(string sandboxId, CancellationToken stop);
 
-    /// <summary>Whether clients are connected to a container's programs now, and whether one of them waits for an answer.</summary>
+    /// <summary>Whether clients are connected to a container's programs now, and whether one of them waits for a response.</summary>
     Task<ServedClients> ReadClientsAsync(string sandboxId, CancellationToken stop);
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Network;
 
-/// <summary>A network request that this host cannot fulfil; the message is a sentence for the operator.</summary>
+/// <summary>A network request that this host cannot fulfil; the message is for the operator.</summary>
 public sealed class NetworkException(string message, Exception? inner = null) : Exception(message, inner)
 {
     internal NetworkFault Fault { get; init; }

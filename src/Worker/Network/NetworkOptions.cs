@@ -47,7 +47,7 @@ internal sealed record NetworkOptions
     /// <summary>Removing everything leaves the records of the networks, so that the next daemon creates them again.</summary>
     public bool KeepsRecords { get; init; }
 
-    /// <summary>How many sandboxes are created in advance.</summary>
+    /// <summary>The number of sandboxes that are created in advance.</summary>
     public int WarmSandboxes
     {
         get;

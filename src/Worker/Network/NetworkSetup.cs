@@ -110,7 +110,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         kernel.Tunnels.Follow(state.Bridges);
     }
 
-    /// <summary>Why an unused network has to get another subnet, if there is one; else null.</summary>
+    /// <summary>The reason why an unused network has to get another subnet; null: it can keep its own.</summary>
     private string? Collision(NetworkState network)
     {
         var taken = Ranges.BesideNetwork(network.Network.Id, network.Bridge);
@@ -206,8 +206,8 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     }
 
     /// <summary>
-    /// A network that can span hosts leaves room for the tunnel from the start: its containers keep their MTU when others on other hosts
-    /// join.
+    /// A network that can span hosts allows for the tunnel's overhead from the start: its containers keep their MTU when others on other
+    /// hosts join.
     /// </summary>
     private int MtuOf(HostNetwork network)
     {

@@ -58,13 +58,13 @@ public sealed record EndpointRequest
     /// <summary>Further IPv4 addresses of the interface, in 169.254.0.0/16.</summary>
     public ImmutableArray<IPAddress> LinkLocal { get => field.IsDefault ? [] : field; init; } = [];
 
-    /// <summary>The endpoint only gives the container a way out. The user has not asked for it and does not see it.</summary>
+    /// <summary>The endpoint only gives the container a default gateway. The user has not asked for it and does not see it.</summary>
     public bool IsOnlyWayOut { get; init; }
 
     /// <summary>Options for the network's plugin.</summary>
     public IReadOnlyDictionary<string, string>? DriverOptions { get; init; }
 
-    /// <summary>The endpoint's ID at plugins; null: no plugin has to do with it.</summary>
+    /// <summary>The endpoint's ID at plugins; null: it uses no plugin.</summary>
     public string? HoldId { get; init; }
 
     /// <summary>Null: derived from the address, so that other containers' ARP entries stay valid when the address is used again.</summary>
@@ -109,7 +109,7 @@ public enum ServedClients
     /// <summary>Clients are connected, and all their requests have been answered.</summary>
     Connected,
 
-    /// <summary>At least one client waits for an answer.</summary>
+    /// <summary>At least one client waits for a response.</summary>
     Waiting,
 }
 
@@ -144,7 +144,7 @@ public sealed record EndpointInfo
 
     public required PhysicalAddress Mac { get; init; }
 
-    /// <summary>The endpoint's ID at plugins; null: no plugin has to do with it.</summary>
+    /// <summary>The endpoint's ID at plugins; null: it uses no plugin.</summary>
     public string? HoldId { get; init; }
 
     /// <summary>
@@ -159,7 +159,7 @@ public sealed record EndpointInfo
     /// <summary>See <see cref="EndpointRequest.IsOnlyWayOut"/>.</summary>
     public bool IsOnlyWayOut { get; init; }
 
-    /// <summary>The plugin leaves it to orch to give the container a way out of its networks.</summary>
+    /// <summary>The plugin leaves it to orch to give the container a default gateway.</summary>
     public bool LacksWayOut { get; init; }
 
     /// <summary>Further addresses of the interface.</summary>

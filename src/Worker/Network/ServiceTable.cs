@@ -46,7 +46,7 @@ public sealed record PublishedPort
     public required ImmutableArray<Backend> Backends { get; init; }
 }
 
-/// <summary>One task that answers a published port.</summary>
+/// <summary>One task that serves a published port.</summary>
 public sealed record Backend(IPAddress Address);
 
 /// <summary>A service's own address on a network, balanced over its backends; without a backend connections are refused.</summary>
@@ -64,13 +64,13 @@ public sealed record ServiceTableResult(ulong Version, ImmutableArray<PortInUse>
 /// <param name="Reason">For example <c>port 8080/tcp is already in use by nginx (pid 812)</c>.</param>
 public sealed record PortInUse(PortProtocol Protocol, IPAddress? HostIp, int Port, string Reason);
 
-/// <summary>What a recovery or removal has kept and removed.</summary>
+/// <summary>The result of a recovery or removal: the objects that it has kept and removed.</summary>
 public sealed record CleanUpReport
 {
     public ImmutableArray<string> Adopted { get; init; } = [];
 
     public ImmutableArray<string> Removed { get; init; } = [];
 
-    /// <summary>What could not be taken over or removed, each with the reason.</summary>
+    /// <summary>The objects that could not be taken over or removed, each with the reason.</summary>
     public ImmutableArray<string> Failed { get; init; } = [];
 }

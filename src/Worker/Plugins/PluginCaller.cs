@@ -14,7 +14,7 @@ namespace Orchestrator.Worker.Plugins;
 /// <summary>Calls one plugin: a POST with JSON for each method.</summary>
 internal sealed class PluginCaller : IDisposable
 {
-    /// <summary>How long a call that does not reach the plugin is repeated, as with Docker. A plugin may be starting.</summary>
+    /// <summary>The time for which a call that does not reach the plugin is retried, as with Docker. A plugin may be starting.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private const int LongestAnswer = 16 << 20;
@@ -131,7 +131,7 @@ internal sealed class PluginCaller : IDisposable
         }
     }
 
-    /// <summary>The error in an answer: the member <c>Err</c> or, from older plugins, the whole text.</summary>
+    /// <summary>The error in a response: the field <c>Err</c> or, from older plugins, the whole text.</summary>
     private static string? Complaint(byte[] answer)
     {
         try
@@ -157,7 +157,7 @@ internal sealed class PluginCaller : IDisposable
         var handler = new SocketsHttpHandler
         {
             UseProxy = false, UseCookies = false, AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10),
-            // A connection for each call: many plugins close theirs after an answer without saying so.
+            // A connection for each call: many plugins close theirs after a response without saying so.
             PooledConnectionLifetime = TimeSpan.Zero,
         };
         if (place.Address.Scheme == "unix")

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Plugins;
 
-/// <summary>Why a plugin did not do what it was asked.</summary>
+/// <summary>The reason why a call of a plugin failed.</summary>
 internal enum PluginFault
 {
     /// <summary>No socket and no file has the plugin's name, or the plugin is of another kind.</summary>
@@ -9,7 +9,7 @@ internal enum PluginFault
     /// <summary>The plugin does not answer.</summary>
     Unreachable,
 
-    /// <summary>The plugin answered with an error.</summary>
+    /// <summary>The plugin responded with an error.</summary>
     Refused,
 }
 

@@ -7,10 +7,10 @@ namespace Orchestrator.Worker.Plugins;
 
 /// <summary>
 /// Finds plugins where Docker does: a socket <c>NAME.sock</c>, a file <c>NAME.spec</c> with an address, or a file <c>NAME.json</c> with
-/// address and certificates. Each can also be in a folder <c>NAME</c>.
+/// address and certificates. Each can also be in a directory <c>NAME</c>.
 /// </summary>
-/// <param name="sockets">The folder of the sockets.</param>
-/// <param name="descriptions">The folders of the files.</param>
+/// <param name="sockets">The directory of the sockets.</param>
+/// <param name="descriptions">The directories of the files.</param>
 internal sealed class PluginFolders(string sockets, ImmutableArray<string> descriptions)
 {
     private static readonly string[] Schemes = ["unix", "tcp", "http", "https"];

@@ -4,15 +4,16 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Orchestrator.Worker.Plugins;
 
-/// <summary>A plugin that has answered, with the protocols that it speaks.</summary>
+/// <summary>An activated plugin, with the protocols that it speaks.</summary>
 internal sealed record Plugin(PluginPlace Place, PluginCaller Caller, PluginManifest Manifest)
 {
     internal string Name => Place.Name;
 
-    /// <summary>Calls a method. An answer that says that the call failed is an exception.</summary>
-    /// <param name="limit">The method is called once, and the answer has to come within this time; null: the method's own time, with
-    /// repetitions.</param>
-    /// <exception cref="PluginException">The plugin refused, or did not answer in time.</exception>
+    /// <summary>Calls a method. A response that reports a failure becomes an exception.</summary>
+    /// <param name="limit">
+    /// The method is called once, and the response has to come within this time; null: the method's own timeout, with retries.
+    /// </param>
+    /// <exception cref="PluginException">The plugin refused, or did not respond in time.</exception>
     internal async Task<TAnswer> CallAsync<TRequest, TAnswer>(PluginMethod<TRequest, TAnswer> method, TRequest request, TimeSpan? limit)
         where TAnswer : PluginAnswer
     {
@@ -26,7 +27,7 @@ internal sealed record Plugin(PluginPlace Place, PluginCaller Caller, PluginMani
 /// <summary>The plugins of this host: programs that listen on a socket and take over a part of the engine's work.</summary>
 internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogger log) : IDisposable
 {
-    /// <summary>How long a list of plugins waits for one that does not answer.</summary>
+    /// <summary>The time that a list of plugins waits for one that does not respond.</summary>
     private static readonly TimeSpan Glance = TimeSpan.FromSeconds(2);
 
     private static readonly PluginMethod<NoRequest, PluginManifest> Activate =
@@ -105,7 +106,7 @@ internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogg
         }
     }
 
-    /// <summary>A plugin removes its socket when it ends. Then its last place is used, where it will listen again.</summary>
+    /// <summary>A plugin removes its socket when it ends. Then its last address is used, where it will listen again.</summary>
     private PluginPlace? Find(string name)
     {
         if ((Managed(name) ?? folders.Find(name)) is { } place)

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Worker.Plugins;
 
-/// <summary>What a <c>.json</c> file says about a plugin.</summary>
+/// <summary>The content of a plugin's <c>.json</c> file: its address and certificates.</summary>
 internal sealed record PluginFile
 {
     public string? Addr { get; init; }
@@ -11,13 +11,13 @@ internal sealed record PluginFile
     public PluginTls? Tls { get; init; }
 }
 
-/// <summary>The answer to <c>Plugin.Activate</c>: the protocols that the plugin speaks, such as <c>VolumeDriver</c>.</summary>
+/// <summary>The response to <c>Plugin.Activate</c>: the protocols that the plugin speaks, such as <c>VolumeDriver</c>.</summary>
 internal sealed record PluginManifest
 {
     public IReadOnlyList<string> Implements { get => field ?? []; init; } = [];
 }
 
-/// <summary>The body of an answer that says why a call failed.</summary>
+/// <summary>The body of a response, with the reason if the call failed.</summary>
 internal record PluginAnswer
 {
     public string? Err { get; init; }

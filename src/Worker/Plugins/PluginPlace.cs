@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Plugins;
 
-/// <summary>Where a plugin listens.</summary>
+/// <summary>The address at which a plugin listens.</summary>
 /// <param name="Address"><c>unix:///path</c>, <c>tcp://host:port</c>, <c>http://…</c> or <c>https://…</c>.</param>
 /// <param name="Tls">Only for <c>https</c>.</param>
 internal sealed record PluginPlace(string Name, Uri Address, PluginTls? Tls = null)

@@ -4,7 +4,7 @@ using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Worker.Recovery;
 
-/// <summary>Stops containers without a daemon as <c>orch stop</c> does: each with its own signal, and with its own time to end.</summary>
+/// <summary>Stops containers without a daemon as <c>orch stop</c> does: each with its own signal and its own grace period.</summary>
 internal static class ContainerStops
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);

@@ -9,10 +9,10 @@ using Orchestrator.Runtime.Wire;
 namespace Orchestrator.Worker.Shim;
 
 /// <summary>
-/// Keeps descriptors of running containers open, without using them, so that they survive the shim. An open FIFO keeps the data that was
-/// written into it, even by a container that has ended since. An open process descriptor returns the exit status even if another process
-/// has collected it. While a terminal's master is open, there is no hang-up; while a stdin's writing end is open, the stdin does not end.
-/// The next shim inherits these two.
+/// File descriptor store: keeps descriptors of running containers open, without using them, so that they survive the shim. An open FIFO
+/// keeps the data that was written into it, even by a container that has ended since. An open process descriptor returns the exit status
+/// even if another process has collected it. While a terminal's master is open, there is no hang-up; while a stdin's writing end is open,
+/// the stdin does not end. The next shim inherits these two.
 /// </summary>
 internal sealed class Safekeeping(string execRoot, ILogger log) : IAsyncDisposable
 {

@@ -13,7 +13,7 @@ using Orchestrator.Runtime.Wire;
 
 namespace Orchestrator.Worker.Shim;
 
-/// <summary>How the daemon starts a shim when none is running.</summary>
+/// <summary>The command with which the daemon starts a shim when none is running.</summary>
 internal sealed record ShimCommand
 {
     /// <summary>The program and its arguments; <c>/proc/self/exe shim --exec-root DIR</c>. Empty: no shim is ever started.</summary>
@@ -26,7 +26,7 @@ internal sealed record ShimCommand
 
     /// <summary>
     /// The parent of the cgroups of the shim and all containers (<c>/orch-INSTANCE</c>). A shim that starts removes the cgroups there from
-    /// which it takes over no container. Null: it uses only the notes beside the containers' FIFOs.
+    /// which it takes over no container. Null: it uses only the state files beside the containers' FIFOs.
     /// </summary>
     public string? InstanceGroup { get; init; }
 

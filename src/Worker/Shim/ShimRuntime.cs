@@ -36,7 +36,7 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
         }
         catch (ShimException lost) when (lost.Lost)
         {
-            // If the container's program was executed and noted, the next shim has taken it over. Otherwise nothing of the container is
+            // If the container's program was executed and recorded, the next shim has taken it over. Otherwise nothing of the container is
             // left, and it is started again.
             if ((await ListAsync(stop)).FirstOrDefault(r => r.Id == request.Id) is { } found)
                 return new StartedContainer(found.Id, found.Pid, found.StartedAt);

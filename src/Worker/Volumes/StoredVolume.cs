@@ -38,10 +38,10 @@ internal sealed record VolumeView(StoredVolume Volume, string Mountpoint, IReadO
     internal bool IsAnonymous => Volume.Labels.ContainsKey(VolumeStore.AnonymousLabel);
 }
 
-/// <summary>Something happened to a volume: <c>create</c>, <c>mount</c>, <c>unmount</c> or <c>destroy</c>.</summary>
+/// <summary>An event of a volume: <c>create</c>, <c>mount</c>, <c>unmount</c> or <c>destroy</c>.</summary>
 public sealed record VolumeEvent(string Action, string Name, IReadOnlyDictionary<string, string> Attributes);
 
-/// <summary>Where a container mounts a volume.</summary>
+/// <summary>The path and mode with which a container mounts a volume.</summary>
 internal sealed record VolumeUse(string Destination, bool ReadOnly);
 
 /// <summary>A container that exists when the daemon starts, and the volumes that it uses.</summary>

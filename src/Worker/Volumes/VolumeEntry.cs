@@ -18,7 +18,7 @@ internal sealed class VolumeEntry(VolumeFolder folder)
     /// </summary>
     internal HashSet<string> Mounted { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Where a plugin's volume is mounted; empty: nowhere.</summary>
+    /// <summary>The mount point of a plugin's volume; empty: it is not mounted.</summary>
     internal string Mountpoint { get; set; } = "";
 
     /// <summary>Containers that no longer use a plugin's volume, and that the plugin still counts.</summary>

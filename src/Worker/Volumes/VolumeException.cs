@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Volumes;
 
-/// <summary>Why a volume's operation was refused or failed.</summary>
+/// <summary>The reason why a volume's operation was refused or failed.</summary>
 public enum VolumeFault
 {
     /// <summary>No volume has the name (404).</summary>

@@ -100,7 +100,7 @@ internal sealed class VolumeFolder(string root, string name)
             File.Delete(Path.Combine(Notes, user));
     }
 
-    /// <summary>The users whose mounts are noted.</summary>
+    /// <summary>The users whose mounts are recorded.</summary>
     internal IReadOnlyList<string> MountUsers() =>
         Directory.Exists(Notes) ? [.. Directory.GetFiles(Notes).Select(file => Path.GetFileName(file))] : [];
 

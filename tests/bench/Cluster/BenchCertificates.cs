@@ -28,7 +28,7 @@ internal sealed class BenchCertificates : IDisposable
 
     internal string Ca => Path.Combine(Folder, "ca.pem");
 
-    /// <summary>Accepts whom this authority issued.</summary>
+    /// <summary>Accepts the certificates that this authority issued.</summary>
     internal bool Trusts(X509Certificate2? certificate)
     {
         using var chain = new X509Chain();

@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// </summary>
 internal sealed class BenchLab : IAsyncDisposable
 {
-    /// <summary>How long a cluster may take to be whole again.</summary>
+    /// <summary>The time that a cluster may take to recover.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly string root = Path.Combine(
@@ -53,7 +53,7 @@ internal sealed class BenchLab : IAsyncDisposable
     /// <summary>The folder of a host's data, which the host sees at the same path.</summary>
     internal string Data(string host) => Path.Combine(root, "bench", "hosts", host, "data");
 
-    /// <summary>Runs <c>orch lab VERB</c>; answers what it printed.</summary>
+    /// <summary>Runs <c>orch lab VERB</c> and returns its output.</summary>
     internal async Task<string> RunAsync(string verb, params string[] arguments)
     {
         var start = new ProcessStartInfo(OrchBinary.Path, ["lab", verb, "--root", root, "--name", "bench", .. arguments])
@@ -66,7 +66,7 @@ internal sealed class BenchLab : IAsyncDisposable
         return process.ExitCode == 0 ? said : throw new InvalidOperationException($"orch lab {verb}: exit code {process.ExitCode}");
     }
 
-    /// <summary>The words that run a program in a host, or outside of the cluster at the <c>switch</c>.</summary>
+    /// <summary>The command prefix that runs a program in a host, or outside of the cluster at the <c>switch</c>.</summary>
     internal IReadOnlyList<string> Inside(string host, IEnumerable<string> command) =>
         [OrchBinary.Path, "lab", "exec", "--root", root, "--name", "bench", host, "--", .. command];
 

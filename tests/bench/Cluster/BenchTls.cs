@@ -4,10 +4,10 @@ using System.Net.Sockets;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>The driver's end of a connection, the same to whomever.</summary>
+/// <summary>The benchmark's end of a TLS connection, the same for every target.</summary>
 internal static class BenchTls
 {
-    /// <summary>Speaks HTTP/2 over TLS; the options say with which certificate, and whom to believe.</summary>
+    /// <summary>Connects with HTTP/2 over TLS; the options give the client certificate and the trusted roots.</summary>
     internal static async Task<Stream> ConnectAsync(IPEndPoint to, SslClientAuthenticationOptions options)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

@@ -99,9 +99,7 @@ internal sealed class EtcdMembers : IWriteTarget
             ?? throw new InvalidOperationException("etcd did not start");
     }
 
-    /// <summary>
-    /// The member that leads: writes through another would be forwarded. It answers the status with its own id as the leader's.
-    /// </summary>
+    /// <summary>The leader: writes through another member would be forwarded. Its status response has its own id as the leader's.</summary>
     private async Task<int> LeaderAsync()
     {
         for (var attempt = 0; attempt < 100; attempt++)

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Tests.Bench.Cluster;
 
 /// <summary>
-/// etcd's <c>Maintenance.Status</c>: the answer's header (field 1) names the member (its field 2), field 4 names the leader.
+/// etcd's <c>Maintenance.Status</c>: the response's header (field 1) names the member (its field 2), field 4 names the leader.
 /// </summary>
 internal static class EtcdStatus
 {
@@ -36,7 +36,7 @@ internal static class EtcdStatus
         return 0;
     }
 
-    /// <summary>One field of a protobuf message; only the two wire types that these answers have.</summary>
+    /// <summary>One field of a protobuf message; only the two wire types that these responses have.</summary>
     private static Field Next(ref ReadOnlySpan<byte> rest)
     {
         var key = Varint(ref rest);

@@ -25,7 +25,7 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
     private int next = 1;
     private long window = 65_535;
 
-    /// <summary>Until it does not go on any more and the last answers are there.</summary>
+    /// <summary>Runs until the load ends and the last responses have arrived.</summary>
     internal async Task RunAsync()
     {
         outgoing.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
@@ -84,7 +84,7 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
         outgoing.Clear();
     }
 
-    /// <summary>Every frame that is there as a whole; answers how much of the next one is.</summary>
+    /// <summary>Handles every complete frame; returns the number of bytes of the next one.</summary>
     private int Take(int held)
     {
         var at = 0;
@@ -161,7 +161,7 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
         into.Write(payload);
     }
 
-    /// <summary>Numbers are places in RFC 7541's static table.</summary>
+    /// <summary>Numbers are indexes in RFC 7541's static table.</summary>
     private static byte[] HeaderBlock(string path) =>
     [
         0x83, 0x87, // :method POST, :scheme https

@@ -2,12 +2,12 @@ using System.Buffers;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>Three members that keep what they are given.</summary>
+/// <summary>A cluster of three members that the write benchmark writes to.</summary>
 internal interface IWriteTarget : IAsyncDisposable
 {
     string Name { get; }
 
-    /// <summary>What the command lines of its members' processes have in common.</summary>
+    /// <summary>The directories that identify its members' processes in their command lines.</summary>
     IReadOnlyList<string> Roots { get; }
 
     /// <summary>The unary gRPC method that writes.</summary>

@@ -3,7 +3,7 @@ using Orchestrator.Tests.Bench.Services;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>Processor time and memory of three managers and a worker that have nothing to do.</summary>
+/// <summary>CPU time and memory of three idle managers and a worker.</summary>
 internal static class IdleBench
 {
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(20);

@@ -5,8 +5,8 @@ using System.Text.Json.Nodes;
 namespace Orchestrator.Tests.Bench.Cluster;
 
 /// <summary>
-/// What a cluster of five hosts (<c>orch lab</c>, three managers) takes when its leader is cut off, when a worker is, and to spread a
-/// service. Times count from before the command that cuts to the end of what is waited for. Docker Swarm's figures are recorded ones, of
+/// Measures how long a cluster of five hosts (<c>orch lab</c>, three managers) takes to recover when its leader or a worker is cut off, and
+/// to spread a service. Times count from before the command that cuts to the end of the wait. Docker Swarm's figures are recorded ones, of
 /// five hosts on such a machine.
 /// </summary>
 internal static class LabBench

@@ -42,8 +42,8 @@ internal sealed class OrchManagers : IWriteTarget
 
     public string Path => ControlRpc.Propose.Path;
 
-    /// <param name="clients">Who write: each gets a config.</param>
-    /// <param name="program">The binary, with the words before it.</param>
+    /// <param name="clients">The number of writers: each gets a config.</param>
+    /// <param name="program">The binary, with its command prefix.</param>
     internal static async Task<OrchManagers> StartAsync(string name, int firstPort, int clients, string[] program)
     {
         var cluster = new OrchManagers(name, firstPort, clients);

@@ -3,7 +3,7 @@ using Orchestrator.Tests.Bench.Services;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>What processes have used of the processors: on a busy machine a steadier figure than any rate.</summary>
+/// <summary>The CPU time of processes: on a busy machine a steadier figure than any rate.</summary>
 internal static class ProcessorTime
 {
     /// <summary>Linux counts in hundredths of a second (sysconf(_SC_CLK_TCK)) wherever orch runs.</summary>

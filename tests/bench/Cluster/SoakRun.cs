@@ -15,7 +15,7 @@ internal static class SoakRun
     private const int Replicas = 3;
     private const int FirstPort = 8081;
 
-    /// <summary>What came of one fault. <paramref name="Until"/>: everything runs again, and every node is ready.</summary>
+    /// <summary>The outcome of one fault. <paramref name="Until"/>: everything runs again, and every node is ready.</summary>
     private sealed record Outcome(SoakFault Fault, DateTimeOffset Began, DateTimeOffset Until, int Needed, int Needless);
 
     internal static async Task<int> RunAsync(string[] arguments)

@@ -12,7 +12,7 @@ internal sealed record WriteArguments(int Rounds, IReadOnlyList<int> Clients, st
     /// <summary>The binary of another release, which takes etcd's place; null: none.</summary>
     internal string? Former { get; init; }
 
-    /// <summary>Null when they make no sense, which is told.</summary>
+    /// <summary>Returns null and prints the error when the arguments are invalid.</summary>
     internal static WriteArguments? Read(string[] words)
     {
         var read = new WriteArguments(5, [1, 64, 512], null, null);

@@ -35,7 +35,7 @@ internal static class WriteBench
             else if (wanted.Only is not "orch")
                 targets.Add(await EtcdMembers.StartAsync(prefix));
             foreach (var target in targets)
-                await WriteLoad.RunAsync(target, most, Warm, Running); // members that have been up for a while, as in life
+                await WriteLoad.RunAsync(target, most, Warm, Running); // members that have been up for a while, as in production
             foreach (var clients in wanted.Clients)
                 await CompareAsync(targets, clients, wanted);
         }

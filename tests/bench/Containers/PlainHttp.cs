@@ -17,7 +17,7 @@ internal sealed partial class PlainHttp(string socket)
 
     private readonly byte[] address = Address(socket);
 
-    /// <summary>Sends JSON; answers everything that came until the peer closed the connection.</summary>
+    /// <summary>Sends JSON; returns everything received until the peer closed the connection.</summary>
     internal string Post(string path, string json)
     {
         var connection = Check(NewSocket(Unix, StreamCloseOnExec, 0), "socket");

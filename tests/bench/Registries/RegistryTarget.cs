@@ -55,7 +55,7 @@ internal sealed class RegistryTarget
 
     internal Task PullAsync() => Task.WhenAll(digests.Select(BlobAsync).Append(ManifestAsync()));
 
-    /// <summary>Pulls one piece after the other.</summary>
+    /// <summary>Pulls one blob after the other.</summary>
     internal async Task PullInTurnAsync()
     {
         await ManifestAsync();

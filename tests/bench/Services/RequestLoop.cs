@@ -2,10 +2,10 @@ using System.Net.Sockets;
 
 namespace Orchestrator.Tests.Bench.Services;
 
-/// <summary>A request that got no answer.</summary>
+/// <summary>A request that got no response.</summary>
 internal sealed record LostRequest(DateTimeOffset Began, DateTimeOffset Ended, string Url, string Why);
 
-/// <summary>What a program does that only asks, in the network namespace where it was started.</summary>
+/// <summary>The request loop of a load-generating program, in the network namespace where it was started.</summary>
 internal static class RequestLoop
 {
     /// <summary>

@@ -28,7 +28,7 @@ internal static class CliHost
         (await host.OrchAsync("image", "load", "-i", archive)).Succeeded();
     }
 
-    /// <summary>Writes a stack file of the given name and text; the answer is its path.</summary>
+    /// <summary>Writes a stack file of the given name and text, and returns its path.</summary>
     internal static async Task<string> WriteAsync(OrchHost host, string name, string text)
     {
         var path = Path.Combine(host.Root, name);

@@ -7,7 +7,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary>
-/// What the pages of <c>orch dashboard</c> ask for, from a real daemon. <c>./test dashboard</c> has the pages themselves.
+/// The calls that the pages of <c>orch dashboard</c> make, against a real daemon. <c>./test dashboard</c> tests the pages themselves.
 /// </summary>
 public sealed partial class DashboardTests : IAsyncLifetime
 {
@@ -137,7 +137,7 @@ public sealed partial class DashboardTests : IAsyncLifetime
 
     private Uri At(string path) => new(address, $"/{path}");
 
-    /// <summary>Everything that the program writes until it ends.</summary>
+    /// <summary>Reads the program's output until it ends.</summary>
     private static async Task<string> ScreenAsync(ClientWebSocket socket)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1), TimeProvider.System);

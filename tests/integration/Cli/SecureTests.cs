@@ -4,9 +4,7 @@ using static Orchestrator.Tests.Integration.Fixtures.Terminal;
 
 namespace Orchestrator.Tests.Integration.Cli;
 
-/// <summary>
-/// The Engine API over TCP, by certificates on both sides: our client and the stock one against a real daemon, and strangers.
-/// </summary>
+/// <summary>The Engine API over TCP with mutual TLS: our client, the stock one and unauthorized clients against a real daemon.</summary>
 public sealed class SecureTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly string[] Clients = ["docker", "orch"];
@@ -206,7 +204,7 @@ public sealed class SecureTests(ITestOutputHelper output) : IAsyncLifetime
         await host.StartDaemonAsync($"-H tcp://{host.Address}:2376 {ApiCertificates.Flags(files)}");
     }
 
-    /// <summary>The words that begin a command over TCP with the files of a folder.</summary>
+    /// <summary>The leading arguments of a command over TCP with the certificates of a directory.</summary>
     private string[] Words(string client, string folder) =>
         [host.Client(client)[0], "-H", Url, "--tlsverify", "--tlscacert", $"{folder}/ca.pem", "--tlscert", $"{folder}/cert.pem", "--tlskey",
             $"{folder}/key.pem"];

@@ -20,7 +20,7 @@ public sealed class TerminalTests : IAsyncLifetime
     private Task<Ran> AtTerminalAsync(string client, string[] words, params (string, object)[] steps) =>
         Terminal.RunAsync([.. host.Client(client), .. words], steps);
 
-    /// <summary>The stock client takes leaving an exec or an attach for an error of its own; leaving a run is none.</summary>
+    /// <summary>The stock client exits with an error when it detaches from an exec or an attach, but not from a run.</summary>
     private static int LeftCode(string client) => client == "docker" ? 1 : 0;
 
     [Fact]

@@ -2,7 +2,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cli;
 
-/// <summary>What everybody does first, through the stock client.</summary>
+/// <summary>The first steps of every tutorial, through the stock client.</summary>
 public sealed class TutorialTests : IAsyncLifetime
 {
     private OrchHost host = null!;

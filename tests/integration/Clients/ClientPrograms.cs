@@ -3,15 +3,15 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Clients;
 
 /// <summary>
-/// Installs clients once into <c>build/clients</c>, each in the one version that its name tells. A client that cannot be installed skips
-/// its test.
+/// Installs clients once into <c>build/clients</c>, each in the version that its name gives. A client that cannot be installed skips its
+/// test.
 /// </summary>
 internal static class ClientPrograms
 {
     private static readonly string installed = Checkout.At("build/clients");
     private static readonly SemaphoreSlim turn = new(1);
 
-    /// <summary>The packages of a folder's <c>package-lock.json</c>; the answer is their folder.</summary>
+    /// <summary>Installs the packages of a directory's <c>package-lock.json</c>, and returns their directory.</summary>
     internal static async Task<string> NpmAsync(string folder = "tests/integration/Clients/Npm")
     {
         var wanted = Checkout.At(folder);
@@ -22,14 +22,14 @@ internal static class ClientPrograms
             + "/node_modules";
     }
 
-    /// <summary>A program of a package of conda-forge's; the answer is its path.</summary>
+    /// <summary>Installs a program of a conda-forge package, and returns its path.</summary>
     /// <param name="program">Null: it has the package's name.</param>
     internal static async Task<string> CondaAsync(string name, string version, string? program = null) =>
         await OnceAsync($"{name}-{version}", "micromamba", "micromamba create -y -p \"$2\" -c conda-forge \"$1\"", $"{name}={version}")
             + $"/bin/{program ?? name}";
 
     /// <summary>
-    /// A program of a Debian package that is unpacked, not installed, so that its service does not start; the answer is its path.
+    /// Unpacks a Debian package without installing it, so that its service does not start, and returns the program's path.
     /// </summary>
     internal static async Task<string> DebianAsync(string package, string program) =>
         await OnceAsync(
@@ -61,7 +61,7 @@ internal static class ClientPrograms
         }
     }
 
-    /// <summary>Tells whether a program is on PATH.</summary>
+    /// <summary>Whether a program is on PATH.</summary>
     internal static bool Has(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(d => File.Exists(Path.Combine(d, program)));
 }

@@ -5,7 +5,8 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Clients;
 
 /// <summary>
-/// What a client's users do daily, step by step, against a daemon of its own. A wrong step does not end it, so a failure names all of them.
+/// A user journey: everyday use of a client, step by step, against a daemon of its own. A wrong step does not end it, so a failure names
+/// all of them.
 /// </summary>
 internal sealed class Journey : IAsyncDisposable
 {
@@ -16,7 +17,7 @@ internal sealed class Journey : IAsyncDisposable
 
     internal OrchHost Host { get; }
 
-    /// <summary>How long one program may take.</summary>
+    /// <summary>The timeout of one program.</summary>
     internal TimeSpan Limit { get; set; } = TimeSpan.FromMinutes(10);
 
     internal static string Script(string name) => Checkout.At($"tests/integration/Clients/Scripts/{name}");

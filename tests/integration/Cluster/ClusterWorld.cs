@@ -3,7 +3,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 
-/// <summary>Several hosts on one switch, and what a cluster of them is asked.</summary>
+/// <summary>A fixture of several hosts on one switch, with queries about their cluster.</summary>
 internal sealed class ClusterWorld : IAsyncDisposable
 {
     private readonly HostSwitch wire;
@@ -66,11 +66,11 @@ internal sealed class ClusterWorld : IAsyncDisposable
             (await host.OrchAsync("load", "-i", archive)).Succeeded();
     }
 
-    /// <summary>The node's id as its host tells.</summary>
+    /// <summary>The node's id as its host reports it.</summary>
     internal async Task<string> NodeAsync(int host) =>
         (await this[host].GetAsync("/info")).GetProperty("Swarm").GetProperty("NodeID").GetString()!;
 
-    /// <summary>The number that a host's manager has in the consensus; null: it is none.</summary>
+    /// <summary>The Raft member number of a host's manager; null: the host is no manager.</summary>
     internal ulong? Number(int host)
     {
         using var identity = JsonDocument.Parse(File.ReadAllBytes($"{this[host].Root}/data/swarm/node.json"));
@@ -79,7 +79,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
             : null;
     }
 
-    /// <summary>What one manager says of every node: its state and its standing as a manager, by host.</summary>
+    /// <summary>The state and manager status of every node, by host, as one manager reports them.</summary>
     internal async Task<string> StandingAsync(int from = 0)
     {
         var nodes = await this[from].GetAsync("/nodes");
@@ -92,7 +92,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
         return string.Join(" ", ordered);
     }
 
-    /// <summary>Waits for this standing, but another manager may lead.</summary>
+    /// <summary>Waits for these node states, but another manager may lead.</summary>
     internal Task<string> EventuallyAsync(string standing, int from = 0) =>
         Shell.EventuallyAsync($"the nodes as '{standing}'", () => StandingAsync(from),
             s => s == standing || (Managers(s) is { } seen && seen == Managers(standing)));

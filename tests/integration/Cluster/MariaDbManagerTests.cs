@@ -19,7 +19,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     public MariaDbManagerTests(MariaDbServer server)
     {
         this.server = server;
-        // Beside a release binary there is no companion but the development build's.
+        // Beside a release binary there is no sidecar but the development build's.
         Environment.SetEnvironmentVariable("PATH", $"{Environment.GetEnvironmentVariable("PATH")}:{AppContext.BaseDirectory}");
     }
 

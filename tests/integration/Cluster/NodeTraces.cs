@@ -3,13 +3,13 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 
-/// <summary>How far a host's part in the cluster is, as its files and its log tell at a moment.</summary>
+/// <summary>The progress of a host's role change, read from its files and its log.</summary>
 /// <param name="Role">By its identity; null: it has none.</param>
 /// <param name="Number">Its manager's, by its identity.</param>
-/// <param name="Certificate">When it was written last.</param>
-/// <param name="Journal">The manager's directory is there.</param>
-/// <param name="Tables">And the database in it.</param>
-/// <param name="Admissions">How often its managers said that they were admitted.</param>
+/// <param name="Certificate">The time of the certificate's last write.</param>
+/// <param name="Journal">The manager's directory exists.</param>
+/// <param name="Tables">The database in it exists.</param>
+/// <param name="Admissions">The number of admissions that its managers logged.</param>
 internal sealed record NodeTraces(string? Role, ulong? Number, DateTime? Certificate, bool Journal, bool Tables, int Admissions)
 {
     internal static NodeTraces Of(OrchHost host)

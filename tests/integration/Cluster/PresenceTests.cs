@@ -4,7 +4,8 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Cluster;
 
 /// <summary>
-/// What <c>orch node ls</c> says of three managers while one is cut off, stands still, is killed, stops and leaves; writes go on meanwhile.
+/// The output of <c>orch node ls</c> for three managers while one is cut off, is paused, is killed, stops and leaves; writes go on
+/// meanwhile.
 /// </summary>
 public sealed class PresenceTests
 {

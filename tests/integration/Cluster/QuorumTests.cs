@@ -98,7 +98,7 @@ public sealed class QuorumTests
         await Shell.EventuallyAsync("the third out of the consensus", () => world[0].OrchAsync("node", "rm", third), r => r.ExitCode == 0);
         Assert.DoesNotContain(third, (await world[1].OrchAsync("node", "ls", "-q")).Succeeded().Output, StringComparison.Ordinal);
 
-        // Back, it is told that it was removed, and by what to do.
+        // When it is back, it learns that it was removed, and what to do.
         await world[2].StartDaemonAsync();
         await Shell.EventuallyAsync("its log says so", () => Task.FromResult(world[2].DaemonLog),
             log => log.Contains("was removed from this cluster", StringComparison.Ordinal));

@@ -3,7 +3,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 
-/// <summary>What is refused, what ends, and what is said when a node is silent.</summary>
+/// <summary>The node proxy's refusals, ends of streams, and errors when a node is unreachable.</summary>
 [Collection("labs")]
 public sealed class ReachFaultTests
 {
@@ -90,7 +90,7 @@ public sealed class ReachFaultTests
             Assert.Contains("node host3", logs.Error, StringComparison.Ordinal);
         }
 
-        // Who sat there when it was cut off is let go too.
+        // A client that was attached when the node was cut off is disconnected too.
         await sitting.WaitForExitAsync(TestContext.Current.CancellationToken);
         Assert.NotEqual(0, sitting.ExitCode);
         await lab.HealAsync();
@@ -138,7 +138,7 @@ public sealed class ReachFaultTests
             Assert.EndsWith(" 404", await AskAsync("host3", manager, path, "POST"), StringComparison.Ordinal);
         Assert.EndsWith(" 404", await AskAsync("host1", manager, one), StringComparison.Ordinal);
 
-        // A manager that loses its office is let go where it sits, and not let in again with what it kept.
+        // A demoted manager loses its open connections, and its old certificate is refused.
         var head = scratch.At("head");
         var sitting = AskLongAsync();
         await Shell.EventuallyAsync("it follows", () => Task.FromResult(File.Exists(head) ? File.ReadAllText(head) : ""),

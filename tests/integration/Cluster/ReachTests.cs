@@ -35,7 +35,7 @@ public sealed class ReachTests(ReachLab world) : IClassFixture<ReachLab>
 {
     private LabCluster Lab => world.Lab;
 
-    /// <summary>The words before a verb, for the stock client and ours, against a host.</summary>
+    /// <summary>The command prefix of the stock client or ours against a host.</summary>
     private string[] Client(string client, string host) =>
         [client == "docker" ? "docker" : Lab.Command("")[0], "-H", $"unix://{Lab.Socket(host)}"];
 

@@ -17,7 +17,7 @@ public sealed class RestartTests
         await world.SpreadEventuallyAsync("web", "1 1 1 1");
         var pids = await world[0].TaskPidsAsync("web");
 
-        // One after the other, then all managers at once and without farewell.
+        // One after the other, then all managers at once and without a graceful stop.
         foreach (var host in world.Hosts)
         {
             await host.StopDaemonAsync();

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Cluster;
 /// <summary>Daemons killed in the middle of what makes a node a manager, and what ends that.</summary>
 public sealed class RoleCrashTests(ITestOutputHelper output)
 {
-    /// <summary>A moment: whose daemon is killed, and when, by the traces of the node that changes, before and now.</summary>
+    /// <summary>A crash point: the daemon to kill, and the condition on the changing node's state before and now.</summary>
     private sealed record Instant(string When, int Victim, Func<NodeTraces, NodeTraces, bool> Is);
 
     private static readonly Instant[] Promotion =
@@ -52,7 +52,7 @@ public sealed class RoleCrashTests(ITestOutputHelper output)
                 t => t is { Role: "worker", Number: null, Journal: false });
         }
 
-        // Nobody is left in the consensus who is not there: the manager decides alone.
+        // No absent member is left in the Raft membership: the manager decides alone.
         await world[1].StopDaemonAsync();
         (await world[0].OrchAsync("node", "update", "--label-add", "decided=alone", await world.NodeAsync(0))).Succeeded();
         await world[1].StartDaemonAsync();

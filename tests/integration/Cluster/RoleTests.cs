@@ -59,7 +59,7 @@ public sealed class RoleTests
         await Fixtures.Shell.EventuallyAsync(
             "a third manager",
             () => world.StandingAsync(), s => s.Split(' ').All(m => m.StartsWith("ready/", StringComparison.Ordinal)));
-        // The session that would have told it of the demotion is over.
+        // The session that would have notified it of the demotion is over.
         await Fixtures.Shell.EventuallyAsync("the session's end", () => Task.FromResult(world[2].DaemonLog),
             log => log.Contains("Lost the session", StringComparison.Ordinal));
         await world.HealAsync(2);

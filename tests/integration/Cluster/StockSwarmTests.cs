@@ -4,7 +4,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 
-/// <summary>A cluster's life by the stock client's <c>swarm</c> and <c>node</c> commands alone.</summary>
+/// <summary>A cluster's lifecycle by the stock client's <c>swarm</c> and <c>node</c> commands alone.</summary>
 [Collection("labs")]
 public sealed class StockSwarmTests
 {
@@ -120,7 +120,7 @@ public sealed class StockSwarmTests
 
     private static async Task LeaveAsync(LabCluster lab)
     {
-        // A node that said farewell is down from then on: it can be removed at once, without waiting for its silence to be noticed.
+        // A node that announced its leave is down from then on: it can be removed at once, without waiting for the heartbeat timeout.
         Assert.Equal("Node left the swarm.\n", await OkAsync(lab, "host2", "swarm", "leave"));
         Assert.Equal("Down\n", await OkAsync(lab, "host1", "node", "ls", "--filter", "name=host2", "--format", "{{.Status}}"));
         Assert.Equal("host2\n", await OkAsync(lab, "host1", "node", "rm", "host2"));
@@ -147,7 +147,7 @@ public sealed class StockSwarmTests
         Assert.Contains(sentence, ran.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>What host1 says of every node: name, state, standing as a manager, certificate. One of the managers leads.</summary>
+    /// <summary>Every node as host1 reports it: name, state, manager status, certificate. One of the managers leads.</summary>
     private static Task RowsAsync(LabCluster lab, params string[] rows) => Shell.EventuallyAsync(
         "the nodes", () =>
             DockerAsync(lab, "host1", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}} {{.TLSStatus}}"),

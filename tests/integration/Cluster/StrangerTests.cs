@@ -12,8 +12,8 @@ using Orchestrator.Tests.Integration.Rpc;
 namespace Orchestrator.Tests.Integration.Cluster;
 
 /// <summary>
-/// Who comes to a cluster from outside, and what he is told: without a certificate, with a worker's, with an old token, with a forged CA.
-/// The output is for reading; what matters of it is asserted.
+/// Unauthorized callers and the errors that they get: without a certificate, with a worker's, with an old token, with a forged CA. The
+/// output is for reading; what matters of it is asserted.
 /// </summary>
 [Collection("labs")]
 public sealed class StrangerTests(ITestOutputHelper output)
@@ -49,7 +49,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
         await ForgedAsync(lab, outside, port);
         await EngineApiAsync(lab, files);
 
-        // The door is not simply shut: who has today's token comes in.
+        // Not everything is refused: a node with the current token joins.
         (await lab.OrchAsync("host4", "swarm", "join", "--token", await TokenAsync(lab), $"{lab.Address("host1")}:2377")).Succeeded();
         await RemovedNodeAsync(lab, files);
     }
@@ -180,7 +180,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
 
     private async Task ForgedAsync(LabCluster lab, Outsider outside, RpcConnect port)
     {
-        // The same names under another key: as who leads, and as a joiner's manager.
+        // The same names under another key: as the leader, and as a joiner's manager.
         var leader = Stolen(lab, "host1");
         var forger = CertificateAuthority.Create(TimeProvider.System.GetUtcNow());
         using var request = SigningRequest.Create();
@@ -278,7 +278,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
     private static async Task<string> TokenAsync(LabCluster lab) =>
         (await lab.OrchAsync("host1", "swarm", "join-token", "-q", "worker")).Succeeded().Output.Trim();
 
-    /// <summary>A manager that is none: it answers for a CA and counts who believes it.</summary>
+    /// <summary>An impostor manager: it responds as a CA and counts the calls that trust it.</summary>
     private sealed class Trap(string rootsPem) : ICertificates
     {
         private int roots;

@@ -6,8 +6,8 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Cluster;
 
 /// <summary>
-/// What happens to a cluster in its life, while clients write versioned updates and check them. <c>ORCH_BINARY</c> names the binary when it
-/// is not the tests' own.
+/// A cluster under every kind of host failure, while clients write versioned updates and check them. <c>ORCH_BINARY</c> names the binary
+/// when it is not the tests' own.
 /// </summary>
 [Collection("labs")]
 public sealed class TourTests(ITestOutputHelper output)
@@ -174,7 +174,7 @@ public sealed class TourTests(ITestOutputHelper output)
     private static async Task<string> LeaderAsync(LabCluster lab) =>
         await EventuallyAsync("a leader", () => lab.LeaderAsync("host1"), leader => leader is not null) ?? "";
 
-    /// <summary>Asks again while managers elect a leader, which a busy machine draws out past the patience of a client.</summary>
+    /// <summary>Retries while managers elect a leader, which on a busy machine can take longer than a client's timeout.</summary>
     private static async Task SucceedAsync(LabCluster lab, string host, params string[] command) => (await EventuallyAsync(
         string.Join(' ', command), () => lab.OrchAsync(host, command), done =>
             !done.Error.Contains("The swarm does not have a leader", StringComparison.Ordinal))).Succeeded();

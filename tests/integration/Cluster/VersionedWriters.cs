@@ -63,7 +63,7 @@ internal sealed class VersionedWriters : IAsyncDisposable
         return writers;
     }
 
-    /// <summary>Starts to measure gaps anew.</summary>
+    /// <summary>Resets the measurement of gaps.</summary>
     internal void ForgetGaps()
     {
         lock (guard)
@@ -74,8 +74,8 @@ internal sealed class VersionedWriters : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the clients and compares what they know with what each manager holds: all of them have to answer now. Every difference is a
-    /// sentence.
+    /// Ends the clients and compares what they know with what each manager holds: all of them have to respond now. Returns a message for
+    /// each difference.
     /// </summary>
     internal async Task<IReadOnlyList<string>> EndAsync()
     {
@@ -141,7 +141,7 @@ internal sealed class VersionedWriters : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads, checks what it knows, writes one more; answers what is known to be there now.</summary>
+    /// <summary>Reads, checks the value, writes one more; returns the value that is now known to be stored.</summary>
     private async Task<long> OnceAsync(HttpClient manager, string name, string label, long done)
     {
         var (labels, config) = await ReadAsync(manager, name);

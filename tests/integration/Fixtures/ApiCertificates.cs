@@ -12,11 +12,11 @@ internal sealed class ApiCertificates
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    /// <summary>A folder with the CA and a certificate with its key.</summary>
-    /// <param name="folder">Made when it is not there.</param>
+    /// <summary>Writes a directory with the CA and a certificate with its key.</summary>
+    /// <param name="folder">Created when it is missing.</param>
     /// <param name="name">The certificate's common name.</param>
-    /// <param name="hosts">What it may be reached by; a client needs none.</param>
-    /// <param name="age">When it was issued; valid for 30 days from then.</param>
+    /// <param name="hosts">Its subject alternative names; a client needs none.</param>
+    /// <param name="age">The time since it was issued; valid for 30 days from then.</param>
     internal string Give(string folder, string name, string[]? hosts = null, TimeSpan age = default)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -28,7 +28,7 @@ internal sealed class ApiCertificates
         return folder;
     }
 
-    /// <summary>The daemon's words for a folder of its own.</summary>
+    /// <summary>The daemon's flags for a directory of its own.</summary>
     internal static string Flags(string folder) =>
         $"--tlsverify --tlscacert {folder}/ca.pem --tlscert {folder}/cert.pem --tlskey {folder}/key.pem";
 }

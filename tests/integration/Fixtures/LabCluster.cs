@@ -21,7 +21,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private LabCluster(LabPlace place) => this.place = place;
 
-    /// <summary>Where the lab's folder is; tests may put files there.</summary>
+    /// <summary>The parent of the lab's directory; tests may put files there.</summary>
     internal string Root => place.Root;
 
     internal string Name => place.Name;
@@ -66,7 +66,7 @@ internal sealed class LabCluster : IAsyncDisposable
     internal Task<Ran> LabAsync(string verb, params string[] arguments) =>
         Shell.RunAsync(OrchBinary.Path, Words(verb, arguments), environment: Plain);
 
-    /// <summary>The words of <c>orch lab VERB</c> on this lab, the program first.</summary>
+    /// <summary>The command line of <c>orch lab VERB</c> on this lab, the program first.</summary>
     internal string[] Command(string verb, params string[] arguments) => [OrchBinary.Path, .. Words(verb, arguments)];
 
     /// <summary>Runs the command line against a host's daemon, from the machine.</summary>
@@ -95,7 +95,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     internal Task HealAsync(string? host = null) => ChangeAsync((rig, state) => rig.CutAsync(LabCutPlan.Heal(state.Cuts, host)));
 
-    /// <summary>Everything in the hosts ends at once; their disks stay.</summary>
+    /// <summary>Ends all processes of the hosts at once; their disks stay.</summary>
     internal Task PowerOffAsync(params string[] hosts) => ChangeAsync((rig, _) =>
         Task.WhenAll(hosts.Select(h => rig.PowerOffAsync(h, TestContext.Current.CancellationToken)).ToList()));
 
@@ -113,7 +113,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     internal async Task StartDaemonsAsync(params string[] hosts) => (await LabAsync("restart", hosts)).Succeeded();
 
-    /// <summary>An Engine API answer of a host as JSON.</summary>
+    /// <summary>An Engine API response of a host as JSON.</summary>
     internal async Task<JsonElement> GetAsync(string host, string path)
     {
         var ran = (await Shell.RunAsync("curl", ["-sS", "--max-time", "60", "--unix-socket", Socket(host), $"http://orch{path}"]))
@@ -140,7 +140,7 @@ internal sealed class LabCluster : IAsyncDisposable
         down.Succeeded();
     }
 
-    /// <summary>What daemons and shims logged last; shown with a test that fails.</summary>
+    /// <summary>Prints the last log lines of daemons and shims; shown with a test that fails.</summary>
     private void TellLogs()
     {
         if (TestContext.Current.TestOutputHelper is not { } output || LabFile.Read(place) is not { } state)
@@ -165,7 +165,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private static Dictionary<string, string> Plain => new() { ["NO_COLOR"] = "1" };
 
-    /// <summary>Takes away what test runs left that ended without a chance to.</summary>
+    /// <summary>Removes the leftovers of test runs that were killed.</summary>
     private static async Task SweepAsync()
     {
         foreach (var root in Directory.EnumerateDirectories(Path.GetTempPath(), Roots + "*"))

@@ -26,7 +26,7 @@ internal sealed class OrchHost : IAsyncDisposable
         Address = address;
     }
 
-    /// <summary>Why these tests cannot run here, or null.</summary>
+    /// <summary>The reason why these tests cannot run here, or null.</summary>
     internal static string? Obstacle =>
         Environment.UserName != "root" ? "needs root: namespaces, mounts and cgroups are made"
         : !File.Exists("/bin/busybox") ? "needs the package busybox-static"
@@ -118,7 +118,7 @@ internal sealed class OrchHost : IAsyncDisposable
             r.ExitCode == 0 || (daemon.HasExited ? throw new InvalidOperationException($"the daemon ended: {DaemonLog}") : false));
     }
 
-    /// <summary>Ends the daemon as a crash would: SIGKILL, no farewell.</summary>
+    /// <summary>Ends the daemon as a crash would: SIGKILL, no graceful stop.</summary>
     internal async Task KillDaemonAsync() => await EndDaemonAsync("-KILL");
 
     /// <summary>Stops the daemon as an operator would: SIGTERM.</summary>
@@ -143,7 +143,7 @@ internal sealed class OrchHost : IAsyncDisposable
     /// <summary>The orch command line against this host, for a shell.</summary>
     internal string CommandLine => $"NO_COLOR=1 {OrchBinary.Path} -H unix://{Socket}";
 
-    /// <summary>The words that begin a command of the stock client or of ours against this host.</summary>
+    /// <summary>The command prefix of the stock client or of ours against this host.</summary>
     internal string[] Client(string name) =>
         name == "docker" ? ["docker", "-H", $"unix://{Socket}"] : [OrchBinary.Path, "-H", $"unix://{Socket}"];
 
@@ -160,13 +160,13 @@ internal sealed class OrchHost : IAsyncDisposable
     /// <summary>Runs a program inside the host's namespaces.</summary>
     internal Task<Ran> InsideAsync(params string[] command) => Shell.RunAsync(Inside[0], [.. Inside[1..], .. command]);
 
-    /// <summary>The words that put a program inside the host's namespaces.</summary>
+    /// <summary>The command prefix that runs a program inside the host's namespaces.</summary>
     internal string[] Inside => ["nsenter", "-t", $"{holder.Id}", "-n", "-m"];
 
     /// <summary>Fetches a page from inside the host.</summary>
     internal Task<Ran> FetchInsideAsync(string url) => InsideAsync("curl", "-sS", "--max-time", "60", url);
 
-    /// <summary>An Engine API answer as JSON.</summary>
+    /// <summary>An Engine API response as JSON.</summary>
     internal async Task<JsonElement> GetAsync(string path)
     {
         var ran = (await Shell.RunAsync("curl", ["-sS", "--unix-socket", Socket, $"http://orch{path}"])).Succeeded();

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Tests.Integration.Fixtures;
 
-/// <summary>This process in a lab's network, at the switch: it reaches every host, and is none of them.</summary>
+/// <summary>This process as an external host in a lab's network, at the switch: it reaches every host of the lab.</summary>
 internal sealed class Outsider : IAsyncDisposable
 {
     private readonly NamespaceThread thread = new("outsider");
@@ -17,7 +17,7 @@ internal sealed class Outsider : IAsyncDisposable
 
     private Outsider(IPAddress address) => Address = address;
 
-    /// <summary>Where hosts reach it.</summary>
+    /// <summary>The address at which hosts reach it.</summary>
     internal IPAddress Address { get; }
 
     internal static async Task<Outsider> EnterAsync(LabCluster lab)
@@ -45,7 +45,7 @@ internal sealed class Outsider : IAsyncDisposable
         }
     };
 
-    /// <summary>Presents a certificate and does not care who answers.</summary>
+    /// <summary>A channel that presents a certificate and does not verify the server.</summary>
     internal static RpcConnect Careless(RpcConnect transport, NodeCredentials own) => async stop =>
     {
         var options = MutualTls.Client(own, TimeProvider.System, PeerExpectation.AnyNode, MutualTls.Http2);

@@ -2,10 +2,10 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Integration.Fixtures;
 
-/// <summary>Somebody outside who asks again and again.</summary>
+/// <summary>An external client that repeats a request.</summary>
 internal static class RequestLoop
 {
-    /// <summary>So many requests are made even if the asking is stopped earlier, as on a slow machine.</summary>
+    /// <summary>The minimum number of requests, even if the loop is stopped earlier, as on a slow machine.</summary>
     private const int Least = 50;
 
     /// <summary>One request after the other on new connections from outside the host; returns those that got no answer.</summary>

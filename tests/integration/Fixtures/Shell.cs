@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Orchestrator.Tests.Integration.Fixtures;
 
-/// <summary>What a command printed and how it ended.</summary>
+/// <summary>The result of a command: its output and exit code.</summary>
 internal sealed record Ran(string Command, int ExitCode, string Output, string Error)
 {
     internal Ran Succeeded() =>
@@ -20,7 +20,7 @@ internal static class Shell
     internal static string Now => TimeProvider.System.GetUtcNow().ToString("O", CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// How long a test waits for what must come: longer than the slowest machine takes. Only a test that fails waits so long.
+    /// The timeout for something that must happen: longer than the slowest machine takes. Only a test that fails waits so long.
     /// </summary>
     internal static TimeSpan Patience { get; } = TimeSpan.FromMinutes(5);
 

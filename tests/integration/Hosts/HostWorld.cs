@@ -38,7 +38,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
 
     internal string Root => $"/tmp/orch-{name}";
 
-    /// <summary>What images' loads and builds said, and what was logged.</summary>
+    /// <summary>The progress output of image loads and builds, and the log.</summary>
     internal string Said
     {
         get
@@ -56,14 +56,14 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
 
     internal string ExecRoot => $"{Root}/run";
 
-    /// <summary>What the daemon is told beside its roots.</summary>
+    /// <summary>Sets the daemon's options other than its roots.</summary>
     internal Func<WorkerHostOptions, WorkerHostOptions> Configure { get; set; } = options => options;
 
     /// <summary>A host that runs and has busybox.</summary>
     /// <param name="remap">The ids of its containers; null: the host's.</param>
     internal static Task<HostWorld> StartAsync(UserRemap? remap = null) => StartAsync(options => options with { Remap = remap });
 
-    /// <param name="configure">What the daemon is told beside its roots.</param>
+    /// <param name="configure">Sets the daemon's options other than its roots.</param>
     internal static async Task<HostWorld> StartAsync(Func<WorkerHostOptions, WorkerHostOptions> configure)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root: namespaces, mounts and cgroups are made");
@@ -85,8 +85,8 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
         }
     }
 
-    /// <summary>A daemon over what is in the roots.</summary>
-    /// <param name="wrap">Puts something between containers and what they stand on.</param>
+    /// <summary>Starts a daemon over the existing roots.</summary>
+    /// <param name="wrap">Wraps the services that containers depend on.</param>
     internal async Task StartDaemonAsync(Func<ContainerServices, ContainerServices>? wrap = null) => host = await WorkerHost.StartAsync(
         Configure(new WorkerHostOptions
         {
@@ -140,7 +140,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal Task<ContainerInspect> UntilAsync(string id, string what, Func<ContainerInspect, bool> holds) =>
         Shell.EventuallyAsync(what, () => Task.FromResult(Containers.Inspect(id)), holds, Patience);
 
-    /// <summary>What it wrote to one stream: between the two there is no order.</summary>
+    /// <summary>The container's output on one stream: between the two there is no order.</summary>
     internal async Task<string> OutputAsync(string id, string stream = "stdout")
     {
         var text = new StringBuilder();
@@ -176,7 +176,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
         await Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(Lives(pid)), lives => !lives, Patience);
     }
 
-    /// <summary>A process that is more than a status nobody has collected.</summary>
+    /// <summary>Whether a process exists and is no zombie.</summary>
     internal static bool Lives(int pid)
     {
         try
@@ -193,7 +193,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal async Task<IReadOnlyList<string>> TeardownAsync() =>
         await HostTeardown.RunAsync(DataRoot, ExecRoot, NullLoggerFactory.Instance, Soon, Netns).WaitAsync(Patience);
 
-    /// <summary>Everything on the machine that is this host's, files excepted.</summary>
+    /// <summary>Lists this host's resources on the machine, except files.</summary>
     internal async Task<ImmutableArray<string>> TracesAsync()
     {
         var links = (await InsideAsync("ip", "-o", "link")).Split('\n', StringSplitOptions.RemoveEmptyEntries)

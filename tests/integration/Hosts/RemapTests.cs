@@ -35,7 +35,7 @@ public sealed class RemapTests
         Assert.Contains($"Uid:\t{First}\t{First}", await File.ReadAllTextAsync($"/proc/{pid}/status"), StringComparison.Ordinal);
         Assert.Equal(First, FileOps.Status($"{world.Root}/data/containers/{id}/upper/mine")!.Value.Uid);
 
-        // A daemon that comes anew takes it over, and one that remaps no more keeps what it has.
+        // A new daemon takes it over, and one that remaps no more keeps what it has.
         await world.StopDaemonAsync();
         world.Configure = o => o;
         await world.StartDaemonAsync();

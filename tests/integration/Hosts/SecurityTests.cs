@@ -4,7 +4,7 @@ using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 
-/// <summary>What containers may do to their host and to each other.</summary>
+/// <summary>Isolation of containers from their host and from each other.</summary>
 public sealed class SecurityTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Integration.Images;
 
-/// <summary>What a build keeps of the archive that its client sent.</summary>
+/// <summary>Caching of the build context that a client sent.</summary>
 public sealed class SentContextTests
 {
     private const string Dockerfile = "FROM scratch\nCOPY . /all\n";

@@ -8,7 +8,7 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Images;
 
-/// <summary>A store in a folder of its own, with what it said.</summary>
+/// <summary>An image store in a directory of its own, with its progress messages.</summary>
 internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
 {
     private readonly ScratchFolder folder = new();
@@ -40,7 +40,7 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
         return store;
     }
 
-    /// <summary>What a restart of the daemon does.</summary>
+    /// <summary>Reopens the store, as a restart of the daemon does.</summary>
     internal async Task<IReadOnlyList<string>> RestartAsync()
     {
         Store.Dispose();
@@ -58,7 +58,7 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
             (request ?? new() { Context = Stream.Null }) with { Context = new MemoryStream(context) }, runner, this, default);
     }
 
-    /// <summary>Runs a shell command in a new mount namespace where <c>$M</c> is the image's overlay; answers what it printed.</summary>
+    /// <summary>Runs a shell command in a new mount namespace where <c>$M</c> is the image's overlay; returns its output.</summary>
     internal async Task<string> InOverlayAsync(string image, string command)
     {
         var record = await Store.InspectAsync(image, default);

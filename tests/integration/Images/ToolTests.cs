@@ -17,7 +17,7 @@ public sealed class ToolTests
         StoreFixture.Shell($"cd {folder.Path} && skopeo copy --insecure-policy docker-archive:saved.tar oci-archive:oci.tar:tools/busybox:1 && skopeo copy --insecure-policy docker-archive:saved.tar docker-archive:docker.tar:tools/busybox:2");
 
         using var other = await StoreFixture.StartAsync();
-        // Into an OCI archive skopeo compresses the layers and writes the config anew, so the id is another; the file systems are the same.
+        // Into an OCI archive skopeo compresses the layers and rewrites the config, so the id is another; the file systems are the same.
         var converted = await other.Store.InspectAsync(await LoadFile(other, folder.At("oci.tar")), default);
         Assert.Equal(id, await LoadFile(other, folder.At("docker.tar")));
         Assert.Equal(["tools/busybox:1"], converted.RepoTags);

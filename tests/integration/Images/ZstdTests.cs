@@ -4,7 +4,7 @@ using Orchestrator.Tests.Integration.Registries;
 
 namespace Orchestrator.Tests.Integration.Images;
 
-/// <summary>What <c>zstd</c> and <c>skopeo</c> compressed.</summary>
+/// <summary>Archives and layers that <c>zstd</c> and <c>skopeo</c> compressed.</summary>
 public sealed class ZstdTests
 {
     [Theory]

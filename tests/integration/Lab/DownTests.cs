@@ -55,7 +55,7 @@ public sealed class DownTests
         await using var lab = await LabCluster.UpAsync(2, "--apart");
         (await lab.InsideAsync("host1", "orch", "run", "-d", "--name", "work", "busybox", "sleep", "1000")).Succeeded();
         await lab.PowerOffAsync("host1", "host2");
-        // What a restart leaves: the file, with numbers that are others' now. This test's own process stands for such a stranger.
+        // A reboot leaves the file, with pids that belong to other processes now. This test's own process stands for one of them.
         var file = Path.Combine(lab.Folder, "lab.json");
         var stranger = $$"""{ "Process": { "Pid": {{Environment.ProcessId}}, "StartTime": {{StartTime(Environment.ProcessId)}} }, "Namespaces": [] }""";
         var text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
@@ -99,7 +99,7 @@ public sealed class DownTests
 
     private static string StartTime(int pid) => File.ReadAllText($"/proc/{pid}/stat").Split(") ")[1].Split(' ')[19];
 
-    /// <summary>All that the machine knows of a lab.</summary>
+    /// <summary>Lists all resources of a lab on the machine.</summary>
     private static List<string> Traces(LabCluster lab)
     {
         var mounts = File.ReadLines("/proc/self/mountinfo").Where(l => l.Contains(lab.Folder, StringComparison.Ordinal));

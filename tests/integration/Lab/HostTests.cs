@@ -4,7 +4,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Lab;
 
-/// <summary>What a lab's host is: a machine of its own in all that matters, which power and cables can be taken from.</summary>
+/// <summary>A lab's host behaves as a machine of its own, which can lose its power and its network.</summary>
 public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTests.ThreeHosts>
 {
     private readonly LabCluster lab = hosts.Lab;
@@ -186,7 +186,7 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
         string.Join('\n', (await lab.LabAsync("ls", "--format", "{{.Host}} {{.Address}} {{.State}} {{.Cuts}}")).Succeeded().Output
             .Split('\n').Select(l => l.Trim()));
 
-    /// <summary>Who gets an answer from whom.</summary>
+    /// <summary>The connectivity between all pairs of hosts.</summary>
     private async Task<string> ReachAsync()
     {
         var pairs = from a in Enumerable.Range(1, 3) from b in Enumerable.Range(1, 3) where a != b select (a, b);

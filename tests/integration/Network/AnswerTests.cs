@@ -91,7 +91,7 @@ public sealed class AnswerTests
         }
     }
 
-    /// <summary>How many seconds the kernel will remember the half-closed connection.</summary>
+    /// <summary>The seconds for which the kernel will remember the half-closed connection.</summary>
     private static int Left(string ns)
     {
         var line = NetworkWorld.In(ns, "cat", "/proc/net/nf_conntrack").Split('\n')

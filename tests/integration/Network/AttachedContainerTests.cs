@@ -25,7 +25,7 @@ public sealed class AttachedContainerTests
                 await PingAsync(lab, host, container, other);
         }
 
-        // A short life counts as a long one: its first look-up finds the others, and it leaves nothing.
+        // A short-lived container is like any other: its first look-up finds the others, and it leaves nothing.
         await DoAsync(lab, "host2", "run", "--rm", "--network", "net", "busybox", "busybox", "ping", "-c1", "other");
         await Shell.EventuallyAsync("two are left", () => lab.OrchAsync("host1", "network", "inspect", "net"),
             r => Names(r.Output).SequenceEqual(["left", "right", task]));

@@ -144,7 +144,7 @@ public sealed class BridgeTests
     private static SandboxRequest At(string id, string address) =>
         new() { Id = id, Hostname = id, Endpoints = [new EndpointRequest { NetworkId = "web", Address = IPAddress.Parse(address) }] };
 
-    /// <summary>Keeps a container's namespace and sends from it, as a connection does that has something left to say.</summary>
+    /// <summary>Keeps a container's namespace and sends from it, as a connection with unsent data does.</summary>
     private sealed class Speaker(Process process) : IAsyncDisposable
     {
         internal static async Task<Speaker> BeginAsync(string netnsPath)
@@ -234,7 +234,7 @@ public sealed class BridgeTests
         var error = await Assert.ThrowsAsync<NetworkException>(() => world.ContainerAsync("c", "web"));
         Assert.Equal("network web has no free address left in 10.77.0.0/30", error.Message);
 
-        // Without their flags: the kernel notices a bridge's missing carrier aside.
+        // Without their flags: the kernel notices a bridge's missing carrier asynchronously.
         string[] Links() =>
             [.. NetworkWorld.In(world.HostNs, "ip", "-o", "link").Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(l => l.Split(' ')[1])];

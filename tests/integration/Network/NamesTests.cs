@@ -35,7 +35,7 @@ public sealed class NamesTests
         Assert.Equal(2, new[] { (await AskAsync(a.NetnsPath, "api"))[0], (await AskAsync(a.NetnsPath, "api"))[0] }.Distinct().Count());
         var foreign = await Wire.AskAsync(stranger.NetnsPath, Resolver, 53, Query("api", 1));
         Assert.Equal(2, foreign[3] & 0xf);
-        // AAAA of a known name: no error, no records, so that the asker does not give up the name.
+        // AAAA of a known name: no error, no records, so that the client does not give up the name.
         var six = await Wire.AskAsync(a.NetnsPath, Resolver, 53, Query("api", 28));
         Assert.Equal((0, 0), (six[3] & 0xf, six[7]));
         var pointer = await Wire.AskAsync(a.NetnsPath, Resolver, 53, Query("3.0.77.10.in-addr.arpa", 12));
@@ -57,7 +57,7 @@ public sealed class NamesTests
 
         Assert.Equal(["192.0.2.99"], await AskAsync(a.NetnsPath, "example.org"));
         await answering;
-        // A network without a way out does not get one by questions.
+        // An internal network does not reach the outside through DNS queries.
         var refused = await Wire.AskAsync(inner.NetnsPath, Resolver, 53, Query("example.org", 1));
         Assert.Equal(2, refused[3] & 0xf);
     }

@@ -16,7 +16,9 @@ using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Network;
 
-/// <summary>A host and an outside, each a network namespace, joined by a wire; and one instance of the network room on the host.</summary>
+/// <summary>
+/// A fixture of a host and an outside, each a network namespace, joined by a link; and one instance of the network module on the host.
+/// </summary>
 internal sealed class NetworkWorld : IAsyncDisposable
 {
     internal static readonly IPAddress HostAddress = IPAddress.Parse("198.51.100.1");
@@ -42,7 +44,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
 
     internal string Id { get; }
 
-    /// <summary>Where plugins have their sockets.</summary>
+    /// <summary>The directory of the plugins' sockets.</summary>
     internal string PluginFolder => Path.Combine(Root, "plugins");
 
     internal string HostNs { get; }

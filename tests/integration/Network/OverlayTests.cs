@@ -8,7 +8,7 @@ public sealed class OverlayTests
 {
     private const string Port = "8080";
 
-    /// <summary>Three tasks that say their container's name and who asked, and one on each host that asks.</summary>
+    /// <summary>Three tasks that return their container's name and the client's address, and a client on each host.</summary>
     private const string Stack = """
         services:
           web:
@@ -147,7 +147,7 @@ public sealed class OverlayTests
         Assert.DoesNotContain("failed", answers);
         // Tasks of both rounds, on both hosts.
         Assert.True(answers.Select(a => a.Split(' ')[0]).Distinct().Count() >= 4, string.Join(", ", answers.Distinct()));
-        Assert.Single(answers.Select(a => a.Split(' ')[1]).Distinct()); // who asks is seen as itself
+        Assert.Single(answers.Select(a => a.Split(' ')[1]).Distinct()); // the client is seen by its own address
     }
 
     [Fact]

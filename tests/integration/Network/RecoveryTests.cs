@@ -41,7 +41,7 @@ public sealed class RecoveryTests
         Assert.Equal(["a"], sandboxes.Keys);
         Assert.Equal(a.Endpoints[0], sandboxes["a"].Endpoints[0]);
         Assert.Equal("web", Assert.Single(await world.Networks.ListNetworksAsync(default)).Name);
-        // The address of the living is not given again; an older table is not news.
+        // A running container's address is not given again; an older table is ignored.
         var next = await world.ContainerAsync("next", "web");
         Assert.NotEqual(a.Endpoints[0].Address, next.Endpoints[0].Address);
         Assert.Equal(7ul, (await world.PublishAsync(6, 8080, 80)).Version);

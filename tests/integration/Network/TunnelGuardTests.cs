@@ -6,7 +6,7 @@ using Orchestrator.Shim.Ports;
 
 namespace Orchestrator.Tests.Integration.Network;
 
-/// <summary>Datagrams that look like a tunnel's, from those who are no hosts of the cluster.</summary>
+/// <summary>Datagrams that look like a tunnel's, from hosts outside of the cluster.</summary>
 public sealed class TunnelGuardTests
 {
     private const int InnerPort = 9999;

@@ -13,7 +13,7 @@ internal static class Wire
     /// <summary>Only there so that a broken test ends.</summary>
     internal static readonly TimeSpan Deadline = Shell.Patience;
 
-    /// <summary>What a TCP server says before it closes; it is sent a line first.</summary>
+    /// <summary>Sends a line to a TCP server, and returns its response.</summary>
     internal static async Task<string> FetchAsync(string ns, string address, int port)
     {
         using var sockets = new HostSockets(ns);
@@ -25,7 +25,7 @@ internal static class Wire
         return await ReadToEndAsync(socket, deadline.Token);
     }
 
-    /// <summary>Sends a datagram and returns the answer.</summary>
+    /// <summary>Sends a datagram and returns the reply.</summary>
     internal static async Task<byte[]> AskAsync(string ns, string address, int port, byte[] question)
     {
         using var sockets = new HostSockets(ns);
@@ -48,7 +48,7 @@ internal static class Wire
     }
 }
 
-/// <summary>A TCP or UDP server inside a namespace. It says its name and the asker's address.</summary>
+/// <summary>A TCP or UDP server inside a namespace. It responds with its name and the client's address.</summary>
 internal sealed class Server : IAsyncDisposable
 {
     private readonly HostSockets sockets;

@@ -24,7 +24,7 @@ public sealed class AkkaPresenceTests
         await using var one = await StartAsync("m1");
         await using var two = await StartAsync("m2");
         await using var three = await StartAsync("m3");
-        // It is among nobody yet.
+        // It has joined no cluster yet.
         Assert.Equal(CircleAnswer.None, await two.Life.JoinAsync(one.Name.Node, TestContext.Current.CancellationToken));
         one.Life.Found();
         await SeesAsync(one, "m1 Reachable");

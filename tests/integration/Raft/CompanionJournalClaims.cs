@@ -4,7 +4,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
-/// <summary>The claims over a real server, by the companion that speaks to it; and what the two add: either can go away.</summary>
+/// <summary>The journal contract on a real server, through the sidecar; and the failures that these add: either can go away.</summary>
 public abstract class CompanionJournalClaims : JournalClaims
 {
     private readonly MySqlFamilyServer server;
@@ -202,7 +202,7 @@ public abstract class CompanionJournalClaims : JournalClaims
                 Server = server.Uri.Replace("root@", "plain@", StringComparison.Ordinal),
             });
         await plain.OpenAsync(default);
-        server.Execute("", "SET GLOBAL read_only = 1"); // holds for who is not root
+        server.Execute("", "SET GLOBAL read_only = 1"); // holds for users other than root
         var waiting = plain.WriteAsync(Write(Entry(1, 1)));
         await journal.WriteAsync(Write(Entry(1, 1)));
         Assert.False(waiting.IsCompleted);

@@ -6,8 +6,8 @@ using Orchestrator.Manager.Raft.Storage;
 namespace Orchestrator.Tests.Integration.Raft;
 
 /// <summary>
-/// Files as disks and power failures leave them. Whatever happens to a byte, a journal is exactly what was acknowledged, or refused with a
-/// sentence: never quietly less.
+/// Files as disks and power failures leave them. Whatever happens to a byte, a journal is exactly what was acknowledged, or refused with an
+/// error: never silently less.
 /// </summary>
 public sealed class DamagedJournalTests : IDisposable
 {
@@ -159,7 +159,7 @@ public sealed class DamagedJournalTests : IDisposable
         return (files, await OpenAsync(files));
     }
 
-    /// <summary>The files before and after a write of many pages that nobody was answered yet.</summary>
+    /// <summary>The files before and after a write of many pages that was not acknowledged yet.</summary>
     private async Task<(Dictionary<string, byte[]> Before, Dictionary<string, byte[]> After, string Contents)> InterruptedAsync()
     {
         await using var journal = Journal(root["j"]);
@@ -212,7 +212,7 @@ public sealed class DamagedJournalTests : IDisposable
         return files;
     }
 
-    /// <summary>What a journal of these files is, in words, or what is told of it.</summary>
+    /// <summary>Opens a journal of these files, and returns a description of its content or the error.</summary>
     private async Task<string> OpenAsync(Dictionary<string, byte[]> files)
     {
         var directory = root[$"attempt-{attempts++}"];

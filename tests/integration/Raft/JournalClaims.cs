@@ -5,7 +5,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
-/// <summary>What holds of every journal, wherever its rows lie.</summary>
+/// <summary>The contract tests of every journal, whatever its store.</summary>
 public abstract class JournalClaims : IDisposable
 {
     private static readonly HardState Voted = new(3, new(ulong.MaxValue), 4);

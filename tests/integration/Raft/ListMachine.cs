@@ -4,7 +4,7 @@ using Orchestrator.Manager.Raft;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
-/// <summary>A machine whose state is the list of what was applied.</summary>
+/// <summary>A state machine whose state is the list of applied entries.</summary>
 internal sealed class ListMachine : IReplicatedMachine
 {
     internal ImmutableList<string> Items { get; private set; } = [];

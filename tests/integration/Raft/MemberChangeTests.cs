@@ -26,7 +26,7 @@ public sealed class MemberChangeTests : IDisposable
                 voters.Add(await Voter.StartAsync(new(n), ports, root[$"{n}"], n == 1 ? [new(1)] : []));
             var first = await Voter.LeaderAsync(voters[..1], giveUp.Token);
             for (var i = 0; i < 30; i++)
-                await first.ProposeAsync($"{i}", giveUp.Token); // the first entries are compacted: who joins gets a snapshot
+                await first.ProposeAsync($"{i}", giveUp.Token); // the first entries are compacted: a new member gets a snapshot
             await Task.WhenAll(voters.Skip(1).Select(v => first.Node.AddMemberAsync(v.Id, giveUp.Token)));
             await first.Node.AddMemberAsync(new(2), giveUp.Token); // once more: at once
             Assert.Equal([new(1), new(2), new(3)], first.Node.Members.Voters);

@@ -4,7 +4,9 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
-/// <summary>The claims over a real server, and what a server adds: it can go away, and two can reach it.</summary>
+/// <summary>
+/// The journal contract on a real server, and the failures that a server adds: it can go away, and two daemons can reach it.
+/// </summary>
 public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServer>
 {
     private readonly PostgresServer server;

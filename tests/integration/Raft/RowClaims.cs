@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Storage;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
-/// <summary>What holds of a journal whose entries and pieces are rows of their own, besides: what is changed in them is told.</summary>
+/// <summary>Further contract tests of a journal that stores entries and chunks as rows: changes to the rows are reported.</summary>
 public abstract class RowClaims : JournalClaims
 {
     /// <summary>Somebody changes the stored rows behind the journal's back.</summary>
@@ -73,7 +73,7 @@ public abstract class RowClaims : JournalClaims
         Tamper("DELETE FROM journal WHERE sequence_number = 2; DELETE FROM hard_state; INSERT INTO hard_state SELECT * FROM older; DROP TABLE older");
         var refusal = await RefusalAsync();
         Assert.Contains("it has 1 transactions, but 2 were acknowledged", refusal, StringComparison.Ordinal);
-        File.Delete(Root["j/" + JournalTip.FileName]); // as the sentence says
+        File.Delete(Root["j/" + JournalTip.FileName]); // as the message says
         Assert.Equal([1ul], (await ReopenAsync()).Entries.Select(e => e.Index));
     }
 

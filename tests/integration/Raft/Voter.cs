@@ -41,7 +41,7 @@ internal sealed class Voter : IAsyncDisposable
 
     internal PeerId Id { get; }
 
-    /// <summary>Where those that spoke to it say that they answer.</summary>
+    /// <summary>The addresses that its callers announced.</summary>
     internal ConcurrentDictionary<PeerId, string?> Spoke { get; } = [];
 
     internal ListMachine Machine { get; } = new();
@@ -50,7 +50,7 @@ internal sealed class Voter : IAsyncDisposable
 
     internal int RestoresAtStart { get; private set; }
 
-    /// <param name="voters">Who votes at first; null for everybody with a port.</param>
+    /// <param name="voters">The initial voters; null for every node with a port.</param>
     internal static async Task<Voter> StartAsync(
         PeerId id, ImmutableSortedDictionary<PeerId, int> ports, string directory, ImmutableArray<PeerId>? voters = null, bool anew = false)
     {

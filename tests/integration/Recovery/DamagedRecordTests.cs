@@ -2,7 +2,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 
-/// <summary>A damaged file costs what it describes. The journal, whose damage stops a manager, has claims of its own.</summary>
+/// <summary>A damaged file costs what it describes. The journal, whose damage stops a manager, has tests of its own.</summary>
 public sealed class DamagedRecordTests : IAsyncLifetime
 {
     private OrchHost host = null!;

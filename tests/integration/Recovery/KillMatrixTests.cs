@@ -6,7 +6,7 @@ using Orchestrator.Tests.Integration.Hosts;
 namespace Orchestrator.Tests.Integration.Recovery;
 
 /// <summary>
-/// Daemon and shim are killed at each step of a container's life. What somebody was told of stays true, and nothing is left over.
+/// Daemon and shim are killed at each step of a container's lifecycle. Acknowledged state stays true, and nothing is left over.
 /// </summary>
 [Collection("hosts")]
 public sealed class KillMatrixTests

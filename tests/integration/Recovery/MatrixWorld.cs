@@ -8,7 +8,7 @@ using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 
-/// <summary>What somebody was told of a container: none of it may be lost.</summary>
+/// <summary>The acknowledged state of a container: none of it may be lost.</summary>
 internal sealed class Told
 {
     internal string? Id { get; set; }
@@ -19,7 +19,7 @@ internal sealed class Told
     internal string State { get; set; } = "nothing";
 }
 
-/// <summary>One container's whole life, and everything a host has of it.</summary>
+/// <summary>Runs one container's lifecycle, and lists the host's resources for it.</summary>
 internal static class MatrixWorld
 {
     internal const int Code = 7;
@@ -69,7 +69,7 @@ internal static class MatrixWorld
         told.State = "exited";
     }
 
-    /// <summary>Sentences on what of it is lost; ends with nothing being there.</summary>
+    /// <summary>Returns a message for each loss of acknowledged state, and removes the container.</summary>
     internal static async Task<List<string>> LossesAsync(HostWorld world, Told told)
     {
         var lost = new List<string>();
@@ -94,7 +94,7 @@ internal static class MatrixWorld
             lost.Add("its process is gone");
         if (told.State == "created")
         {
-            // Whether a start that nobody was told of has happened or not: it can be used.
+            // Whether an unacknowledged start has happened or not: the container can be used.
             await world.Containers.StartAsync(found.Id, HostWorld.Soon);
             told.Pid = world.Containers.Inspect(found.Id).State.Pid;
         }
@@ -111,7 +111,7 @@ internal static class MatrixWorld
         return lost;
     }
 
-    /// <summary>Everything of containers that the host has: links, rules, mounts, groups, processes, names, files, layers held.</summary>
+    /// <summary>Lists the host's resources for containers: links, rules, mounts, cgroups, processes, names, files, layers held.</summary>
     internal static async Task<ImmutableSortedSet<string>> BelongingsAsync(HostWorld world)
     {
         var all = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
@@ -139,7 +139,7 @@ internal static class MatrixWorld
         return all.ToImmutable();
     }
 
-    /// <summary>What is there and was not before, once what goes by itself has gone.</summary>
+    /// <summary>The resources that were not there before, after those that go by themselves have gone.</summary>
     internal static async Task<IReadOnlyList<string>> LeftAsync(HostWorld world, ImmutableSortedSet<string> before)
     {
         var left = ImmutableSortedSet<string>.Empty;
@@ -154,7 +154,7 @@ internal static class MatrixWorld
         return left;
     }
 
-    /// <summary>The table, told with the test and written beside its program.</summary>
+    /// <summary>Prints the table with the test, and writes it beside its program.</summary>
     internal static void Report(string killed, IReadOnlyList<(string Step, string Lost, string Left, TimeSpan Took)> rows)
     {
         var text = new StringBuilder();

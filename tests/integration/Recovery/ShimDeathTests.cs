@@ -111,8 +111,8 @@ public sealed class ShimDeathTests
     {
         const int kills = 6;
         await using var world = await HostWorld.StartAsync();
-        // Lines of both streams, of changing lengths, written in pieces: at any moment some line is half there.
-        // The writer waits for leave after each 20,000 lines: on a busy machine its log would grow faster than the test reads it.
+        // Lines of both streams, of changing lengths, written in parts: at any moment some line is half there. The writer waits for
+        // permission after each 20,000 lines: on a busy machine its log would grow faster than the test reads it.
         var id = await world.RunAsync(HostWorld.Script(
             """
             line=; i=0

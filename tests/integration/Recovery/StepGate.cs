@@ -2,9 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 
-/// <summary>
-/// One moment of a container's life, by the name of its point and how often it was passed before: something happens there, once.
-/// </summary>
+/// <summary>A point in a container's lifecycle, by its name and the number of earlier passes: an action runs there, once.</summary>
 internal sealed class StepGate(string point, Func<CancellationToken, Task> happens, int occurrence = 1)
 {
     private readonly TaskCompletionSource reached = new(TaskCreationOptions.RunContinuationsAsynchronously);

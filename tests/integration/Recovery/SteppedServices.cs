@@ -9,7 +9,7 @@ using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 
-/// <summary>What containers stand on, with a gate before and after each step.</summary>
+/// <summary>The services that containers depend on, with a gate before and after each step.</summary>
 internal static class SteppedServices
 {
     internal static ContainerServices Of(ContainerServices real, StepGate gate) => real with

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Orchestrator.Tests.Integration.Registries;
 
-/// <summary>Leads to a registry, and breaks the first connection that has carried so many bytes there.</summary>
+/// <summary>A TCP proxy to a registry that breaks the first connection that has carried so many bytes there.</summary>
 internal sealed class BreakingWay : IAsyncDisposable
 {
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);

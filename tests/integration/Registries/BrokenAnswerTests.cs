@@ -6,7 +6,7 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Registries;
 
-/// <summary>Answers other than layers that are incomplete, endless or no image.</summary>
+/// <summary>Responses other than layers that are incomplete, endless or no image.</summary>
 public sealed class BrokenAnswerTests
 {
     [Theory]

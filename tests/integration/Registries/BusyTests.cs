@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Registries;
 
-/// <summary>How long a call waits for a busy registry. The clock is the test's, so no wait takes real time.</summary>
+/// <summary>Retry delays for a busy registry. The clock is the test's, so no wait takes real time.</summary>
 public sealed class BusyTests
 {
     [Theory]

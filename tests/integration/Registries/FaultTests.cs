@@ -9,9 +9,7 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Registries;
 
-/// <summary>
-/// What a pull does when the registry or the way to it fails: it goes on where it can, and leaves nothing where it cannot.
-/// </summary>
+/// <summary>Pulls when the registry or the network fails: a pull goes on where it can, and leaves nothing where it cannot.</summary>
 public sealed class FaultTests
 {
     private static readonly RegistryHost Quick = new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };

@@ -47,7 +47,7 @@ internal sealed class FaultyRegistry : IAsyncDisposable
         serving = ServeAsync();
     }
 
-    /// <summary>Looks at a request first; true: it has answered.</summary>
+    /// <summary>Sees a request first; true: it has responded.</summary>
     internal Func<HttpListenerContext, int, Task<bool>> Fault { get; set; } = (_, _) => Task.FromResult(false);
 
     internal string Address { get; }
@@ -144,7 +144,7 @@ internal sealed class FaultyRegistry : IAsyncDisposable
         }
         catch (Exception e) when (e is HttpListenerException or IOException or ObjectDisposedException)
         {
-            // Whoever asked has gone.
+            // The client has gone.
         }
     }
 }

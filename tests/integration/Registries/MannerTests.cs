@@ -13,7 +13,7 @@ using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Registries;
 
-/// <summary>What registries of today do differently from a plain one.</summary>
+/// <summary>Behaviours in which today's registries differ from a plain one.</summary>
 public sealed class MannerTests
 {
     private static readonly RegistryHost Quick = new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };

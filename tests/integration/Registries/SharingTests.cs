@@ -14,7 +14,7 @@ public sealed class SharingTests
     [Fact]
     public async Task Members_that_pull_at_the_same_time_relieve_the_manager()
     {
-        // Alone it would send three times the image in every round. On a busy machine, late pieces are sent twice in some.
+        // Alone it would send three times the image in every round. On a busy machine, late chunks are sent twice in some.
         var sent = long.MaxValue;
         for (var round = 0; round < 5 && sent > Megabytes * 5 / 2; round++)
         {
@@ -45,7 +45,7 @@ public sealed class SharingTests
         var hold = Hold(compared.Task);
         world.Members[0].Fault = http =>
         {
-            if (http.Request.Path.Value!.EndsWith("/20", StringComparison.Ordinal)) // the piece's checksum
+            if (http.Request.Path.Value!.EndsWith("/20", StringComparison.Ordinal)) // the chunk's checksum
                 compared.TrySetResult();
             return hold(http);
         };
@@ -85,7 +85,7 @@ public sealed class SharingTests
         await CheckAsync(world, 1);
     }
 
-    /// <summary>The manager sends checksums and one piece. More pieces wait, so that it cannot outrun a member.</summary>
+    /// <summary>The manager sends checksums and one chunk. More chunks wait, so that it cannot outrun a member.</summary>
     private static Func<HttpContext, Task<bool>> Hold(Task until)
     {
         var asked = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);

@@ -18,7 +18,7 @@ namespace Orchestrator.Tests.Integration.Registries;
 /// </summary>
 internal sealed class SharingWorld : IAsyncDisposable
 {
-    /// <summary>Who made a connection, by its port.</summary>
+    /// <summary>The caller of each connection, by its port.</summary>
     private readonly ConcurrentDictionary<int, string> callers = new();
 
     private readonly List<HttpHost> servers = [];
@@ -108,7 +108,7 @@ internal sealed class SharingWorld : IAsyncDisposable
         /// <summary>The bytes that it has sent to the others.</summary>
         internal long Sent => Volatile.Read(ref sent);
 
-        /// <summary>Answers instead of the member; false: the member answers.</summary>
+        /// <summary>Responds instead of the member; false: the member responds.</summary>
         internal Func<HttpContext, Task<bool>>? Fault { get; set; }
 
         internal void Count(int bytes) => Interlocked.Add(ref sent, bytes);

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 
-/// <summary>A node's search for the leader among the managers that it was told of.</summary>
+/// <summary>A node's search for the leader among the managers that it knows.</summary>
 public sealed partial class AccessTests
 {
     [Fact]

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 
-/// <summary>Who may call what over mutual TLS, and what the others are told.</summary>
+/// <summary>Access control over mutual TLS, and the errors that refused callers get.</summary>
 public sealed partial class AccessTests
 {
     private static readonly RpcMethod<Note, Note> Public = Method("Public");

@@ -10,7 +10,7 @@ internal sealed record Note(string Text, int Count);
 [JsonSerializable(typeof(Note))]
 internal sealed partial class NoteJson : JsonSerializerContext;
 
-/// <summary>A service that repeats, counts, waits and refuses as it is told.</summary>
+/// <summary>A service that echoes, counts, waits or refuses, as the request asks.</summary>
 internal static class EchoService
 {
     private static readonly JsonCodec<Note> Json = new(NoteJson.Default.Note);

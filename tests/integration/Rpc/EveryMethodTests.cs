@@ -45,7 +45,7 @@ public sealed class EveryMethodTests
         }
     }
 
-    /// <summary>Who is let in is answered by the method itself: here that there is no manager, or no message.</summary>
+    /// <summary>An admitted caller gets the method's own error: here that there is no manager, or no message.</summary>
     private static void Expect(string path, string caller, int? refusal, int status)
     {
         if (refusal is { } expected)

@@ -49,7 +49,7 @@ public sealed class MemberHealthTests
     {
         await using var host = await StartAsync(new(), new(new("w1"), NodeRole.Worker, "cluster"));
         using var channel = GrpcChannel.ForAddress($"http://{host.Address}");
-        var compressed = new Metadata { { "grpc-internal-encoding-request", "gzip" } }; // by this the package's client is told to
+        var compressed = new Metadata { { "grpc-internal-encoding-request", "gzip" } }; // this makes the package's client compress
 
         var refusal = await Assert.ThrowsAsync<Grpc.Core.RpcException>(
             async () => await new Health.HealthClient(channel)

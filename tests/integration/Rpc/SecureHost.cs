@@ -48,7 +48,7 @@ internal sealed class SecureHost : IAsyncDisposable
     internal RpcChannel Channel(CredentialBox box, PeerExpectation? expected = null, TimeProvider? time = null) =>
         new(new() { Connect = MutualTls.Client(Transport, box, time ?? TimeProvider.System, expected ?? PeerExpectation.AnyManager) });
 
-    /// <summary>Of somebody who presents this certificate and does not care who answers.</summary>
+    /// <summary>A channel that presents this certificate and does not verify the server.</summary>
     internal RpcChannel Careless(NodeCredentials own) => new(new()
     {
         Connect = async stop =>

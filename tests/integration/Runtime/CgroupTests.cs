@@ -8,8 +8,8 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Runtime;
 
 /// <summary>
-/// What the kernel holds of a container's limits, on v1, v2 and both: each is read back from the file that holds it.
-/// scripts/prove-hosts runs these tests on cgroup v2.
+/// A container's limits in the kernel, on v1, v2 and both: each is read back from the file that holds it. scripts/prove-hosts runs these
+/// tests on cgroup v2.
 /// </summary>
 public sealed class CgroupTests
 {

@@ -6,7 +6,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 
-/// <summary>What tests of sessions say often.</summary>
+/// <summary>Common steps of tests of execs and sessions.</summary>
 internal static class ExecHost
 {
     internal static readonly TimeSpan Deadline = Shell.Patience;

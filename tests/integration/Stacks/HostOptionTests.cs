@@ -2,7 +2,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Stacks;
 
-/// <summary>What services ask of their host, Swarm's and beyond, on the real kernel.</summary>
+/// <summary>The host options of services, Swarm's and beyond, on the real kernel.</summary>
 public sealed class HostOptionTests : IAsyncLifetime
 {
     private OrchHost host = null!;

@@ -180,7 +180,7 @@ public sealed class OneHostTests : IAsyncLifetime
         Assert.Empty(await load);
         Assert.Equal(address, await AddressAsync());
 
-        // Who resolves each time notices nothing of a change of mode, nor of an update where names lead to the tasks.
+        // A client that resolves each time notices nothing of a change of mode, nor of an update where names lead to the tasks.
         var names = host.OrchAsync(
             "exec", "hello_ask.1", "sh", "-c", "while [ ! -e /tmp/over ]; do wget -qO- http://web/ || echo failed; done");
         await DeployAsync("hello", Stack(3, "dnsrr"));

@@ -3,7 +3,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 
-/// <summary>A data root with no room left.</summary>
+/// <summary>A data root with no space left.</summary>
 public sealed class FullDiskTests : IAsyncLifetime
 {
     private const string NoRoom = "No space left on device";
@@ -69,7 +69,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         Assert.Equal(1, failed);
         Assert.Equal(pid, await PidAsync());
 
-        // What goes needs no room: it ends, is seen to have ended, and is removed.
+        // A removal needs no space: the container ends, is seen to have ended, and is removed.
         (await host.DockerAsync("kill", "victim")).Succeeded();
         await Shell.EventuallyAsync(
             "the victim's end", () => host.DockerAsync("inspect", "--format", "{{.State.Status}}", "victim"), r => r.Output == "exited\n");
@@ -102,7 +102,7 @@ public sealed class FullDiskTests : IAsyncLifetime
         (await host.OrchAsync("image", "load", "-i", $"{host.Root}/other.tar")).Succeeded();
     }
 
-    /// <summary>Takes all room but so many bytes.</summary>
+    /// <summary>Takes all free space but so many bytes.</summary>
     private async Task FillAsync(long leave)
     {
         var ballast = $"{host.Root}/data/ballast";

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Simulation.Control;
 
-/// <summary>What may never be seen, whatever happens.</summary>
+/// <summary>The invariants of the cluster state, which hold under every fault.</summary>
 internal sealed class Invariants
 {
     private readonly Dictionary<ServiceId, ulong> most = [];
@@ -131,7 +131,7 @@ internal sealed class Invariants
     {
         foreach (var service in now.Services.Values)
         {
-            // A task that relieves one of a drained node stands beside it until it runs.
+            // The replacement of a task on a drained node exists beside it until it runs.
             var live = now.Tasks.Values.Where(t => t.ServiceId == service.Id && t.DesiredState <= TaskState.Running && t.Relief is null)
                 .GroupBy(t => (t.Slot, Node: service.Spec.Mode.Global is null ? default : t.NodeId)).ToList();
             var perSlot = service.Spec.UpdateConfig?.Order == "start-first" || service.PreviousSpec?.UpdateConfig?.Order == "start-first"

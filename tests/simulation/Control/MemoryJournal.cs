@@ -4,7 +4,7 @@ using Orchestrator.Manager.Raft.Transport;
 
 namespace Orchestrator.Tests.Simulation.Control;
 
-/// <summary>What survives a manager's crash.</summary>
+/// <summary>A simulated disk: the state that survives a manager's crash.</summary>
 internal sealed class Disk
 {
     internal List<Entry> Entries { get; } = [];

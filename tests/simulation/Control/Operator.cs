@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Simulation.Control;
 
-/// <summary>What operators do all day, at random.</summary>
+/// <summary>An operator that makes everyday changes at random.</summary>
 internal static class Operator
 {
     internal static ServiceSpec Service(string name, ulong replicas = 1, string image = "web:1") => new()

@@ -15,7 +15,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
     private readonly HashSet<string> payloads = new(StringComparer.Ordinal);
     private CancellationTokenSource power = new();
 
-    // Ends with the session, or with what looks for one: a manager that died while it was told something never answers.
+    // Ends with the session, or with the search for one: a manager that died during a call never responds.
     private CancellationToken talk;
     private string? session;
     private bool sending;
@@ -23,7 +23,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
 
     internal NodeId Node { get; } = node;
 
-    /// <summary>What really runs here now.</summary>
+    /// <summary>The tasks that really run here now.</summary>
     internal IEnumerable<ServiceTask> Running => containers.Values.Where(c => c.Alive).Select(c => c.Task);
 
     /// <summary>Ids of the secrets and configs that were given to this node and not taken back.</summary>
@@ -41,7 +41,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
         life = LiveAsync(power.Token);
     }
 
-    /// <summary>Power fails: containers and everything unsaid are gone.</summary>
+    /// <summary>Power fails: containers and unsent reports are gone.</summary>
     internal void Crash()
     {
         IsUp = false;
@@ -288,7 +288,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
         }
     }
 
-    /// <summary>While the session holds; another one says everything anew.</summary>
+    /// <summary>Retries while the session holds; a new session reports everything again.</summary>
     private async Task AgainAsync(IDispatcher manager, CancellationToken stop)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(200), time, CancellationToken.None);

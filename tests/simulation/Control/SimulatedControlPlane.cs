@@ -107,7 +107,7 @@ internal sealed class SimulatedControlPlane
         world.AfterStep = () => invariants.Check(host.Cluster.Current, agents);
     }
 
-    /// <summary>Some random act of an operator or of fate; then some time.</summary>
+    /// <summary>A random operator action or fault; then some time passes.</summary>
     internal void Act()
     {
         switch (dice.Below(12))
@@ -132,7 +132,7 @@ internal sealed class SimulatedControlPlane
         foreach (var agent in agents.Where(a => !a.IsUp))
             world.Post(_ => agent.Start(), null);
 
-        // A node's own news can come between reading its version and naming it: then again.
+        // A node's own update can come between reading its version and naming it: then retry.
         while (State.Nodes.Values.FirstOrDefault(n => n.Spec.Availability != NodeAvailability.Active) is { } node)
             Do(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Availability = NodeAvailability.Active }) { At = Now });
     }

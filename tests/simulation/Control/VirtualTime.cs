@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Simulation.Control;
 
-/// <summary>A clock that stands until it is told to jump to its next timer.</summary>
+/// <summary>A virtual clock that stands still until it is advanced to its next timer.</summary>
 internal sealed class VirtualTime : TimeProvider
 {
     private readonly PriorityQueue<(Timer Timer, int Arming), (long Due, long Order)> due = new();

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Orchestrator.Tests.Simulation.Control;
 
-/// <summary>One thread, a queue and a clock that jumps: everything that runs in it runs in an order that the seed decides.</summary>
+/// <summary>
+/// A deterministic scheduler: one thread, a queue and a virtual clock. Everything in it runs in an order that the seed decides.
+/// </summary>
 internal sealed class World : SynchronizationContext
 {
     private readonly ConcurrentQueue<(SendOrPostCallback Callback, object? State)> queue = new();

@@ -10,7 +10,7 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Identity;
 
-/// <summary>A CA and its nodes over one played state, in virtual time. The nodes' renewals and the CA are the product's own.</summary>
+/// <summary>A CA and its nodes over one in-memory state, in virtual time. The nodes' renewals and the CA are the product's own.</summary>
 internal sealed class IdentityLab : IDisposable
 {
     private readonly string root = Directory.CreateTempSubdirectory("orch-identity").FullName;
@@ -75,7 +75,7 @@ internal sealed class IdentityLab : IDisposable
 
     internal void Do(Command command) => cluster.Do(command);
 
-    /// <summary>Everybody accepts everybody: as caller and as called.</summary>
+    /// <summary>Asserts that every node accepts every other, as client and as server.</summary>
     internal void EveryoneMustTrustEveryone()
     {
         var now = World.Time.GetUtcNow();
@@ -110,7 +110,9 @@ internal sealed class IdentityLab : IDisposable
 
     internal sealed record Member(CredentialBox Box, NodeCredentialsFile File, CertificateRenewal Renewal);
 
-    /// <summary>The way to a manager, which judges the certificate as the server's side of TLS and of the calls does.</summary>
+    /// <summary>
+    /// A simulated connection to a manager, which checks the certificate as the server's side of TLS and of the calls does.
+    /// </summary>
     private sealed class Wire(IdentityLab lab) : ICertificates
     {
         public Task<RootReply> RootAsync(CancellationToken stop) => lab.service.RootAsync(stop);

@@ -13,7 +13,9 @@ using Network = Orchestrator.Shared.Model.Network;
 
 namespace Orchestrator.Tests.Simulation.Liveness;
 
-/// <summary>A host under a real agent: containers take their time to be made, started and stopped, and everything done is noted.</summary>
+/// <summary>
+/// A fake host under a real agent: containers take their time to be created, started and stopped, and every action is recorded.
+/// </summary>
 internal sealed class FakeHost : ITaskExecutor
 {
     private readonly VirtualTime time;
@@ -37,16 +39,16 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>The images that are here.</summary>
     internal HashSet<string> Images { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>When the registry was asked, and for which image.</summary>
+    /// <summary>The time and image of each request to the registry.</summary>
     internal List<(DateTimeOffset At, string Image)> Asked { get; } = [];
 
-    /// <summary>What happened, in order.</summary>
+    /// <summary>The recorded actions, in order.</summary>
     internal List<(DateTimeOffset At, string What, TaskId Task)> Story { get; } = [];
 
     /// <summary>The table in force.</summary>
     internal EndpointTable? Endpoints { get; private set; }
 
-    /// <summary>What a table takes to come in force; null: for ever.</summary>
+    /// <summary>The delay until a table is in force; null: for ever.</summary>
     internal TimeSpan? Lag { get; set; } = TimeSpan.Zero;
 
     /// <summary>The host's own routes and networks.</summary>

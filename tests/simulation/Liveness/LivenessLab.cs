@@ -11,7 +11,9 @@ using Orchestrator.Worker.Agent;
 
 namespace Orchestrator.Tests.Simulation.Liveness;
 
-/// <summary>Managers with their real rooms over a played log, and nodes with real agents over played hosts, in virtual time.</summary>
+/// <summary>
+/// Managers with their real reconcilers over a simulated log, and nodes with real agents over fake hosts, in virtual time.
+/// </summary>
 internal sealed class LivenessLab
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -97,7 +99,7 @@ internal sealed class LivenessLab
 
     internal void RunFor(TimeSpan length) => world.RunUntil(() => false, length);
 
-    /// <summary>How long it took.</summary>
+    /// <summary>Runs until the condition holds, and returns the elapsed time.</summary>
     internal TimeSpan Until(Func<ClusterState, bool> done, TimeSpan most, string what)
     {
         var began = Now;

@@ -6,8 +6,8 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Liveness;
 
 /// <summary>
-/// What Raft gives to the rooms above it, played: one log, at most one manager whose proposals are committed, and a manager that was cut
-/// off believes for a second that it still leads. Raft itself is simulated elsewhere.
+/// A simulated replicated log in place of Raft: one log, at most one manager whose proposals are committed, and a manager that was cut off
+/// believes for a second that it still leads. Raft itself is simulated elsewhere.
 /// </summary>
 internal sealed class SharedLog(VirtualTime clock, Dice chance)
 {
@@ -17,7 +17,7 @@ internal sealed class SharedLog(VirtualTime clock, Dice chance)
     private readonly List<Seat> seats = [];
     private ulong term;
 
-    /// <summary>Whose proposals are committed; null during an election.</summary>
+    /// <summary>The replica whose proposals are committed; null during an election.</summary>
     internal Seat? Leader { get; private set; }
 
     internal Seat Join(PeerId id, Cluster cluster)
@@ -27,7 +27,7 @@ internal sealed class SharedLog(VirtualTime clock, Dice chance)
         return seat;
     }
 
-    /// <summary>The seat leads; the one before learns of it unless it is cut off.</summary>
+    /// <summary>Makes the replica the leader; the former leader learns of it unless it is cut off.</summary>
     internal void Elect(Seat next)
     {
         term++;
@@ -36,7 +36,7 @@ internal sealed class SharedLog(VirtualTime clock, Dice chance)
             seat.Say(new(term, next.Id, seat == next));
     }
 
-    /// <summary>Nobody leads, and who is not cut off knows.</summary>
+    /// <summary>No replica leads, and every replica that is not cut off knows it.</summary>
     internal void Depose()
     {
         Leader = null;

@@ -5,7 +5,7 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Liveness;
 
-/// <summary>Nobody is led to a task that stops, from whatever node.</summary>
+/// <summary>No node routes traffic to a task that stops.</summary>
 public sealed class WithdrawalTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);

@@ -4,8 +4,8 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>A worker's way to whoever leads: it asks one manager after the other until one has a session for it.</summary>
-/// <param name="place">The worker's own.</param>
+/// <summary>A worker's connection to the leader: it tries one manager after the other until one has a session for it.</summary>
+/// <param name="place">The worker's own address.</param>
 internal sealed class AgentLink(Calls calls, int place, IReadOnlyList<SimulatedManager> managers, Oracle oracle) : IDispatcher
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);

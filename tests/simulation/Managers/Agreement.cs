@@ -6,13 +6,13 @@ namespace Orchestrator.Tests.Simulation.Managers;
 /// <summary>Whether a healed cluster has become one again: its managers, what they store, and the tasks.</summary>
 internal sealed class Agreement(List<SimulatedManager> managers, List<SimulatedAgent> agents, List<Client> clients, Oracle oracle)
 {
-    /// <summary>As the leader sees it; who was left out may think what it likes.</summary>
+    /// <summary>The members as the leader sees them; a removed manager's view does not count.</summary>
     internal IEnumerable<SimulatedManager> Members =>
         managers.First(m => m.Life!.Host.Raft.Current.IsLeader).Life!.Host.Raft.Members is var all
             ? managers.Where(m => all.Voters.Contains(m.Peer) || all.Learners.Contains(m.Peer))
             : [];
 
-    /// <summary>What the cluster does not agree on yet; null: nothing.</summary>
+    /// <summary>The first disagreement in the cluster; null: none.</summary>
     internal string? Missing()
     {
         if (clients.Find(c => !c.IsIdle) is not null)

@@ -8,10 +8,10 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>
-/// Calls and streams between places: run on the called process, answered late or not at all, broken when it dies or when the wire stays
-/// cut.
+/// Simulated calls and streams between addresses: run on the called process, answered late or not at all, broken when it dies or when the
+/// link stays cut.
 /// </summary>
-/// <param name="surprised">Told of an exception that no caller should ever see.</param>
+/// <param name="surprised">Called with an exception that no caller should ever see.</param>
 internal sealed class Calls(Fabric fabric, Action<Exception> surprised)
 {
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(2);

@@ -7,9 +7,9 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>
-/// Somebody who reads, changes what was read under its version, and asks again under the same request id until the answer is known.
+/// A client that reads an object, changes it under its version, and retries under the same request id until the outcome is known.
 /// </summary>
-/// <param name="services">Also makes, scales, changes and removes services.</param>
+/// <param name="services">Also creates, scales, changes and removes services.</param>
 internal sealed class Client(
     int place, bool services, Calls calls, Fabric fabric, IReadOnlyList<SimulatedManager> managers, Oracle oracle,
     Acknowledged acknowledged, Dice dice)
@@ -37,7 +37,7 @@ internal sealed class Client(
         }
     }
 
-    /// <summary>Until the answer is known; a whole cluster answers some day.</summary>
+    /// <summary>Retries until the outcome is known; a healed cluster responds in the end.</summary>
     internal async Task<Outcome> WriteAsync(Command command)
     {
         var floor = acknowledged.Highest;
@@ -139,7 +139,7 @@ internal sealed class Client(
     private static Dictionary<string, string> Label(string by) => new(StringComparer.Ordinal) { ["by"] = by };
 }
 
-/// <summary>The highest index that any client was answered.</summary>
+/// <summary>The highest index that was acknowledged to any client.</summary>
 internal sealed class Acknowledged
 {
     internal ulong Highest { get; private set; }

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>A manager's way to another one's control service.</summary>
+/// <summary>A manager's simulated client of another manager's control service.</summary>
 internal sealed class ControlWire(Calls calls, SimulatedManager self, SimulatedManager to) : IControl
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

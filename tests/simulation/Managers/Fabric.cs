@@ -3,7 +3,7 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>
-/// The wires between places (managers, workers, clients): what goes from one to another is late, lost, doubled or overtaken.
+/// The simulated network between addresses (managers, workers, clients): messages are delayed, lost, duplicated or reordered.
 /// </summary>
 internal sealed class Fabric(World world, Dice dice)
 {

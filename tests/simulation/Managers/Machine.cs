@@ -2,7 +2,7 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>One life of one process: what runs in it stands still while it is paused and never runs again once it died.</summary>
+/// <summary>One run of a simulated process: its work stands still while it is paused and never runs again once it died.</summary>
 internal sealed class Machine(World world) : SynchronizationContext
 {
     private List<Work>? waiting;
@@ -23,7 +23,7 @@ internal sealed class Machine(World world) : SynchronizationContext
 
     internal void Pause() => waiting ??= [];
 
-    /// <summary>When it last went on after a pause, in the world's time.</summary>
+    /// <summary>The time of its last resume after a pause, in the world's time.</summary>
     internal long ResumedAt { get; private set; }
 
     internal void Resume()

@@ -3,7 +3,7 @@ using Orchestrator.Manager.Raft.Core;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>
-/// What a host's disk holds for good, and what was handed to it and is not synced yet. A crash loses the latter, from some write on.
+/// A host's simulated disk: synced writes, and writes that are not synced yet. A crash loses the latter, from some write on.
 /// </summary>
 internal sealed class ManagerDisk
 {

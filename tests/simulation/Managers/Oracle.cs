@@ -20,13 +20,13 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
     private readonly Dictionary<string, (Outcome? First, int Effects)> requests = new(StringComparer.Ordinal);
     private readonly List<Membership> memberships = [];
 
-    /// <summary>How this cluster's managers apply a command; null: as always.</summary>
+    /// <summary>The function by which this cluster's managers apply a command; null: the usual one.</summary>
     internal ApplyStep? Step { get; init; }
 
     /// <summary>Entries that threw while they were applied.</summary>
     internal int Faults { get; private set; }
 
-    /// <summary>What the committed entries make: the reference of all others.</summary>
+    /// <summary>The state that the committed entries give: the reference for all others.</summary>
     internal ClusterState State { get; private set; } = ClusterState.Empty;
 
     internal int Terms => leaders.Count;
@@ -49,7 +49,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
             trace.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{clock() / 10_000.0 % 10_000_000:F3} {what}"));
     }
 
-    /// <summary>Where every event is told, to look at one run; null: nowhere.</summary>
+    /// <summary>Receives every event, to debug one run; null: no trace.</summary>
     internal static TextWriter? Trace { get; } = Environment.GetEnvironmentVariable("SIM_TRACE") is { } path
         ? new StreamWriter(path) { AutoFlush = true }
         : null;
@@ -175,7 +175,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
 
     private (ClusterState Of, string Text)? digest;
 
-    /// <summary>What reached an agent came from a manager that leads, or did until now.</summary>
+    /// <summary>Checks that assignments came from a manager that leads, or did until now.</summary>
     internal void Assigned(SimulatedManager manager, Life life)
     {
         if (!life.Host.Raft.Current.IsLeader && clock() - life.LedAt > TimeSpan.TicksPerSecond / 10)
@@ -249,7 +249,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
             throw Broken($"request {request} was applied twice, the second time by entry {index}");
     }
 
-    /// <summary>What differs, by keys and versions: an object that is put gets the entry's index. Null: nothing.</summary>
+    /// <summary>The first difference, by keys and versions: an object that is put gets the entry's index. Null: none.</summary>
     private static string? Difference(ClusterState a, ClusterState b)
     {
         if (ReferenceEquals(a, b))

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>The voters' network, one end of it.</summary>
+/// <summary>One voter's end of the simulated Raft network.</summary>
 /// <param name="find">The host of a node.</param>
 /// <param name="sent">Sees every message.</param>
 internal sealed class PeerWire(Fabric fabric, SimulatedManager self, Machine machine, Func<NodeId, SimulatedManager?> find,
@@ -33,7 +33,7 @@ internal sealed class PeerWire(Fabric fabric, SimulatedManager self, Machine mac
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     /// <summary>
-    /// By what this manager knows of the others, as in life: a number leads to a host, whatever number is that one's by now.
+    /// By what this manager knows of the others, as in production: a number leads to a host, whatever number that host has by now.
     /// </summary>
     private SimulatedManager? Find(PeerId peer) => self.Life?.Host.Book.Find(peer) is { } known ? find(known.NodeId) : null;
 
@@ -49,7 +49,7 @@ internal sealed class PeerWire(Fabric fabric, SimulatedManager self, Machine mac
 
     private void Carry(SimulatedManager target, Message message) => fabric.After(fabric.Delay(), () =>
     {
-        // Its receiver is whoever lives there when it arrives.
+        // Its receiver is the process that runs there when it arrives.
         if (!fabric.IsCut(self.Number, target.Number) && target.Life is { } life)
             life.Peers.Deliver(message, new() { NodeId = self.Node, Address = self.Node.Value }, life.Host.Book);
         if (message.Kind == MessageKind.Snapshot)

@@ -7,7 +7,7 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>When a manager takes part in the managers' talk, and what it does when that fails.</summary>
+/// <summary>A manager's start and end of gossip, and its reaction when gossip fails.</summary>
 public sealed class PresenceLoopTests
 {
     private static readonly NodeId Self = new("m1");

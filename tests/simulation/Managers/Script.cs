@@ -3,20 +3,20 @@ using System.Text;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>What kind of cluster, and for how long it has trouble.</summary>
+/// <summary>The settings of a script: the shape of the cluster, and the duration of the faults.</summary>
 internal sealed record Plans(
     ulong Seed, int Managers, int Spares, int Workers, int Clients, int SnapshotEntries, int KeepEntries, int Milliseconds)
 {
     internal int Places => Managers + Spares + Workers + Clients;
 }
 
-/// <summary>Something that happens at a moment: a verb and its numbers.</summary>
+/// <summary>An event of a script: its time, its kind and its arguments.</summary>
 internal sealed record Happening(int At, Fate Fate, int A = 0, int B = 0)
 {
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{At} {Fate} {A} {B}");
 }
 
-/// <summary>What can happen. A and B are places, counted from zero: managers, workers, clients.</summary>
+/// <summary>The kinds of events. A and B are addresses, counted from zero: managers, workers, clients.</summary>
 internal enum Fate
 {
     /// <summary>Nothing passes from A to B.</summary>
@@ -28,7 +28,7 @@ internal enum Fate
     /// <summary>The managers whose bits are set in A are cut off from the other managers, both ways.</summary>
     Divide,
 
-    /// <summary>All wires are whole again.</summary>
+    /// <summary>All links work again.</summary>
     Heal,
 
     /// <summary>Manager A loses its power.</summary>
@@ -46,7 +46,7 @@ internal enum Fate
     /// <summary>Every sync of manager A's disk takes B milliseconds longer.</summary>
     SlowDisk,
 
-    /// <summary>Manager A's disk fails: it stops, and has to be started anew.</summary>
+    /// <summary>Manager A's disk fails: it stops, and has to be restarted.</summary>
     FailDisk,
 
     /// <summary>Manager A's clock runs B percent faster (slower when negative) and is B times 100 ms wrong.</summary>

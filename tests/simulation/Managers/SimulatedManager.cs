@@ -11,16 +11,16 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>One life of a manager: from its start to its crash.</summary>
+/// <summary>One run of a manager: from its start to its crash.</summary>
 internal sealed record Life(Machine Machine, ManagerHost Host, ManagerJournal Journal, PeerWire Peers, Task Starting)
 {
     /// <summary>The newest state seen of it.</summary>
     internal ClusterState Seen { get; set; } = ClusterState.Empty;
 
-    /// <summary>Its asking to be taken in.</summary>
+    /// <summary>Its request for admission.</summary>
     internal Task Asking { get; set; } = Task.CompletedTask;
 
-    /// <summary>When it was last seen leading, in the world's time.</summary>
+    /// <summary>The last time that it was seen leading, in the world's time.</summary>
     internal long LedAt { get; set; } = long.MinValue;
 }
 
@@ -68,7 +68,7 @@ internal sealed class SimulatedManager
     /// <summary>Null while it is down.</summary>
     internal Life? Life { get; private set; }
 
-    /// <summary>Its part in the managers' talk; null: it has none at the moment.</summary>
+    /// <summary>Its gossip member; null: it has none at the moment.</summary>
     internal SimulatedPresence? Presence { get; set; }
 
     /// <summary>It was put out of the cluster: it starts with an empty disk when it is taken in again.</summary>
@@ -118,7 +118,7 @@ internal sealed class SimulatedManager
         machine.Run(() => life.Asking = admission?.RunAsync(CancellationToken.None) ?? Task.CompletedTask);
     }
 
-    /// <summary>What it says when it asks to be taken in.</summary>
+    /// <summary>Its admission request.</summary>
     internal AdmitRequest Request => new() { NodeId = Node, Member = Peer.Value, Address = Node.Value };
 
     private static async Task StartAsync(ManagerHost host, TaskCompletionSource starting)

@@ -5,10 +5,10 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>
-/// Managers that tell each other once a second that they live, over the wires that everything else goes over. Some lives do not begin, and
-/// some end by themselves.
+/// Simulated gossip: managers send each other a heartbeat once a second, over the same network as everything else. Some incarnations fail
+/// to start, and some end by themselves.
 /// </summary>
-/// <param name="dice">Its own: what it decides changes nobody else's luck.</param>
+/// <param name="dice">Its own generator, so that its draws change no other random sequence.</param>
 internal sealed class SimulatedPresence(ManagerLife self, SimulatedManager host, Machine machine, Func<NodeId, SimulatedManager?> find,
     Fabric fabric, Dice dice) : IManagerPresence
 {

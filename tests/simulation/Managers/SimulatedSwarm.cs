@@ -9,7 +9,7 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>Whole managers, workers and clients, living through a script in virtual time.</summary>
+/// <summary>Whole managers, workers and clients that run a script in virtual time.</summary>
 internal sealed class SimulatedSwarm
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -51,7 +51,7 @@ internal sealed class SimulatedSwarm
         var acknowledged = new Acknowledged();
         for (var i = 0; i < plans.Clients; i++)
             clients.Add(new(place++, plans.Workers > 0, calls, fabric, managers, oracle, acknowledged, new(dice.Next())));
-        voters = [managers[0].Peer]; // as in life: the others join it
+        voters = [managers[0].Peer]; // as in production: the others join it
         oracle.Begin(Membership.Of(voters));
         agreement = new(managers, agents, clients, oracle);
         world.AfterStep = AfterStep;
@@ -59,7 +59,7 @@ internal sealed class SimulatedSwarm
 
     internal Oracle Oracle => oracle;
 
-    /// <summary>The whole life: begin, trouble, healing, agreement. Throws when something that must hold does not.</summary>
+    /// <summary>The whole run: start, faults, healing, convergence. Throws when an invariant does not hold.</summary>
     internal void Live()
     {
         foreach (var manager in managers)
@@ -302,7 +302,7 @@ internal sealed class SimulatedSwarm
         manager.IsRemoved = true;
     }
 
-    /// <summary>Who was put out comes back as a new one: it has deleted its journal.</summary>
+    /// <summary>Adds a manager. A removed one comes back as a new member: it has deleted its journal.</summary>
     private void Add(SimulatedManager manager)
     {
         if (manager.IsRemoved)

@@ -2,7 +2,7 @@ using Orchestrator.Tests.Simulation.Control;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
-/// <summary>How wrong a host's clock goes: it may run fast or slow, and be set.</summary>
+/// <summary>The skew of a host's clock: it may run fast or slow, and be set.</summary>
 internal sealed class Skew(VirtualTime time)
 {
     private double rate = 1;

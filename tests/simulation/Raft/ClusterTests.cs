@@ -66,7 +66,7 @@ public sealed class ClusterTests
         }
         catch (Exception failure)
         {
-            // Once more, taking notes.
+            // Once more, with a trace.
             List<string> script = [];
             var again = Record.Exception(() => Live(seed, voters, spares, script));
             throw new InvalidOperationException(

@@ -4,8 +4,8 @@ using Orchestrator.Manager.Raft.Core;
 namespace Orchestrator.Tests.Simulation.Raft;
 
 /// <summary>
-/// Voters over a network that loses, repeats, reorders and divides, on disks of different speed that stall, under clocks of different rate,
-/// driven by one die.
+/// Voters over a network that loses, repeats, reorders and partitions, on disks of different speed that stall, under clocks of different
+/// rate, driven by one seeded generator.
 /// </summary>
 internal sealed class SimulatedCluster
 {
@@ -19,7 +19,7 @@ internal sealed class SimulatedCluster
     private readonly List<string>? script;
     private readonly HashSet<PeerId> stalled = [];
 
-    /// <param name="script">Takes down every step, for who reads a failing seed.</param>
+    /// <param name="script">Records every step, for debugging a failing seed.</param>
     /// <param name="spares">Nodes that are no members at first; with any, members change all the time.</param>
     internal SimulatedCluster(ulong seed, int size, int spares = 0, List<string>? script = null)
     {
@@ -139,7 +139,7 @@ internal sealed class SimulatedCluster
 
             for (var n = wire.Count; n > 0; n--)
                 Deliver(0);
-            // Who was left out may think what it likes; nobody tells it anything any more.
+            // A removed voter's view does not count: it gets no messages any more.
             var leader = voters.SingleOrDefault(
                 v => v.Core.HasAppliedOwnTerm && !v.Core.IsChanging && Members(v).All(o => o.Core.Leader == v.Id));
             var members = leader is null ? [] : Members(leader);

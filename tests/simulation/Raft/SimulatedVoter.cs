@@ -28,7 +28,7 @@ internal sealed class SimulatedVoter
 
     internal PeerId Id { get; }
 
-    /// <summary>How often of a hundred times this clock ticks when one of normal speed does.</summary>
+    /// <summary>The ticks of this clock per hundred ticks of a normal one.</summary>
     internal int ClockRate { get; }
 
     internal int DiskRate { get; }
@@ -50,7 +50,7 @@ internal sealed class SimulatedVoter
 
     internal ulong State { get; private set; }
 
-    /// <summary>Obeys the core until it wants nothing more; returns what goes to others.</summary>
+    /// <summary>Handles the core's output until there is no more; returns the messages for other voters.</summary>
     internal List<Message> Obey()
     {
         List<Message> outgoing = [];
@@ -130,7 +130,7 @@ internal sealed class SimulatedVoter
         var applied = Core.Log.Applied;
         if (applied <= Core.Log.Snapshot.Index)
             return;
-        var data = new byte[8 + (int)(applied % 50)]; // one piece or many
+        var data = new byte[8 + (int)(applied % 50)]; // one chunk or many
         BinaryPrimitives.WriteUInt64LittleEndian(data, State);
         Disk.SaveSnapshot(
             new(applied, Core.Log.TermAt(applied)!.Value, Core.Log.MembershipAt(applied)), data, applied > 5 ? applied - 5 : 0);
@@ -144,7 +144,7 @@ internal sealed class SimulatedVoter
         Core = Boot();
     }
 
-    /// <summary>The newest snapshot's piece, also when the transfer began with an older one: the receiver has to notice.</summary>
+    /// <summary>The newest snapshot's chunk, also when the transfer began with an older one: the receiver has to notice.</summary>
     private Message Fill(Message m)
     {
         var whole = Disk.SnapshotData;

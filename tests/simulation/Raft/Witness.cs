@@ -3,7 +3,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Tests.Simulation.Raft;
 
-/// <summary>Sees everything that any voter ever did, and throws when the paper's figure 3 does not hold.</summary>
+/// <summary>Checks Raft's safety properties (paper, figure 3) over everything that any voter ever did, and throws on a violation.</summary>
 internal sealed class Witness
 {
     private readonly Dictionary<ulong, PeerId> leaders = [];

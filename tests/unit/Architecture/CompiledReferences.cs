@@ -8,7 +8,7 @@ using System.Reflection.PortableExecutable;
 namespace Orchestrator.Tests.Unit.Architecture;
 
 /// <summary>
-/// What the types of one compiled assembly mention: in signatures, attributes' owners and method bodies (ECMA-335, II.22 and III).
+/// The references of the types of one compiled assembly: in signatures, attributes' owners and method bodies (ECMA-335, II.22 and III).
 /// </summary>
 internal sealed class CompiledReferences
 {

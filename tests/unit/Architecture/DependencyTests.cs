@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>Which project may know which: the table of ARCHITECTURE.md, "Who may know whom".</summary>
+/// <summary>The allowed dependencies between projects: the table of ARCHITECTURE.md, "Who may know whom".</summary>
 public sealed class DependencyTests
 {
     [Theory]

@@ -32,7 +32,7 @@ public sealed class RoomTests
     public void A_worker_room_knows_only(string room, params string[] known) => Knows(Worker, "Orchestrator.Worker", room, known);
 
     /// <summary>
-    /// In this order, so there are no circles. The model's serialiser alone also names the messages between nodes: a second one for them
+    /// In this order, so there are no cycles. The model's serialiser alone also names the messages between nodes: a second one for them
     /// would hold the contracts of all model types once more.
     /// </summary>
     [Theory]

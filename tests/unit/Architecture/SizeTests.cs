@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>What keeps the release binary small, beside the calls in <c>BannedSymbols.txt</c>.</summary>
+/// <summary>Rules that keep the release binary small, beside the calls in <c>BannedSymbols.txt</c>.</summary>
 public sealed class SizeTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Unit.Daemon;
 
-/// <summary>Who may call what between nodes: a method that is added or opened wider shows here.</summary>
+/// <summary>The access table of calls between nodes: a method that is added or opened wider shows here.</summary>
 public sealed class AccessTableTests
 {
     [Fact]

@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Dashboard;
 
 public sealed class PassageTests
 {
-    /// <summary>A page asks for a list once the answer of the events has begun, so that it misses none.</summary>
+    /// <summary>A page asks for a list once the response of the events has begun, so that it misses none.</summary>
     [Fact]
     public async Task An_answer_that_has_nothing_to_say_yet_has_begun()
     {

@@ -5,7 +5,7 @@ using Orchestrator.Shim.Dns;
 
 namespace Orchestrator.Tests.Unit.Fuzz;
 
-/// <summary>What the shim reads: DNS queries of containers, and frames of the daemon.</summary>
+/// <summary>The shim's inputs: DNS queries of containers, and frames of the daemon.</summary>
 public sealed class WireFuzzTests
 {
     private const string Question = "03776562" + "0473686F70" + "00" + "0001" + "0001";

@@ -47,7 +47,7 @@ public sealed class PeerBookTests
         Knows(new() { Addr = "b:1", Member = 2 });
         Assert.True(book.IsAnothers(new(2), new NodeId("c")));
         Assert.False(book.IsAnothers(new(2), B));
-        // A leader that nobody told of yet is heard, and who only claims a number keeps nobody from it.
+        // A leader that is not announced yet is heard, and a false claim of a number does not block its owner.
         Assert.False(book.IsAnothers(new(5), new NodeId("c")));
         book.Heard(new(5), new() { NodeId = new NodeId("c"), Address = "c:1" });
         Assert.False(book.IsAnothers(new(5), B));

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager;
 
-/// <summary>A state that grows by commands, as in a story: each is applied at the scene's time.</summary>
+/// <summary>A test scenario: a cluster state that grows by commands, each applied at the scene's time.</summary>
 internal sealed class Scene
 {
     private ulong counter;
@@ -39,7 +39,7 @@ internal sealed class Scene
         return applied;
     }
 
-    /// <summary>Takes turns of the control plane until it has nothing to say; how many it took.</summary>
+    /// <summary>Runs the control plane until it proposes nothing more; returns the number of rounds.</summary>
     internal int Settle(int rules = 0)
     {
         for (var turns = 0; turns < 20; turns++)

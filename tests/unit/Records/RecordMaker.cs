@@ -11,21 +11,21 @@ using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Records;
 
-/// <summary>How much of a record is filled in.</summary>
+/// <summary>The degree to which a record is filled in.</summary>
 public enum Fill
 {
-    /// <summary>What may be absent is, and collections are empty.</summary>
+    /// <summary>Optional members are absent, and collections are empty.</summary>
     Nothing,
 
-    /// <summary>A coin decides for each part.</summary>
+    /// <summary>Each part is present at random.</summary>
     Something,
 
-    /// <summary>Everything, with two items in each collection.</summary>
+    /// <summary>All members are present, with two items in each collection.</summary>
     Everything,
 }
 
 /// <summary>
-/// Makes values of any record that the product writes somewhere, from a seed. Ids come from a small set, so that records refer to each
+/// Generates values of any record that the product writes somewhere, from a seed. Ids come from a small set, so that records refer to each
 /// other.
 /// </summary>
 internal sealed class RecordMaker(Dice dice, Fill fill)

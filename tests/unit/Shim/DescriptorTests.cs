@@ -46,7 +46,7 @@ public sealed class DescriptorTests
                     var files = Enumerable.Range(0, 1 + (n % DescriptorSocket.MostFiles))
                         .Select(i => Written(directory.FullName, $"{n}-{i}")).ToList();
                     var next = 0;
-                    // Large enough to be cut into pieces on the way.
+                    // Large enough to be cut into chunks on the way.
                     await foreach (var answer in connection.ExchangeAsync(
                         "mirror", $"{n}", new ShimMessage(new byte[n * 1000], [.. files]), stop.Token))
                     {

@@ -1,6 +1,9 @@
 namespace Orchestrator.Cli.Client.Contexts;
 
-/// <summary>Which context is in force, and what chose it. The order is docker's, so that both clients talk to the same daemon.</summary>
+/// <summary>
+/// The current context, and the flag, variable or file that selected it. The precedence is docker's, so that both clients talk to the same
+/// daemon.
+/// </summary>
 internal sealed record ContextChoice(string Name, string ChosenBy)
 {
     /// <summary>The context without files: the address of ORCH_HOST or DOCKER_HOST, or the default socket.</summary>

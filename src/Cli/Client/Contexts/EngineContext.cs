@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Orchestrator.Cli.Client.Contexts;
 
-/// <summary>The content of a context's <c>meta.json</c>. Members that only docker or its plugins know stay as they are.</summary>
+/// <summary>The content of a context's <c>meta.json</c>. Fields that only docker or its plugins know stay as they are.</summary>
 internal sealed class EngineContext(JsonObject json)
 {
     internal JsonObject Json => json;

@@ -28,7 +28,7 @@ internal sealed class RegistryLogins(ClientConfig config)
     }
 
     /// <summary>All credentials, by registry. A build may need images from any of them.</summary>
-    /// <param name="warn">Told of each credential helper that fails. The build may not need its registries.</param>
+    /// <param name="warn">Called for each credential helper that fails. The build may not need its registries.</param>
     internal async Task<IReadOnlyDictionary<string, RegistryAuth>> AllAsync(Action<string> warn, CancellationToken stop)
     {
         var settings = config.Read();

@@ -5,7 +5,7 @@ using Orchestrator.Cli.Commands.Contexts;
 namespace Orchestrator.Cli.Commands.Completions;
 
 /// <summary>
-/// Asks the daemon for the names of existing objects. Without an answer in time there are no names, because the shell must not hang.
+/// Asks the daemon for the names of existing objects. Without a response in time there are no names, because the shell must not hang.
 /// </summary>
 internal static class CompletionNames
 {

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Orchestrator.Cli.Commands.Completions;
 
-/// <summary>What can complete the word at the cursor.</summary>
+/// <summary>The completion candidates for the word at the cursor.</summary>
 /// <param name="Words">Commands or flags, each with its description.</param>
 /// <param name="Noun">The kind of object whose names fit, such as <c>SERVICE</c>; null if no names fit.</param>
 /// <param name="Files">File names fit. The shell completes them itself.</param>

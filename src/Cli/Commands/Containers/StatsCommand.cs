@@ -53,7 +53,7 @@ internal static class StatsCommand
         return [.. containers.Select(c => c.Id[..12])];
     }
 
-    /// <param name="before">Earlier readings to compare with; null if the daemon itself should measure for a second.</param>
+    /// <param name="before">Earlier samples to compare with; null if the daemon itself should measure for a second.</param>
     /// <param name="strict">A missing container is an error. After the first table it only means that the container was removed.</param>
     private static async Task<StatsReading> ReadAsync(
         Invocation call, string name, Dictionary<string, ContainerStats>? before, bool strict, CancellationToken stop)

@@ -26,7 +26,7 @@ internal static class StatsRow
         ],
         ["ID", "Name", "CPUPerc", "MemUsage", "MemPerc", "NetIO", "BlockIO", "PIDs"]);
 
-    /// <summary>CPU use between two readings, in percent of one CPU: 200 is two CPUs.</summary>
+    /// <summary>CPU use between two samples, in percent of one CPU: 200 is two CPUs.</summary>
     internal static double Cpu(ContainerStats stats)
     {
         var (used, system) = (stats.Cpu.Times.Total - stats.PreCpu.Times.Total, stats.Cpu.System - stats.PreCpu.System);
@@ -54,6 +54,6 @@ internal static class StatsRow
 }
 
 /// <summary>
-/// A reading of a container, with the name that the user gave; <c>Stats</c> is null if the container does not exist any longer.
+/// A sample of a container's statistics, with the name that the user gave; <c>Stats</c> is null if the container does not exist any longer.
 /// </summary>
 internal sealed record StatsReading(string Asked, ContainerStats? Stats);

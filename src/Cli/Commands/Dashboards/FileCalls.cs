@@ -10,7 +10,8 @@ using Orchestrator.Shared.Http;
 namespace Orchestrator.Cli.Commands.Dashboards;
 
 /// <summary>
-/// Files of containers for browsers, which read and write files, not the archives of the Engine API. Both pass through without being held.
+/// The dashboard's routes for files in containers. Browsers read and write files, not the archives of the Engine API. Both directions are
+/// streamed without buffering.
 /// </summary>
 internal sealed class FileCalls(EngineClient client, TimeProvider time)
 {

@@ -11,12 +11,12 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Commands.Dashboards;
 
 /// <summary>
-/// Stack files for browsers: the file of a stack that runs, what another file would change, and its deploy. The files are read as
-/// <c>orch stack deploy</c> reads them, but without this machine's files and variables, which are not the browser's.
+/// The dashboard's routes for stack files: the file of a stack that runs, the changes that another file would make, and its deploy. The
+/// files are read as <c>orch stack deploy</c> reads them, but without this machine's files and variables, which are not the browser's.
 /// </summary>
 internal sealed class StackCalls(Invocation call)
 {
-    /// <summary>The name of the text in places such as <c>stack.yml:3:5</c>.</summary>
+    /// <summary>The name of the text in locations such as <c>stack.yml:3:5</c>.</summary>
     private const string FileName = "stack.yml";
 
     internal void Map(DashboardRoutes routes)
@@ -62,7 +62,7 @@ internal sealed class StackCalls(Invocation call)
         }
     }
 
-    /// <exception cref="ApiException">Has every problem of the file, with its place.</exception>
+    /// <exception cref="ApiException">Has every problem of the file, with its location.</exception>
     private static ComposeFile Read(byte[] text)
     {
         var result = ComposeReader.Read(new ComposeInputs { Files = [new ComposeText(FileName, text, null)], Folder = "/" });

@@ -7,15 +7,15 @@ using Orchestrator.Dashboard;
 namespace Orchestrator.Cli.Commands.Dashboards;
 
 /// <summary>
-/// <c>GET /own/troubles</c>: what fails in the cluster, by the rules of <c>orch top</c>. Each line has everything that fails now. The
-/// cluster is followed only while a page is open.
+/// Serves <c>GET /own/troubles</c>: the cluster's failures, by the rules of <c>orch top</c>. Each line lists all current failures. The
+/// cluster is watched only while a page is open.
 /// </summary>
 internal sealed class TroubleCalls(Invocation call)
 {
-    /// <summary>Between two looks at the cluster, however fast it changes.</summary>
+    /// <summary>The minimum time between two evaluations of the cluster, however fast it changes.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Some troubles begin or end with time alone.</summary>
+    /// <summary>The interval of evaluations without a change, because some failures begin or end with time alone.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(5);
 
     internal void Map(DashboardRoutes routes) => routes.Following("GET /own/troubles", TellAsync);
@@ -38,7 +38,7 @@ internal sealed class TroubleCalls(Invocation call)
         }
         catch (Exception away) when (away is EngineUnreachableException or EngineException)
         {
-            // The page follows the cluster too, tells the user that the manager is away, and calls again.
+            // The page watches the cluster too, shows that the manager is unreachable, and reconnects.
         }
     }
 

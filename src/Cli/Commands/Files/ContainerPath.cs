@@ -4,7 +4,7 @@ using Orchestrator.Files;
 
 namespace Orchestrator.Cli.Commands.Files;
 
-/// <summary>Asks the daemon what a container has at a path.</summary>
+/// <summary>Reads the status of a path in a container from the daemon.</summary>
 internal static class ContainerPath
 {
     private const string StatHeader = "X-Docker-Container-Path-Stat";

@@ -4,10 +4,10 @@ using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands.Files;
 
-/// <summary>How files are copied.</summary>
+/// <summary>The options of <c>orch cp</c>.</summary>
 internal sealed record CopyOptions
 {
-    /// <summary>Copies what a link leads to.</summary>
+    /// <summary>Follows symbolic links.</summary>
     public bool Follows { get; init; }
 
     /// <summary>Files in a container belong to their present owners' ids, not to the container's user.</summary>

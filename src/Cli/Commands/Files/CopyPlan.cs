@@ -4,7 +4,7 @@ namespace Orchestrator.Cli.Commands.Files;
 /// <param name="Path">As the user wrote it. A slash at the end means a directory, and <c>/.</c> its content.</param>
 internal sealed record CopyEnd(string Path, bool Exists, bool IsDirectory);
 
-/// <summary>Where an archive is unpacked, and the name that its top entry gets there.</summary>
+/// <summary>The directory into which an archive is unpacked, and the name that its top entry gets there.</summary>
 /// <param name="Directory">An existing directory.</param>
 /// <param name="TopName">Null keeps the archive's name.</param>
 internal sealed record CopyPlan(string Directory, string? TopName)

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Cli.Commands.Files;
 
 /// <summary>Counts the bytes that pass through it. Closing it does not close the inner stream.</summary>
-/// <param name="progress">Hears the count after each piece.</param>
+/// <param name="progress">Receives the count after each chunk.</param>
 internal sealed class CountingStream(Stream inner, IProgress<long>? progress = null) : AsyncForwardStream
 {
     internal long Count { get; private set; }

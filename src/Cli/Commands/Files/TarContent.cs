@@ -5,7 +5,7 @@ using Orchestrator.Linux;
 namespace Orchestrator.Cli.Commands.Files;
 
 /// <summary>A file or folder as a tar archive, which is written while it is sent.</summary>
-/// <param name="name">What it is called in the archive; <c>.</c>: the content of a folder without the folder itself.</param>
+/// <param name="name">Its name in the archive; <c>.</c>: the content of a folder without the folder itself.</param>
 internal sealed class TarContent(IProgress<long>? progress, string path, string name) : HttpContent
 {
     internal long Written { get; private set; }

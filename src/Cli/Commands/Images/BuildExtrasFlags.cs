@@ -93,7 +93,7 @@ internal sealed class BuildExtrasFlags
             : throw new CommandException($"--secret {text}: {path} is larger than {BuildInputs.MostSecretBytes} bytes");
     }
 
-    /// <summary>Where a secret comes from.</summary>
+    /// <summary>The source of a secret: a file or a variable.</summary>
     private sealed record SecretSource(string Id)
     {
         internal string? File { get; init; }

@@ -3,7 +3,7 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Images;
 
-/// <summary>What a build gets besides its context, each by name. Flags and stack files fill it by the same rules.</summary>
+/// <summary>The inputs of a build besides its context, each by name. Flags and stack files fill them by the same rules.</summary>
 internal sealed class BuildInputs
 {
     internal const long MostSecretBytes = 500 * 1024; // BuildKit's limit

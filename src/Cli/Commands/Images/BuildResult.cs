@@ -3,9 +3,11 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Images;
 
-/// <summary>What <c>orch build --output</c> writes besides or instead of an image of the daemon.</summary>
-/// <param name="Type"><c>image</c>, <c>local</c> (the files in a folder), <c>tar</c> (the files as an archive), <c>docker</c> or <c>oci</c>
-/// (the image as an archive).</param>
+/// <summary>The output that <c>orch build --output</c> writes besides or instead of an image of the daemon.</summary>
+/// <param name="Type">
+/// <c>image</c>, <c>local</c> (the files in a folder), <c>tar</c> (the files as an archive), <c>docker</c> or <c>oci</c> (the image as an
+/// archive).
+/// </param>
 /// <param name="Destination">Null: standard output.</param>
 internal sealed record BuildResult(string Type, string? Destination)
 {

@@ -82,7 +82,7 @@ internal sealed class BuildSettings
     /// <summary>The platforms to build for, as the user wrote them.</summary>
     internal IEnumerable<string> Platforms(Invocation call) => (call.Get(platform) ?? []).SelectMany(p => p.Split(','));
 
-    /// <summary>What the image shall say about itself. As with buildx, an image for several platforms says how it was built.</summary>
+    /// <summary>The attestations that the image gets. As with buildx, a multi-platform image gets a provenance attestation.</summary>
     private IEnumerable<(string Name, string? Value)> Statements(Invocation call)
     {
         string? said = null;

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Images;
 
-/// <summary>Where the files of a build come from, and what is sent to the daemon.</summary>
+/// <summary>The source of a build's files, and the request body that is sent to the daemon.</summary>
 internal sealed record BuildSource
 {
     private static readonly Dictionary<string, string> none = [];

@@ -67,7 +67,9 @@ internal sealed record CacheFolder(string Root, string Tag)
         }
     }
 
-    /// <summary>What an index or a manifest names. A missing or damaged file names nothing, and a build writes the cache again.</summary>
+    /// <summary>
+    /// The descriptors in an index or a manifest. A missing or damaged file has no descriptors, and a build writes the cache again.
+    /// </summary>
     private static List<JsonObject> Descriptors(string path)
     {
         try

@@ -5,11 +5,11 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Commands.Images;
 
 /// <summary>Receives a file of a build context.</summary>
-/// <param name="path">Where it is on this host.</param>
+/// <param name="path">Its path on this host.</param>
 /// <param name="name">Its path within the context.</param>
 internal delegate void ContextVisitor(string path, string name, FileStatus status);
 
-/// <summary>A folder of a build context, without what <c>.dockerignore</c> excludes.</summary>
+/// <summary>A folder of a build context, without the files that <c>.dockerignore</c> excludes.</summary>
 internal sealed class ContextFolder
 {
     private readonly DockerIgnore ignore;
@@ -26,7 +26,7 @@ internal sealed class ContextFolder
     /// <summary>Its path within the folder, or an empty text.</summary>
     internal string Dockerfile { get; }
 
-    /// <summary>Shows every file in ordinal order, so that the same folder always gives the same order.</summary>
+    /// <summary>Visits every file in ordinal order, so that the same folder always gives the same order.</summary>
     internal void Walk(ContextVisitor visit, CancellationToken stop) => Walk("", visit, stop);
 
     private void Walk(string below, ContextVisitor visit, CancellationToken stop)

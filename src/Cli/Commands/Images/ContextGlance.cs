@@ -4,11 +4,11 @@ using System.Text;
 
 namespace Orchestrator.Cli.Commands.Images;
 
-/// <summary>What the status of a folder's files says, without reading them.</summary>
+/// <summary>The fingerprint of a build context, computed from the status of its files without reading them.</summary>
 /// <param name="IsSmall">Sending the files takes no longer than asking whether the daemon still has them.</param>
 /// <param name="Mark">
-/// A name for exactly the files that the folder has now. A daemon that got them for an earlier build finds them by it. Null: the folder is
-/// small, or one of its files is so young that it could change without a trace.
+/// A hash that identifies exactly the files that the folder has now. A daemon that got them for an earlier build finds them by it. Null:
+/// the folder is small, or one of its files is so recent that it could change without a trace.
 /// </param>
 internal sealed record ContextGlance(bool IsSmall, string? Mark)
 {
@@ -28,7 +28,7 @@ internal sealed record ContextGlance(bool IsSmall, string? Mark)
             (_, name, status) =>
             {
                 known.Write(MemoryMarshal.AsBytes(name.AsSpan()));
-                // Owner, mode and attributes cannot change without the last time.
+                // Owner, mode and attributes cannot change without changing the ctime.
                 known.Write(MemoryMarshal.AsBytes<long>(
                 [
                     0, (long)status.Device, (long)status.Inode, status.Size, status.ModifiedSeconds, status.ModifiedNanoseconds,

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Lab;
 
-/// <summary>What <c>lab up</c> was asked for.</summary>
+/// <summary>The lab that the user requests from <c>lab up</c>.</summary>
 internal sealed record LabWish(int Hosts)
 {
     public int? Managers { get; init; }

@@ -74,7 +74,7 @@ internal sealed class LogNames(Invocation call)
     /// <summary>Shows the ids of services and nodes instead of their names.</summary>
     internal bool NoResolve { get; init; }
 
-    /// <summary>Shows whole ids.</summary>
+    /// <summary>Shows full ids.</summary>
     internal bool NoTrunc { get; init; }
 
     /// <summary>Leaves out the tasks' ids.</summary>

@@ -159,7 +159,7 @@ internal static class ManifestCommands
         });
     }
 
-    /// <summary>What <c>inspect --verbose</c> tells of an image.</summary>
+    /// <summary>The entry that <c>inspect --verbose</c> prints for an image.</summary>
     private static JsonNode Entry(ListedManifest manifest)
     {
         using var text = new MemoryStream();

@@ -39,7 +39,7 @@ internal static class InstallCommands
             }
             catch (EngineException)
             {
-                // Half an installation helps nobody.
+                // Do not leave a partial installation behind.
                 await call.Client.SendAsync(HttpMethod.Delete, PluginCommands.PathOf(name) + "?force=1", stop);
                 throw;
             }

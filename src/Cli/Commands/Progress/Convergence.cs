@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
+/// <summary>The state of a service that a command waits for.</summary>
 public enum Outcome
 {
     Waiting,
@@ -14,10 +15,10 @@ public enum Outcome
 /// <param name="Blocked">A task is waiting for a suitable node, which may never appear. The text has the reason.</param>
 internal sealed record ServiceProgress(string Name, Outcome Outcome, string Text, string? Reason, bool Blocked);
 
-/// <summary>The wait for a service until now.</summary>
+/// <summary>The state of the wait for a service.</summary>
 /// <param name="Before">Tasks that had ended before the wait began. Their failures do not count.</param>
 /// <param name="BlockedFor">How long a task of the service has been waiting for a suitable node.</param>
-/// <param name="Grace">The longest time for that.</param>
+/// <param name="Grace">The maximum of that time.</param>
 internal sealed record WaitSoFar(IReadOnlySet<TaskId> Before, TimeSpan BlockedFor, TimeSpan Grace)
 {
     /// <summary>The user asked for the rollback, so it is not a failure.</summary>

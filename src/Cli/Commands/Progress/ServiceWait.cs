@@ -9,10 +9,10 @@ internal sealed class ServiceWait(Invocation call)
     /// <summary>A task that starts and dies at once must not count as running.</summary>
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a task may wait for a suitable node before the service counts as failed.</summary>
+    /// <summary>The time that a task may wait for a suitable node before the service counts as failed.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
-    /// <summary>What is judged by time is judged this often, also while nothing changes.</summary>
+    /// <summary>The interval at which conditions that depend on time are evaluated, also while nothing changes.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private readonly HashSet<TaskId> before = [];

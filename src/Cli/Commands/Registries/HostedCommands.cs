@@ -11,7 +11,7 @@ internal static class HostedCommands
 {
     private const string Route = "/orch/registry";
 
-    /// <summary>How long <c>enable</c> waits for the nodes to open the port.</summary>
+    /// <summary>The time that <c>enable</c> waits for the nodes to open the port.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     internal static Command Create(Shell shell) => Flags.Group(

@@ -5,7 +5,9 @@ using Orchestrator.Cli.Compose.Syntax;
 namespace Orchestrator.Cli.Commands.Stacks;
 
 /// <summary>The secrets, agents and folders of a service's build, as this host has them.</summary>
-/// <param name="Obstacles">Those of the file, and what this host lacks. They matter only if the image has no other source.</param>
+/// <param name="Obstacles">
+/// The blockers in the file, and the inputs that this host lacks. They matter only if the image has no other source.
+/// </param>
 internal sealed record StackBuildInputs(BuildInputs Inputs, IReadOnlyList<BuildObstacle> Obstacles)
 {
     internal static StackBuildInputs Find(Invocation call, ComposeFile file, string service, ComposeBuild build)

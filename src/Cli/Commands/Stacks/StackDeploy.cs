@@ -8,7 +8,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>How a stack is deployed.</summary>
+/// <summary>The options of <c>orch stack deploy</c>.</summary>
 internal sealed record DeployOptions
 {
     /// <summary>Removes services, secrets and configs that the file no longer has.</summary>
@@ -72,9 +72,10 @@ internal static class StackDeploy
         return await wait.EndAsync(services, $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
     }
 
-    /// <summary>Waits for the manager's answer to the spec that was made from the file.</summary>
-    /// <exception cref="EngineException">The manager refused the stack. Each problem names the place in the file that causes
-    /// it.</exception>
+    /// <summary>Waits for the manager's response to the spec that was made from the file.</summary>
+    /// <exception cref="EngineException">
+    /// The manager refused the stack. Each problem names the location in the file that causes it.
+    /// </exception>
     internal static async Task<T> PlacedAsync<T>(ComposeFile file, string stack, Task<T> answer)
     {
         try

@@ -85,7 +85,7 @@ internal static class BackupCommands
         return await InputFile.ReadAsync(input, path == Standard ? "the backup on stdin" : path, SwarmRestoreRequest.MaxBackupBytes, stop);
     }
 
-    /// <summary>What is there, and what the operator does next.</summary>
+    /// <summary>The summary of the restored state, and the operator's next steps.</summary>
     private static string Text(SwarmRestoreReply reply)
     {
         var lines = new List<string>

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
-/// <summary>Asks the user before something is done that cannot be undone.</summary>
+/// <summary>Prompts the user for confirmation before an action that cannot be undone.</summary>
 internal static class Consent
 {
     /// <summary>False if the answer is not yes. As in docker, nothing is printed then.</summary>

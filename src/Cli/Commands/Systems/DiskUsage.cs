@@ -36,7 +36,7 @@ internal static class DiskUsage
         });
     }
 
-    /// <summary>Nodes without an answer are named on stderr, so that scripts read only what is known.</summary>
+    /// <summary>Nodes that do not respond are named on stderr, so that scripts read only what is known.</summary>
     private static async Task<int> ShowClusterAsync(Invocation call, string? format, CancellationToken stop)
     {
         var nodes = (await call.Client.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage", stop))

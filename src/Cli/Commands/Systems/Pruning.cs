@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
-/// <summary>What one prune call removed.</summary>
+/// <summary>The objects that one prune call removed.</summary>
 /// <param name="Title">The heading, such as <c>Deleted Volumes:</c>.</param>
 /// <param name="Lines">A line for each removed object.</param>
 /// <param name="Bytes">The disk space that was freed.</param>
@@ -67,7 +67,7 @@ internal static class Pruning
         ? $"deleted: {deleted.GetString()}"
         : $"untagged: {(item.TryGetProperty("Untagged", out var untagged) ? untagged.GetString() : "")}";
 
-    /// <param name="Member">The member of the answer that lists what was deleted.</param>
-    /// <param name="Line">How an item of it is printed.</param>
+    /// <param name="Member">The field of the response that lists the deleted objects.</param>
+    /// <param name="Line">Formats one item of that list.</param>
     private sealed record PruneCall(string Path, string Title, string Member, Func<JsonElement, string> Line);
 }

@@ -65,7 +65,7 @@ internal static class TeardownCommand
     }
 
     /// <summary>Runs the teardown, prints its result and returns the exit code.</summary>
-    /// <param name="done">The sentence for a teardown that leaves nothing.</param>
+    /// <param name="done">The message for a teardown that leaves nothing.</param>
     internal static async Task<int> RunAsync(Shell shell, InstanceTeardown teardown, string done, CancellationToken stop)
     {
         TeardownResult result;

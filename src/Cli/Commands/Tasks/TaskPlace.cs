@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Tasks;
 
-/// <summary>A task's place in its service: the number of a replica, or the id of a node.</summary>
+/// <summary>The key of a task's slot in its service: the number of a replica, or the id of a node.</summary>
 internal static class TaskPlace
 {
-    /// <summary>Taken from the task's name, <c>SERVICE.PLACE.ID</c>, because the API counts the slots of jobs from 0.</summary>
+    /// <summary>Taken from the task's name, <c>SERVICE.SLOT.ID</c>, because the API counts the slots of jobs from 0.</summary>
     internal static string Of(ServiceTask task)
     {
         var (before, after) = (task.ServiceName + ".", "." + task.Id.Value);

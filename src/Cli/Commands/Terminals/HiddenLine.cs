@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Orchestrator.Cli.Commands.Terminals;
 
-/// <summary>Reads a line from the terminal without showing it.</summary>
+/// <summary>Reads a line from the terminal without echo.</summary>
 internal static class HiddenLine
 {
     internal static async Task<string> ReadAsync(Shell shell)

@@ -14,7 +14,7 @@ internal sealed class SignalProxy : IAsyncDisposable
     // signal(7): HUP INT QUIT USR1 USR2 TERM CONT
     private static readonly int[] Forwarded = [1, 2, 3, 10, 12, 15, 18];
 
-    /// <summary>After so many requests to end, the user does not want to wait any more.</summary>
+    /// <summary>This many SIGINTs and SIGTERMs end this process: the user does not want to wait any more.</summary>
     private const int Patience = 3;
 
     private readonly Shell shell;

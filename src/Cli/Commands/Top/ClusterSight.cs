@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>The cluster at one moment, as the API's watch reports it.</summary>
+/// <summary>A snapshot of the cluster, as the API's watch reports it.</summary>
 internal sealed record ClusterSight(IReadOnlyList<Node> Nodes, IReadOnlyList<Service> Services, IReadOnlyList<ServiceTask> Tasks)
 {
     private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NameOf);

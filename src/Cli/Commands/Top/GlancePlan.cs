@@ -6,15 +6,15 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>The cluster's tables, unfiltered, and what they were made from.</summary>
+/// <summary>The overview of <c>orch top</c>: the cluster's tables, unfiltered, and the snapshot that they were built from.</summary>
 internal sealed record Glance(ClusterSight Sight, string Summary, TopTable Failing, TopTable Nodes, TopTable Services);
 
-/// <summary>Turns what the cluster reports into the tables of its first page.</summary>
+/// <summary>Builds the tables of the first page from a snapshot of the cluster.</summary>
 internal static class GlancePlan
 {
     private const decimal Billion = 1_000_000_000;
 
-    /// <param name="loads">What tasks use, by node, as far as it is known.</param>
+    /// <param name="loads">The resource usage of tasks, by node, as far as it is known.</param>
     internal static Glance Of(ClusterSight sight, IReadOnlyDictionary<NodeId, NodeLoad> loads, DateTimeOffset now)
     {
         var troubles = TroublePlan.Of(sight, now);

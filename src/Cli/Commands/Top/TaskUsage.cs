@@ -5,12 +5,12 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>What the tasks of a node use at present.</summary>
-/// <param name="Cpus">1.5 is one and a half processors.</param>
+/// <summary>The current resource usage of a node's tasks.</summary>
+/// <param name="Cpus">1.5 is one and a half CPUs.</param>
 /// <param name="Memory">Bytes.</param>
 internal readonly record struct NodeLoad(double Cpus, long Memory);
 
-/// <summary>Measures what running tasks use. The watch does not report it, so their nodes are asked.</summary>
+/// <summary>Measures the resource usage of running tasks. The watch does not report it, so their nodes are asked.</summary>
 internal sealed class TaskUsage(EngineClient client)
 {
     /// <summary>Each task costs a call to its node, so larger clusters are not measured: they have metrics for that.</summary>
@@ -36,7 +36,7 @@ internal sealed class TaskUsage(EngineClient client)
                 new NodeLoad(node.Sum(r => StatsRow.Cpu(r.Stats!)) / 100, node.Sum(r => StatsRow.Used(r.Stats!.Memory))));
     }
 
-    /// <summary>Compares with the earlier reading. For a task without one, its node measures for a second.</summary>
+    /// <summary>Compares with the earlier sample. For a task without one, its node measures for a second.</summary>
     /// <returns>Null if the task has ended, or its node does not answer.</returns>
     private async Task<ContainerStats?> ReadAsync(TaskId task, ContainerStats? earlier, CancellationToken stop)
     {

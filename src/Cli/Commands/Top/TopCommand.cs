@@ -5,7 +5,7 @@ using Orchestrator.Cli.Commands.Containers;
 namespace Orchestrator.Cli.Commands.Top;
 
 /// <summary>
-/// <c>orch top</c> shows the cluster at a glance. With a container it is docker's command, which lists the processes there.
+/// <c>orch top</c> shows an overview of the cluster. With a container it is docker's command, which lists the processes there.
 /// </summary>
 internal static class TopCommand
 {

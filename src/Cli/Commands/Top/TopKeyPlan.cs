@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>What the screen showed when a key was pressed.</summary>
+/// <summary>The content of the screen when a key was pressed.</summary>
 /// <param name="Tables">The tables of the page.</param>
 /// <param name="Height">Lines for content.</param>
-/// <param name="Hidden">How many lines of a log are above the screen when it shows the newest.</param>
+/// <param name="Hidden">The number of log lines above the screen when it shows the newest.</param>
 internal sealed record TopShown(ImmutableArray<TopTable> Tables, int Height, int Hidden)
 {
     internal IEnumerable<TopRow> Rows => Tables.SelectMany(t => t.Rows);
 }
 
-/// <summary>What a key changes.</summary>
+/// <summary>Decides how a key press changes the view.</summary>
 internal static class TopKeyPlan
 {
     private const int LongestFilter = 60;
@@ -30,7 +30,7 @@ internal static class TopKeyPlan
         _ => view,
     };
 
-    /// <summary>The place of the selected row among all rows.</summary>
+    /// <summary>The index of the selected row among all rows.</summary>
     internal static int Place(TopView view, ImmutableArray<TopRow> rows)
     {
         for (var i = 0; view.Selected is not null && i < rows.Length; i++)

@@ -19,7 +19,7 @@ internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IA
     /// <summary>Lines that are kept while the log is open.</summary>
     private const int Most = 5000;
 
-    /// <summary>Between two attempts to read on after the connection broke.</summary>
+    /// <summary>The delay between two attempts to reconnect after the connection broke.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private CancellationTokenSource? leaving;

@@ -18,10 +18,10 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
     /// <summary>Ages are shown in seconds, so the screen is drawn this often without a change too.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    /// <summary>Between two pictures, however fast the cluster changes.</summary>
+    /// <summary>The minimum time between two updates of the screen, however fast the cluster changes.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Between two measurements of what tasks use.</summary>
+    /// <summary>The interval between two measurements of the tasks' resource usage.</summary>
     private static readonly TimeSpan Measured = TimeSpan.FromSeconds(5);
 
     private readonly Channel<TopMessage> inbox = Channel.CreateBounded<TopMessage>(64);
@@ -84,7 +84,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
         _ => model,
     };
 
-    /// <summary>Reports the cluster, and heals by itself when a daemon that was away answers again.</summary>
+    /// <summary>Watches and reports the cluster, and recovers when an unreachable daemon responds again.</summary>
     private async Task FollowAsync(CancellationToken stop)
     {
         try
@@ -125,7 +125,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
                 }
                 catch (Exception away) when (!stop.IsCancellationRequested && (away is EngineUnreachableException or IOException))
                 {
-                    loads = TaskUsage.Unknown; // the other loop tells the user
+                    loads = TaskUsage.Unknown; // the other loop reports it to the user
                 }
 
                 await Task.Delay(Measured, call.Shell.Time, stop);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>What the loop of <c>orch top</c> hears.</summary>
+/// <summary>A message to the loop of <c>orch top</c>.</summary>
 internal abstract record TopMessage
 {
     internal sealed record Typed(TopKey Key) : TopMessage;
@@ -11,7 +11,7 @@ internal abstract record TopMessage
 
     internal sealed record Seen(Glance Glance) : TopMessage;
 
-    /// <summary>The cluster cannot be asked at present.</summary>
+    /// <summary>The cluster is unreachable at present.</summary>
     internal sealed record Away(string Why) : TopMessage;
 
     /// <summary>New lines, in clean text, of the log of a service or task.</summary>

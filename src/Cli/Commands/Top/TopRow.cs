@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Cli.Commands.Top;
 
+/// <summary>The severity of a row or a text, which determines its colour.</summary>
 internal enum Mood
 {
     Plain,
@@ -25,19 +26,19 @@ internal sealed record Subject(SubjectKind Kind, string Id, string Name);
 
 /// <summary>One line of a table.</summary>
 /// <param name="Key">Stays the same while the row's texts change, so that the selection stays with it.</param>
-/// <param name="Subject">What the row is about.</param>
+/// <param name="Subject">The object that the row describes.</param>
 /// <param name="Cells">Clean texts, one a column.</param>
 internal sealed record TopRow(string Key, Subject Subject, ImmutableArray<string> Cells)
 {
     internal Mood Mood { get; init; }
 
-    /// <summary>What a filter finds, beside the cells.</summary>
+    /// <summary>Additional text that a filter searches, besides the cells.</summary>
     internal string Search { get; init; } = "";
 
-    /// <summary>How many tasks it has, for sorting.</summary>
+    /// <summary>The number of tasks, for sorting.</summary>
     internal int Tasks { get; init; }
 
-    /// <summary>When it last changed, for sorting.</summary>
+    /// <summary>The time of the last change, for sorting.</summary>
     internal DateTimeOffset Changed { get; init; }
 
     internal bool Matches(string filter) => filter.Length == 0 || Search.Contains(filter, StringComparison.OrdinalIgnoreCase)
@@ -47,5 +48,5 @@ internal sealed record TopRow(string Key, Subject Subject, ImmutableArray<string
 /// <summary>A table of the screen.</summary>
 /// <param name="Headers">One a column. The first is the table's title.</param>
 /// <param name="Rows">In the order in which they are shown.</param>
-/// <param name="Empty">The sentence for a table without rows.</param>
+/// <param name="Empty">The message for a table without rows.</param>
 internal sealed record TopTable(ImmutableArray<string> Headers, ImmutableArray<TopRow> Rows, string Empty);

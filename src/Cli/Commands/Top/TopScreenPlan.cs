@@ -3,7 +3,7 @@ using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>A piece of a line, in clean text.</summary>
+/// <summary>A segment of a line, in clean text.</summary>
 internal readonly record struct TopPiece(string Text, Mood Mood = Mood.Plain, bool IsBold = false);
 
 internal sealed record TopLine(ImmutableArray<TopPiece> Pieces, bool IsSelected = false)
@@ -13,12 +13,12 @@ internal sealed record TopLine(ImmutableArray<TopPiece> Pieces, bool IsSelected 
     internal string Text => string.Concat(Pieces.Select(p => p.Text));
 }
 
-/// <summary>Everything that the screen is drawn from.</summary>
-/// <param name="Notice">Why the picture is old; null if it is not.</param>
+/// <summary>The model from which the screen is drawn.</summary>
+/// <param name="Notice">The reason why the data is stale; null if it is not.</param>
 /// <param name="Log">The lines of the log that is open.</param>
 internal sealed record TopModel(TopView View, Glance? Glance, string? Notice, ImmutableArray<string> Log);
 
-/// <summary>Decides what stands on which line of a terminal.</summary>
+/// <summary>Lays out the screen: decides the content of each line of the terminal.</summary>
 internal static class TopScreenPlan
 {
     private const string Gap = "  ";
@@ -62,7 +62,7 @@ internal static class TopScreenPlan
         return ([.. lines.Take(rows).Select(l => Cut(l, columns))], new(tables, height, hidden));
     }
 
-    /// <summary>All tables in full, for output that is no terminal.</summary>
+    /// <summary>All tables in full, for output that is not a terminal.</summary>
     internal static string Print(Glance glance, DateTimeOffset now) =>
         $"{glance.Summary}\n\n" + string.Join('\n', TopTablesPlan.Of(new(), glance, now)
         .Select(t => t.Rows.IsEmpty ? $"{t.Headers[0]}\n{t.Empty}\n" : TextTable.Render([t.Headers, .. t.Rows.Select(r => r.Cells)])));
@@ -154,7 +154,7 @@ internal static class TopScreenPlan
         return lines.ToImmutable();
     }
 
-    /// <param name="selected">The place of the selected row in this table, which may be outside it.</param>
+    /// <param name="selected">The index of the selected row in this table, which may be outside it.</param>
     private static IEnumerable<TopLine> OfTable(TopTable table, int selected, int height, int columns)
     {
         var title = table.Rows.Length > 0 ? $"{table.Headers[0]} ({table.Rows.Length})" : table.Headers[0];

@@ -13,7 +13,7 @@ internal static class TopTablesPlan
     {
         { Page: TopPage.Cluster } =>
         [
-            // In its own order: what explains most comes first.
+            // Keeps its own order: the failure that explains most comes first.
             glance.Failing with
             {
                 Rows = Matching(glance.Failing, view), Empty = view.Filter.Length > 0 ? "No failure matches." : glance.Failing.Empty,
@@ -57,7 +57,7 @@ internal static class TopTablesPlan
 
     private static string NameOf(ServiceTask task) => $"{task.ServiceName}.{TaskPlace.Of(task)}";
 
-    /// <param name="isFormer">Another task has taken its place.</param>
+    /// <param name="isFormer">Another task has replaced it.</param>
     private static TopRow OfTask(ServiceTask task, bool isFormer, ClusterSight sight, DateTimeOffset now)
     {
         var (name, state) = (NameOf(task), task.Status.State);

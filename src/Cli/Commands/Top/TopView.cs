@@ -2,7 +2,7 @@ namespace Orchestrator.Cli.Commands.Top;
 
 internal enum TopPage
 {
-    /// <summary>What fails, the nodes and the services.</summary>
+    /// <summary>The failures, the nodes and the services.</summary>
     Cluster,
 
     /// <summary>The tasks of a node or service.</summary>
@@ -16,7 +16,7 @@ internal enum TopPage
 
 internal enum TopOrder
 {
-    /// <summary>What needs attention first.</summary>
+    /// <summary>Rows that need attention first.</summary>
     State,
     Name,
 
@@ -27,12 +27,12 @@ internal enum TopOrder
     Changed,
 }
 
-/// <summary>What the user looks at: changed by keys only.</summary>
+/// <summary>The view state of <c>orch top</c>: page, order, filter and selection. Only keys change it.</summary>
 internal sealed record TopView
 {
     internal TopPage Page { get; init; }
 
-    /// <summary>The node, service or task that the page is about; null for pages about no one.</summary>
+    /// <summary>The node, service or task that the page is about; null for pages without a subject.</summary>
     internal Subject? Of { get; init; }
 
     /// <summary>The page that Escape returns to.</summary>
@@ -48,10 +48,10 @@ internal sealed record TopView
     /// <summary>The key of the selected row; null: the first row.</summary>
     internal string? Selected { get; init; }
 
-    /// <summary>The place of the selected row among all rows, for when it has gone.</summary>
+    /// <summary>The index of the selected row among all rows, for when it has gone.</summary>
     internal int Place { get; init; }
 
-    /// <summary>How many lines of a log are below the screen. 0 follows the log.</summary>
+    /// <summary>The number of log lines below the screen. 0 follows the log.</summary>
     internal int Below { get; init; }
 
     internal bool IsOver { get; init; }

@@ -5,10 +5,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>A node, an update or tasks that fail.</summary>
+/// <summary>A failure of a node, an update or tasks.</summary>
 /// <param name="OwnerId">The id of the node or service.</param>
 /// <param name="Name">The node, the service, or its one task that fails.</param>
-/// <param name="Reason">Why, as the cluster reports it.</param>
+/// <param name="Reason">The reason, as the cluster reports it.</param>
 /// <param name="Since">When the reason was last reported; null: not known.</param>
 internal sealed record Trouble(string OwnerId, string Name, string Reason, DateTimeOffset? Since)
 {
@@ -19,19 +19,19 @@ internal sealed record Trouble(string OwnerId, string Name, string Reason, DateT
 
     internal TroubleCause Cause { get; init; }
 
-    /// <summary>The newest task of each place that fails for this reason; empty for a node or an update.</summary>
+    /// <summary>The newest task of each slot that fails for this reason; empty for a node or an update.</summary>
     internal IReadOnlyList<TaskId> Tasks { get; init; } = [];
 
-    /// <summary>The last task that ended, whose log may tell more.</summary>
+    /// <summary>The last task that ended, whose log may have details.</summary>
     internal TaskId? Ended { get; init; }
 
-    /// <summary>How often the task failed that failed most.</summary>
+    /// <summary>The number of failures of the task that failed most often.</summary>
     internal int Times { get; init; }
 
     /// <summary>The next attempt of the first task that is tried again.</summary>
     internal DateTimeOffset? Next { get; init; }
 
-    /// <summary>Why no task is tried again.</summary>
+    /// <summary>The reason why no task is retried.</summary>
     internal string? GivenUp { get; init; }
 
     internal string Sentence(DateTimeOffset now) => string.Concat(
@@ -41,10 +41,10 @@ internal sealed record Trouble(string OwnerId, string Name, string Reason, DateT
         GivenUp is { } why ? $"; not tried again: {why}" : "");
 }
 
-/// <summary>Finds what fails in a cluster, and why.</summary>
+/// <summary>Finds the failures in a cluster, and their reasons.</summary>
 internal static class TroublePlan
 {
-    /// <summary>A task that runs still counts as failing if its place failed this often within <see cref="Recent"/>.</summary>
+    /// <summary>A task that runs still counts as failing if its slot failed this often within <see cref="Recent"/>.</summary>
     private const int CrashLoop = 2;
 
     /// <summary>A new task may take this long to find a node and to start before the reason for its wait is a failure.</summary>
@@ -52,11 +52,11 @@ internal static class TroublePlan
 
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
 
-    /// <summary>How long an update that was rolled back is reported. Its service runs as before.</summary>
+    /// <summary>The period for which a rolled-back update is reported. Its service runs as before.</summary>
     private static readonly TimeSpan News = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Nodes first, because a node that is away often explains the rest; then services, those without a running task first.
+    /// Nodes first, because a node that is down often explains the rest; then services, those without a running task first.
     /// </summary>
     internal static ImmutableArray<Trouble> Of(ClusterSight sight, DateTimeOffset now) =>
     [
@@ -102,7 +102,7 @@ internal static class TroublePlan
 
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
-        // Of thousands of places, few have a task that failed or waits.
+        // Of thousands of slots, few have a task that failed or waits.
         var suspects = tasks.Where(t => t.Status.Err is { Length: > 0 } || HasFailed(t, service.Spec)).Select(TaskPlace.Of)
             .ToHashSet(StringComparer.Ordinal);
         if (suspects.Count == 0)
@@ -135,7 +135,7 @@ internal static class TroublePlan
         _ => null,
     };
 
-    /// <param name="tasks">All tasks of one place in a service, the history included.</param>
+    /// <param name="tasks">All tasks of one slot in a service, the history included.</param>
     private static Fault? OfPlace(List<ServiceTask> tasks, ServiceSpec service, DateTimeOffset now)
     {
         var newest = tasks.MaxBy(t => (t.CreatedAt, t.Version.Index))!;
@@ -152,7 +152,7 @@ internal static class TroublePlan
 
         if (!status.State.IsTerminal() && status.Err is { Length: > 0 } error)
             return now - newest.CreatedAt < Patience ? null : Found(status, WithoutTime(error)) with { Times = 0 };
-        // The newest task was stopped on purpose, because its place is no longer wanted.
+        // The newest task was stopped on purpose, because its slot is no longer wanted.
         return failures.Count == 0 || (status.State.IsTerminal() && failures[0].Id != newest.Id)
             ? null
             : Found(status with { Timestamp = failures[0].Status.Timestamp }, Convergence.Why(failures[0]));
@@ -173,7 +173,7 @@ internal static class TroublePlan
         || (task.Status.State == TaskState.Complete && !service.Mode.IsJob
             && service.TaskTemplate.RestartPolicy is not { Condition: not RestartCondition.Any });
 
-    /// <summary>Why one place in a service does not run as it should.</summary>
+    /// <summary>The reason why one slot of a service does not run as it should.</summary>
     private sealed record Fault(
         string Reason, DateTimeOffset Since, int Times, DateTimeOffset? Next, string? GivenUp, TaskId Newest, TaskId? Ended);
 }

@@ -79,7 +79,7 @@ internal static class VolumeCommands
         });
     }
 
-    /// <summary>The daemon answers why no volume can be changed.</summary>
+    /// <summary>The daemon's response says why no volume can be changed.</summary>
     private static Command Update(Shell shell)
     {
         var availability = Flags.Text("--availability", "Cluster Volume availability (active, pause, drain)");

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 
-/// <summary>Checks the spec of a stack file with the manager's own rules, and reports each problem at its place in the file.</summary>
+/// <summary>Checks the spec of a stack file with the manager's own rules, and reports each problem at its location in the file.</summary>
 internal static class SpecChecks
 {
     /// <summary>A placeholder for the stack's name, which may not be known yet. The manager checks the names that contain it.</summary>
@@ -20,7 +20,7 @@ internal static class SpecChecks
         {
             if (places.Find(problem) is not { } place || (place.Entry is null && problem.Where.EndsWith(".Name", StringComparison.Ordinal)))
                 continue;
-            // Reading already reported a problem in the same value. What is missing because of it is not another problem.
+            // The parser already reported a problem in the same value. What is missing because of it is not another problem.
             if (!(place.Entry is { } entry ? problems.Has(entry.At) || problems.Has(entry.Value) : problems.Has(place.At)))
                 found.Add((place, problem.Message));
         }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Compose.Conversion;
 
 /// <summary>
-/// Finds the place in a stack file from which a field of the spec was made, so that a problem in the spec is reported where the user can
+/// Finds the location in a stack file from which a field of the spec was made, so that a problem in the spec is reported where the user can
 /// fix it.
 /// </summary>
 internal sealed class SpecPlaces(ComposeFile file, string stack)
@@ -91,10 +91,11 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
         file.Networks.ToDictionary(n => n.Key, n => StackConversion.Name(n, stack), StringComparer.Ordinal);
 
     /// <summary>
-    /// Adds the place and the key of the file to the problem. Returns the problem unchanged if the file says nothing about its subject.
+    /// Adds the location and the key of the file to the problem. Returns the problem unchanged if the file says nothing about its subject.
     /// </summary>
-    /// <param name="problem">Its field begins with <c>services.NAME</c>, <c>networks.NAME</c>, <c>secrets.NAME</c> or
-    /// <c>configs.NAME</c>.</param>
+    /// <param name="problem">
+    /// Its field begins with <c>services.NAME</c>, <c>networks.NAME</c>, <c>secrets.NAME</c> or <c>configs.NAME</c>.
+    /// </param>
     internal Problem Of(Problem problem) =>
         Find(problem) is { } found ? new Problem(found.At.ToString(), $"{found.Subject}: {problem.Message}") : problem;
 
@@ -137,7 +138,7 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
         return new SpecPlace(entry.At, subject, null);
     }
 
-    /// <summary>The place of the item or key in the value that the message names.</summary>
+    /// <summary>The location of the item or key in the value that the message names.</summary>
     private Place? Named(ComposeNode value, string message) => value switch
     {
         SequenceNode list => list.Items.OfType<ScalarNode>().FirstOrDefault(i => IsNamed(i.Text, message))?.At,
@@ -151,8 +152,8 @@ internal sealed class SpecPlaces(ComposeFile file, string stack)
         || (networks.TryGetValue(text, out var network) && message.StartsWith($"network {network} ", StringComparison.Ordinal));
 }
 
-/// <summary>A place in a stack file.</summary>
-/// <param name="At">The place of the key, or of an item in its list.</param>
+/// <summary>A location in a stack file.</summary>
+/// <param name="At">The location of the key, or of an item in its list.</param>
 /// <param name="Subject">The path of the key, as in <c>services.web.logging</c>.</param>
 /// <param name="Entry">The key with its value; null if the file has no such key.</param>
 internal sealed record SpecPlace(Place At, string Subject, MappingEntry? Entry);

@@ -23,7 +23,7 @@ internal static class StandaloneFile
     }
 
     /// <summary>
-    /// Applies the change to every entry, and drops the entries that reading left out, such as services whose profiles are not enabled.
+    /// Applies the change to every entry, and drops the entries that the parser left out, such as services whose profiles are not enabled.
     /// </summary>
     private static ImmutableArray<MappingEntry> Each<T>(
         MappingNode map, Dictionary<string, T> read, Func<MappingNode, T, MappingNode> change) =>

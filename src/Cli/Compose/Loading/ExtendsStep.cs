@@ -90,7 +90,7 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
     {
         if (trail.IndexOf(new Step(parent.Text.Path, parent.Service.Key)) is not (>= 0 and var first))
             return false;
-        // Report a circle once, not once for each of its services.
+        // Report a cycle once, not once for each of its services.
         var circle = trail.Keys.Skip(first).ToList();
         if (circling.Add(circle[0]))
             problems.Add(parent.Extends.At, $"services extend each other in a circle: {string.Join(" → ", circle.Append(circle[0]).Select(s => s.Service))}");

@@ -13,7 +13,7 @@ namespace Orchestrator.Cli.Compose.Reading;
 /// <param name="problems">Receives the problems and warnings.</param>
 internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList problems)
 {
-    /// <summary>The limit for the circles that are opened with a warning. The search begins again after each.</summary>
+    /// <summary>The limit for the cycles that are broken with a warning. The search begins again after each.</summary>
     internal const int MaxCircles = 1000;
 
     /// <returns>The services with their valid dependencies.</returns>

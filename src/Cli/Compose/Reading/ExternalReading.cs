@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>Networks, volumes, secrets and configs that the stack uses but does not create.</summary>
+/// <summary>Parses external objects: networks, volumes, secrets and configs that the stack uses but does not create.</summary>
 internal static class ExternalReading
 {
     /// <summary><c>external: true</c> and <c>name</c>, or the older <c>external: {name: N}</c>.</summary>

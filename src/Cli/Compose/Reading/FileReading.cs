@@ -3,7 +3,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>The top level of a stack file.</summary>
+/// <summary>Parses the top level of a stack file.</summary>
 internal sealed class FileReading(ReadingContext context)
 {
     private readonly ProblemList problems = context.Problems;

@@ -30,7 +30,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         return map.Find(key)?.Value is { } value and not ScalarNode { IsEmpty: true } ? value : null;
     }
 
-    /// <summary>Like <see cref="Take(string)"/>, and notes the type of the value.</summary>
+    /// <summary>Like <see cref="Take(string)"/>, and records the type of the value.</summary>
     private ComposeNode? Take(string key, ScalarType type)
     {
         types.Note(ScalarTypes.Join(subject, key), type);
@@ -43,7 +43,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
     internal Place? PlaceOf(string key) => map.Find(key)?.At;
 
     /// <summary>
-    /// The place of a named pair in the key's value, in either form of pairs; the place of the key if there is no such pair.
+    /// The location of a named pair in the key's value, in either form of pairs; the location of the key if there is no such pair.
     /// </summary>
     internal Place PlaceWithin(string key, string name) => map.Find(key) switch
     {

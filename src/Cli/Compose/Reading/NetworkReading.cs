@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>One entry of the top-level <c>networks</c>.</summary>
+/// <summary>Parses one entry of the top-level <c>networks</c>.</summary>
 internal static class NetworkReading
 {
     internal static ComposeNetwork Read(MapReader body, MappingEntry entry)

@@ -3,7 +3,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>The top-level <c>secrets</c> and <c>configs</c>, with the data from their files and variables.</summary>
+/// <summary>Parses the top-level <c>secrets</c> and <c>configs</c>, with the data from their files and variables.</summary>
 internal sealed class PayloadReading(ReadingContext context)
 {
     private readonly ProblemList problems = context.Problems;

@@ -3,7 +3,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>The inputs, variables and problems that all readers share.</summary>
+/// <summary>The inputs, variables and problems that all parsers share.</summary>
 internal sealed record ReadingContext(ComposeInputs Inputs, Func<string, string?> Lookup, ProblemList Problems)
 {
     internal ScalarTypes Types { get; } = new();

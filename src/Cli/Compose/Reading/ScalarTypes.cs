@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>The types of the values, by the paths of their keys, as reading found them. The items of a list share one path.</summary>
+/// <summary>The types of the values, by the paths of their keys, as the parser found them. The items of a list share one path.</summary>
 /// <remarks>
 /// With quotes or variables, numbers and booleans are strings in the files. Other readers of the written stack, such as Docker, insist on
 /// the type.

@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading;
 
-/// <summary>One entry of the top-level <c>volumes</c>.</summary>
+/// <summary>Parses one entry of the top-level <c>volumes</c>.</summary>
 internal static class VolumeReading
 {
     internal static ComposeVolume Read(MapReader body, MappingEntry entry)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 
-/// <summary>A place in a file. Lines and columns count from 1.</summary>
+/// <summary>A location in a file. Lines and columns count from 1.</summary>
 internal readonly record struct Place(string File, int Line, int Column) : IComparable<Place>
 {
     public int CompareTo(Place other)
@@ -16,7 +16,7 @@ internal readonly record struct Place(string File, int Line, int Column) : IComp
 
     public override string ToString() => $"{File}:{Line}:{Column}";
 
-    /// <summary>The place after a text that begins here.</summary>
+    /// <summary>The location after a text that begins here.</summary>
     internal Place Past(ReadOnlySpan<char> text)
     {
         var last = text.LastIndexOfAny('\n', '\r');
@@ -33,7 +33,9 @@ internal readonly record struct Place(string File, int Line, int Column) : IComp
     }
 }
 
-/// <summary>How a later file changes the value from an earlier one: compose's tags <c>!override</c> and <c>!reset</c>.</summary>
+/// <summary>
+/// The merge mode of a value in a later file over the value from an earlier one: compose's tags <c>!override</c> and <c>!reset</c>.
+/// </summary>
 internal enum MergeOrder
 {
     Merge,
@@ -41,7 +43,7 @@ internal enum MergeOrder
     Remove,
 }
 
-/// <summary>A YAML value with its place in the file. Anchors, aliases and merge keys are already applied.</summary>
+/// <summary>A YAML value with its location in the file. Anchors, aliases and merge keys are already applied.</summary>
 internal abstract record ComposeNode(Place At)
 {
     public MergeOrder Order { get; init; }
@@ -49,7 +51,7 @@ internal abstract record ComposeNode(Place At)
     /// <summary>The kind of value, as messages name it.</summary>
     internal abstract string Kind { get; }
 
-    /// <summary>Whether the two values are equal, regardless of their places.</summary>
+    /// <summary>Whether the two values are equal, regardless of their locations.</summary>
     internal bool IsSame(ComposeNode other) => ReferenceEquals(this, other) || (this, other) switch
     {
         (ScalarNode a, ScalarNode b) => a.Text == b.Text,
@@ -61,7 +63,7 @@ internal abstract record ComposeNode(Place At)
     };
 }
 
-/// <summary>How a scalar is written in its file.</summary>
+/// <summary>The style of a scalar in its file.</summary>
 internal enum ScalarForm
 {
     /// <summary>Without quotes. Only such a scalar can be null, a number or a boolean.</summary>

@@ -5,17 +5,17 @@ using YamlDotNet.Core.Events;
 namespace Orchestrator.Cli.Compose.Syntax;
 
 /// <summary>
-/// Parses YAML into nodes with places. Applies anchors and merge keys (<c>&lt;&lt;</c>, yaml.org/type/merge) and refuses duplicate keys.
+/// Parses YAML into nodes with locations. Applies anchors and merge keys (<c>&lt;&lt;</c>, yaml.org/type/merge) and refuses duplicate keys.
 /// </summary>
 internal sealed class ComposeYaml
 {
     /// <summary>
-    /// The most values in a file after aliases are expanded. Each 256 characters of a string count as one more. A larger file is an alias
-    /// bomb, not a stack.
+    /// The maximum number of values in a file after aliases are expanded. Each 256 characters of a string count as one more. A larger file
+    /// is an alias bomb, not a stack.
     /// </summary>
     private const int MostValues = 50_000;
 
-    /// <summary>The most mappings and lists nested inside each other.</summary>
+    /// <summary>The maximum nesting depth of mappings and lists.</summary>
     internal const int MostLevels = 100;
 
     /// <summary>YAML's own limit for a key without <c>?</c> before it.</summary>
@@ -173,7 +173,7 @@ internal sealed class ComposeYaml
         return new ScalarNode(Here(scalar), scalar.Value, plain ? ScalarForm.Plain : ScalarForm.Quoted);
     }
 
-    /// <summary>Notes look-alike characters, which may be the cause if this string has a problem.</summary>
+    /// <summary>Records look-alike characters, which may be the cause if this string has a problem.</summary>
     private void Suspect(Scalar scalar)
     {
         if (!LookAlikes.Any(scalar.Value))

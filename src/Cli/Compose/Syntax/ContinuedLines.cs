@@ -46,6 +46,6 @@ internal sealed class ContinuedLines
     internal ContinuedLines? Indented() =>
         indented.Count == 0 && InnerLines.Find(Text) is { Count: > 0 and <= MostLines } starts ? new(Text, starts) : null;
 
-    /// <summary>The place in the file as the user wrote it.</summary>
+    /// <summary>The location in the file as the user wrote it.</summary>
     internal Place Original(Place at) => indented.Contains(at.Line) ? at with { Column = Math.Max(1, at.Column - Width) } : at;
 }

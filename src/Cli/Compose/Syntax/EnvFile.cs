@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 
-/// <summary>Files of <c>NAME=value</c> lines: <c>.env</c> and <c>env_file</c>.</summary>
+/// <summary>Parses files of <c>NAME=value</c> lines: <c>.env</c> and <c>env_file</c>.</summary>
 /// <remarks>
 /// Quotes work as in compose: single quotes keep everything, double quotes allow \n \t \" \\ and variables. A value without quotes ends at
 /// " #". <c>NAME: value</c> works too.
@@ -85,7 +85,7 @@ internal static class EnvFile
         return text.ToString();
     }
 
-    /// <summary>Reads the values of one file.</summary>
+    /// <summary>Parses the values of one file.</summary>
     private sealed class Reading(Interpolation interpolation, ProblemList problems)
     {
         /// <summary>A value, which can go on in the next lines if it is in quotes.</summary>

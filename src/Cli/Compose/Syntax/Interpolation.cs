@@ -4,8 +4,8 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Cli.Compose.Syntax;
 
 /// <summary>
-/// Compose's variables in values: <c>$NAME</c>, <c>${NAME}</c> with <c>:-</c> <c>-</c> <c>:?</c> <c>?</c> <c>:+</c> <c>+</c>, and
-/// <c>$$</c>.
+/// Interpolates compose's variables in values: <c>$NAME</c>, <c>${NAME}</c> with <c>:-</c> <c>-</c> <c>:?</c> <c>?</c> <c>:+</c> <c>+</c>,
+/// and <c>$$</c>.
 /// </summary>
 /// <remarks>
 /// Grammar: compose-spec, 12-interpolation.md. Defaults may contain variables. Keys are not interpolated. A dollar sign that does not begin
@@ -49,7 +49,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     internal MappingNode Apply(MappingNode mapping) =>
         mapping with { Entries = [.. mapping.Entries.Select(e => e with { Value = Apply(e.Value) })] };
 
-    /// <summary>The string with its variables replaced. Problems are reported at the given place.</summary>
+    /// <summary>The string with its variables replaced. Problems are reported at the given location.</summary>
     internal string Text(string text, Place at)
     {
         if (Fill(text, at) is not { } filled)

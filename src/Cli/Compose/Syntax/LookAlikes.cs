@@ -5,8 +5,8 @@ using System.Text;
 namespace Orchestrator.Cli.Compose.Syntax;
 
 /// <summary>
-/// Invisible characters, and characters that look like those of YAML, names and numbers. They come from web pages, word processors and
-/// keyboards for other scripts.
+/// Finds Unicode confusables: invisible characters, and characters that look like those of YAML, names and numbers. They come from web
+/// pages, word processors and keyboards for other scripts.
 /// </summary>
 internal static class LookAlikes
 {
@@ -72,7 +72,7 @@ internal static class LookAlikes
     }
 }
 
-/// <summary>A character, its name in messages, and the characters to type instead (empty if it should be removed).</summary>
+/// <summary>A confusable character, its name in messages, and the characters to type instead (empty if it should be removed).</summary>
 internal sealed record LookAlike(char Character, string Name, string Instead)
 {
     internal bool IsLetter { get; init; }

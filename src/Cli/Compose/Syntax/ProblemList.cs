@@ -38,7 +38,7 @@ internal sealed class ProblemList
     };
 
     /// <summary>
-    /// Reports why a string has no value. Later problems at the same place are consequences of this one and are left out.
+    /// Reports why a string has no value. Later problems at the same location are consequences of this one and are left out.
     /// </summary>
     internal void AddWithoutValue(Place at, string message)
     {
@@ -66,7 +66,7 @@ internal sealed class ProblemList
     internal string? Suggest(string word, IEnumerable<string> names) =>
         suggestions++ < MaxSuggestions && Spelling.Nearest(word, names) is { } near ? $", did you mean '{near}'?" : null;
 
-    /// <summary>Notes the probable cause of a problem. It is shown only if there is a problem at this place.</summary>
+    /// <summary>Records the probable cause of a problem. It is shown only if there is a problem at this location.</summary>
     internal void Suspect(Place at, string cause) => causes[at] = cause;
 
     internal void Warn(string message)
@@ -76,7 +76,7 @@ internal sealed class ProblemList
             warnings.Add(warnings.Count < MaxProblems ? message : $"more than {MaxProblems} warnings: the others are not shown");
     }
 
-    /// <summary>Notes a key of a service that is ignored because of its value. Keys that are always ignored need no note.</summary>
+    /// <summary>Records a key of a service that is ignored because of its value. Keys that are always ignored are not recorded.</summary>
     internal void Ignore(string key) => Ignored.Add(key);
 
     internal SortedSet<string> Ignored { get; } = new(StringComparer.Ordinal);

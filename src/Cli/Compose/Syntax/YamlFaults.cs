@@ -8,7 +8,9 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// </summary>
 internal static class YamlFaults
 {
-    /// <summary>The place and the message for an exception of the parser, which was reading the line <paramref name="reached"/>.</summary>
+    /// <summary>
+    /// The location and the message for an exception of the parser, which was reading the line <paramref name="reached"/>.
+    /// </summary>
     internal static (Place At, string Message) Explain(string file, string text, YamlException e, int reached)
     {
         var at = new Place(file, (int)e.Start.Line, (int)e.Start.Column);

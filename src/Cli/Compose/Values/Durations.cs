@@ -3,7 +3,9 @@ using System.Globalization;
 
 namespace Orchestrator.Cli.Compose.Values;
 
-/// <summary>Durations as Go and compose write them: <c>1h30m</c>, <c>1.5s</c>, <c>500ms</c>, and compose's <c>d</c> and <c>w</c>.</summary>
+/// <summary>
+/// Parses durations as Go and compose write them: <c>1h30m</c>, <c>1.5s</c>, <c>500ms</c>, and compose's <c>d</c> and <c>w</c>.
+/// </summary>
 internal static class Durations
 {
     internal static readonly SearchValues<char> Digits = SearchValues.Create("0123456789.");

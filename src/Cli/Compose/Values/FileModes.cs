@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Cli.Compose.Values;
 
-/// <summary>Permission bits of files.</summary>
+/// <summary>Parses the permission bits of files.</summary>
 internal static class FileModes
 {
     /// <summary>An octal number, with or without a leading 0 or 0o.</summary>

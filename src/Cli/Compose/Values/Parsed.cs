@@ -1,6 +1,6 @@
 namespace Orchestrator.Cli.Compose.Values;
 
-/// <summary>A value read from text, or the sentence saying why the text is not one.</summary>
+/// <summary>A value read from text, or the error message if the text is invalid.</summary>
 internal readonly record struct Parsed<T>(T Value, string? Error)
 {
     public static implicit operator Parsed<T>(T value) => new(value, null);

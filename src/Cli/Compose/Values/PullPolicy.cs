@@ -1,6 +1,6 @@
 namespace Orchestrator.Cli.Compose.Values;
 
-/// <summary>Where a service's image comes from when the stack is deployed: compose's <c>pull_policy</c>.</summary>
+/// <summary>The source of a service's image when the stack is deployed: compose's <c>pull_policy</c>.</summary>
 internal enum PullPolicy
 {
     /// <summary>

@@ -3,9 +3,7 @@ using System.Text.Json;
 
 namespace Orchestrator.Cli.Output.Templates;
 
-/// <summary>
-/// The values in templates: JSON, strings, whole numbers, fractions, booleans and lists. They are printed as Go prints them.
-/// </summary>
+/// <summary>The values in templates: JSON, strings, integers, fractions, booleans and lists. They are printed as Go prints them.</summary>
 internal static class Values
 {
     internal static object? Member(object? value, string name, int column)

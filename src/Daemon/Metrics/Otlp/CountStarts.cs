@@ -3,7 +3,7 @@ using Orchestrator.Shared.Metrics;
 namespace Orchestrator.Daemon.Metrics.Otlp;
 
 /// <summary>
-/// Since when each counter and histogram counts, which every report says. Most count from the daemon's start on. A count that appears
+/// The start time of each counter and histogram, which every report includes. Most count from the daemon's start on. A count that appears
 /// later, or that has become smaller, began again after the former report: this node has become a manager, or a new service has the name of
 /// a removed one.
 /// </summary>
@@ -26,7 +26,7 @@ internal sealed class CountStarts
 
     internal DateTimeOffset Of(Metric metric, MetricPoint point) => known[Key(metric, point)].Since;
 
-    /// <summary>The starts for a report of these metrics.</summary>
+    /// <summary>The start times for a report of these metrics.</summary>
     internal CountStarts Next(MetricList metrics, DateTimeOffset now)
     {
         var next = new Dictionary<(string, string), (double, DateTimeOffset)>();

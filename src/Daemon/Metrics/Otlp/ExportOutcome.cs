@@ -3,19 +3,19 @@ using Orchestrator.Daemon.Metrics.Otlp.Messages;
 
 namespace Orchestrator.Daemon.Metrics.Otlp;
 
-/// <summary>What became of a report.</summary>
+/// <summary>The result of sending a report.</summary>
 /// <param name="Problem">Null: the collector has taken everything.</param>
-/// <param name="RetryAfter">How long the collector wants no further report.</param>
+/// <param name="RetryAfter">The delay that the collector asks for before the next report.</param>
 internal sealed record ExportOutcome(string? Problem, TimeSpan? RetryAfter = null)
 {
     private const int LongestMessage = 300;
 
-    /// <param name="body">The answer's body, if it is Protocol Buffers.</param>
+    /// <param name="body">The response's body, if it is Protocol Buffers.</param>
     /// <param name="location">The target of a redirect.</param>
     internal static ExportOutcome Of(int status, byte[] body, Uri? location, TimeSpan? retryAfter) => status switch
     {
         >= 200 and < 300 => new(Rejected(Read(ExportMetricsServiceResponse.Parser, body)?.PartialSuccess)),
-        // The next address could be a stranger's, and the headers contain secrets.
+        // The next address could be an untrusted server's, and the headers contain secrets.
         >= 300 and < 400 => new($"it redirects to {location}, which orch does not follow: set that address", retryAfter),
         _ => new($"it answered with status {status}{After(Read(Status.Parser, body)?.Message)}", retryAfter),
     };

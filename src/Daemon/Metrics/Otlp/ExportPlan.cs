@@ -1,6 +1,6 @@
 namespace Orchestrator.Daemon.Metrics.Otlp;
 
-/// <summary>What the log says about a report.</summary>
+/// <summary>The log line to write about a report.</summary>
 internal enum ExportLine
 {
     None,
@@ -8,7 +8,7 @@ internal enum ExportLine
     Problem,
 }
 
-/// <summary>What the loop keeps from one report to the next.</summary>
+/// <summary>The state that the loop keeps from one report to the next.</summary>
 /// <param name="Said">The last line in the log.</param>
 /// <param name="Warned">The time of the last line about a problem, counted from the loop's start.</param>
 /// <param name="Problems">The reports with a problem since that line, with the latest one.</param>
@@ -18,8 +18,8 @@ internal sealed record ExportMemory(ExportLine Said, TimeSpan? Warned, int Probl
 }
 
 /// <summary>
-/// What follows on a report. A lost one is not repeated: the next one has the same counters with newer values, so nothing has to be kept
-/// for a collector that is away.
+/// Decides the log line and the delay after a report. A lost report is not repeated: the next one has the same counters with newer values,
+/// so nothing has to be kept for a collector that is unreachable.
 /// </summary>
 /// <param name="Wait">The time until the next report.</param>
 internal sealed record ExportPlan(ExportMemory Memory, ExportLine Line, TimeSpan Wait)

@@ -8,7 +8,7 @@ namespace Orchestrator.Daemon.Metrics.Otlp;
 /// <summary>Writes metrics as a request of the OpenTelemetry protocol, with the same names as for Prometheus.</summary>
 internal static class MetricsRequest
 {
-    /// <param name="resource">What the metrics are about, by the names of OpenTelemetry's conventions.</param>
+    /// <param name="resource">The resource that the metrics describe, by the names of OpenTelemetry's conventions.</param>
     internal static ExportMetricsServiceRequest Of(
         MetricList metrics, IEnumerable<KeyValuePair<string, string>> resource, CountStarts starts, DateTimeOffset now)
     {

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Daemon.Metrics.Otlp;
 
-/// <summary>How the daemon sends its metrics to a collector by the OpenTelemetry protocol.</summary>
+/// <summary>The settings of the export of metrics to a collector by the OpenTelemetry protocol.</summary>
 /// <param name="Address">It receives the requests themselves, so the path is part of it. Its query may contain a secret.</param>
 internal sealed record OtlpSettings(Uri Address)
 {
@@ -17,7 +17,7 @@ internal sealed record OtlpSettings(Uri Address)
 
     internal bool Gzip { get; init; }
 
-    /// <summary>What the operator says about this daemon. It replaces what the daemon says about itself.</summary>
+    /// <summary>The operator's resource attributes for this daemon. They override the daemon's own.</summary>
     internal ImmutableArray<KeyValuePair<string, string>> Resource { get; init; } = [];
 
     /// <summary>For the log, without the query.</summary>

@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Orchestration.Constraints;
 
 /// <summary>
-/// Takes tasks from nodes that no longer satisfy their constraints, for example because a label was removed or a manager was demoted. They
-/// run on another node, or wait for one. <see cref="Global.GlobalPlan"/> does the same for global services.
+/// Evicts tasks from nodes that no longer satisfy their constraints, for example because a label was removed or a manager was demoted. They
+/// run on another node, or wait for one. <see cref="GlobalPlan"/> does the same for global services.
 /// </summary>
 internal static class ConstraintPlan
 {
@@ -25,7 +25,7 @@ internal static class ConstraintPlan
                 var leaving = slot.Live.Where(t => misplaced.Contains(t.Id)).ToList();
                 change.AddRange(leaving.Select(t => new DesiredChange(t.Id, TaskState.Shutdown)));
 
-                // The last one stands for the slot: it may have a relief or the successor of an update behind it.
+                // The last one stands for the slot: it may have a replacement or the successor of an update behind it.
                 if (leaving.Count > 0 && leaving.Count == slot.Live.Count() && RestartRule.MayMove(leaving[^1]))
                     create.Add(slot.Replacement(service, ids.NextTask(), TaskState.Ready));
             }

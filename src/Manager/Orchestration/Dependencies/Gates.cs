@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Orchestration.Dependencies;
 
 /// <summary>Decides which services have to wait for others. Used for one state.</summary>
 /// <remarks>
-/// A service counts as started or healthy as soon as one of its tasks is: from then on its name and its ports lead to a task that answers,
+/// A service counts as started or healthy as soon as one of its tasks is: from then on its name and its ports lead to a task that serves,
 /// and a single replica that cannot run does not block other services.
 /// </remarks>
 internal sealed class Gates(ClusterState state)
@@ -15,7 +15,7 @@ internal sealed class Gates(ClusterState state)
     private ILookup<ServiceId, ServiceTask>? tasks;
     private Dictionary<string, Service>? byName;
 
-    /// <summary>Why tasks of the service may not start yet, in a sentence; null when they may.</summary>
+    /// <summary>Returns the reason why tasks of the service may not start yet; null when they may.</summary>
     internal string? HoldsStart(Service service)
     {
         if (service.Spec.Orch is not { } extension)
@@ -25,7 +25,9 @@ internal sealed class Gates(ClusterState state)
         return reason;
     }
 
-    /// <summary>Why running tasks of the service may not be replaced yet: updates follow the same order as starts.</summary>
+    /// <summary>
+    /// Returns the reason why running tasks of the service may not be replaced yet: updates follow the same order as starts.
+    /// </summary>
     internal string? HoldsUpdate(Service service)
     {
         foreach (var need in service.Spec.Orch?.DependsOn ?? [])

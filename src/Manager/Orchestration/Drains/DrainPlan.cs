@@ -6,27 +6,27 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Orchestration.Drains;
 
 /// <summary>
-/// Empties drained nodes. A running task is stopped when its replacement on another node (its relief) runs and is healthy. Tasks that do
-/// not run yet and those of global services are stopped at once. So are a job's tasks, because their work must not be done twice at the
-/// same time, and exclusive ones (<see cref="Slot.IsExclusive"/>): their replacements start when they have ended.
+/// Drains nodes. A running task is stopped when its replacement on another node runs and is healthy. Tasks that do not run yet and those of
+/// global services are stopped at once. So are a job's tasks, because their work must not be done twice at the same time, and exclusive
+/// ones (<see cref="Slot.IsExclusive"/>): their replacements start when they have ended.
 /// </summary>
 /// <remarks>
-/// A drain is always carried out in the end. If no node can take the relief, the task is stopped after <see cref="NoRoom"/>, or at once
-/// when no other node could ever take it. If the relief has a node but does not get to run, the task is stopped after
-/// <see cref="Patience"/>. Until then <c>service ps</c> shows the relief and why it waits. If the node becomes active again before that,
-/// reliefs that do not run yet are removed, and those that run stay. The same holds for the reliefs of a silent node's tasks
-/// (<see cref="LossPlan"/>) when the node is back.
+/// A drain is always carried out in the end. If no node can take the replacement, the task is stopped after <see cref="NoRoom"/>, or at
+/// once when no other node could ever take it. If the replacement has a node but does not get to run, the task is stopped after
+/// <see cref="Patience"/>. Until then <c>service ps</c> shows the replacement and why it waits. If the node becomes active again before
+/// that, replacements that do not run yet are removed, and those that run stay. The same holds for the replacements of a silent node's
+/// tasks (<see cref="LossPlan"/>) when the node is back.
 /// </remarks>
 internal static class DrainPlan
 {
     /// <summary>
-    /// The time limit for a relief that no node takes. Long enough for a restarting node to come back, when hosts are drained one after the
-    /// other.
+    /// The time limit for a replacement that no node takes. Long enough for a restarting node to come back, when hosts are drained one
+    /// after the other.
     /// </summary>
     internal static readonly TimeSpan NoRoom = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The time limit for a relief that has a node: it pulls its image and becomes healthy, or it fails and is tried again.
+    /// The time limit for a replacement that has a node: it pulls its image and becomes healthy, or it fails and is tried again.
     /// </summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
@@ -51,7 +51,7 @@ internal static class DrainPlan
         return new(SlotCommands.Of(leaving.Create, leaving.Change, now), wake);
     }
 
-    /// <summary>The task's node is drained, and can still be told to stop tasks.</summary>
+    /// <summary>The task's node is drained, and still receives commands to stop tasks.</summary>
     internal static bool IsDrained(ClusterState state, ServiceTask task) => task.NodeId.Value is { Length: > 0 }
         && state.Nodes.TryGetValue(task.NodeId, out var node) && node.Status.State != NodeState.Down
             && node.Spec.Availability == NodeAvailability.Drain;
@@ -62,7 +62,7 @@ internal static class DrainPlan
     private static bool Serves(ServiceTask task) =>
         task is { Status: { State: TaskState.Running, Err: null }, DesiredState: TaskState.Running };
 
-    /// <summary>The tasks that leave drained nodes, and those that take their places.</summary>
+    /// <summary>The tasks that leave drained nodes, and their replacements.</summary>
     private sealed class Leaving(ClusterState state, DateTimeOffset now, IdSource ids)
     {
         private readonly Gates gates = new(state);
@@ -87,7 +87,7 @@ internal static class DrainPlan
                 return null;
             }
 
-            // A relief that failed for good is not followed by another one. One of an earlier drain does not count.
+            // A replacement that failed for good is not followed by another one. One of an earlier drain does not count.
             relief ??= slot.Tasks.LastOrDefault(
                 t => t.Relief is { } r && r.TaskId == task.Id && r.Until + NoRoom > now && slot.IsGivenUp(t));
             if (relief is null)

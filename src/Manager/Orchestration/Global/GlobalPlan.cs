@@ -4,10 +4,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration.Global;
 
-/// <summary>One task of a global service, or of a global job's run, on every node that may run it.</summary>
+/// <summary>Reconciles global services and global jobs: one task on every node that may run it.</summary>
 /// <remarks>
-/// A paused node keeps its tasks and gets no new ones. Drained nodes are left to <see cref="Drains.DrainPlan"/>, and tasks on nodes that
-/// are down stay as they are.
+/// A paused node keeps its tasks and gets no new ones. Drained nodes are left to <see cref="DrainPlan"/>, and tasks on nodes that are down
+/// stay as they are.
 /// </remarks>
 internal static class GlobalPlan
 {

@@ -6,18 +6,18 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Orchestration.Losses;
 
 /// <summary>
-/// Replaces the tasks of nodes that have been silent for too long. The old task keeps its slot until its relief runs on another node: if no
-/// relief gets to run, the node keeps its tasks when it is back. A task that no other node may run gets no relief.
+/// Replaces the tasks of nodes that have been silent for too long. The old task keeps its slot until its replacement runs on another node:
+/// if no replacement gets to run, the node keeps its tasks when it is back. A task that no other node may run gets no replacement.
 /// </summary>
 /// <remarks>
 /// Tasks of global services stay as they are. So do tasks with the restart condition <c>none</c>: nobody knows whether they have ended. The
-/// tasks of a node that has left the cluster have certainly ended: <see cref="Restarts.RestartPlan"/> replaces them.
+/// tasks of a node that has left the cluster have certainly ended: <see cref="RestartPlan"/> replaces them.
 /// </remarks>
 internal static class LossPlan
 {
     /// <summary>
-    /// A node that has just come back takes no reliefs yet: if the whole cluster had lost its network, the other nodes follow within this
-    /// time, and the first one must not get the tasks of all.
+    /// A node that has just come back takes no replacements yet: if the whole cluster had lost its network, the other nodes follow within
+    /// this time, and the first one must not get the tasks of all.
     /// </summary>
     private static readonly TimeSpan Together = TimeSpan.FromSeconds(10);
 

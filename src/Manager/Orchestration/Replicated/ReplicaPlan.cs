@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration.Replicated;
 
-/// <summary>Fills the slots 1 to N of replicated services and empties those above.</summary>
+/// <summary>Reconciles replicated services: fills the slots 1 to N and empties those above.</summary>
 internal static class ReplicaPlan
 {
     internal static Decision Plan(ClusterState state, DateTimeOffset now, IdSource ids)

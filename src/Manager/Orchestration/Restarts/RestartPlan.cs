@@ -5,12 +5,12 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Orchestration.Restarts;
 
 /// <summary>
-/// Retires tasks that have ended or whose node has left the cluster, and creates their followers. Those of ended tasks wait as the restart
-/// policy says, those of lost ones do not. <see cref="LossPlan"/> cares for the tasks of nodes that are silent.
+/// Retires tasks that have ended or whose node has left the cluster, and creates the next task of each slot. After an ended task it waits
+/// as the restart policy says, after a lost one it does not. <see cref="LossPlan"/> handles the tasks of nodes that are silent.
 /// </summary>
 /// <remarks>
-/// The follower of a task that ran is prepared during the delay. A rejected task failed during its preparation: it stays visible as the
-/// slot's task, and its follower is created when the delay is over. A global service's task on a lost node is left as it is: no other node
+/// After a task that ran, the next one is prepared during the delay. A rejected task failed during its preparation: it stays visible as the
+/// slot's task, and the next one is created when the delay is over. A global service's task on a lost node is left as it is: no other node
 /// can run it.
 /// </remarks>
 internal static class RestartPlan
@@ -68,7 +68,7 @@ internal static class RestartPlan
         return slot.Replacement(service, ids.NextTask(), TaskState.Ready, due, slot.RelievedBy(task) is null ? null : task.Relief);
     }
 
-    /// <summary>A lost task did not fail: its follower does not wait, and no attempt is counted.</summary>
+    /// <summary>A lost task did not fail: the next task does not wait, and no attempt is counted.</summary>
     private static bool Failed(ServiceTask task) => task.Status.State is not TaskState.Orphaned && task.Status.State.IsTerminal();
 
     private static bool IsLost(ClusterState state, ServiceTask task) =>

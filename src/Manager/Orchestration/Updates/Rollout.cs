@@ -9,7 +9,7 @@ internal enum FailureAction
     RollBack,
 }
 
-/// <summary>How a service's tasks are replaced, with Swarm's defaults filled in.</summary>
+/// <summary>The settings of a rolling update, with Swarm's defaults filled in.</summary>
 internal sealed record Rollout(
     int Parallelism, TimeSpan Delay, FailureAction OnFailure, TimeSpan Monitor, double MaxFailureRatio, bool StartFirst)
 {

@@ -9,8 +9,8 @@ namespace Orchestrator.Manager.Orchestration.Updates;
 internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, Gates gates, IReadOnlySet<NodeId> lost, DateTimeOffset now)
 {
     /// <summary>
-    /// How long a new task may be without a node before the update's status says so: the old one's resources are free a moment after its
-    /// end.
+    /// The time for which a new task may be without a node before the update's status says so: the old one's resources are free a moment
+    /// after its end.
     /// </summary>
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(2);
 

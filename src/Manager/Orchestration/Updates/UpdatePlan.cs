@@ -5,9 +5,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Orchestration.Updates;
 
 /// <summary>
-/// Replaces the tasks of a changed service, some slots at a time. Everything that it needs to know is in the state, so a new leader can go
-/// on with it. A job is not updated but run again (<see cref="Jobs.JobPlan"/>). An update does not wait for lost nodes: the tasks of global
-/// services there are updated when they are back.
+/// Plans rolling updates: replaces the tasks of a changed service, some slots at a time. Everything that it needs to know is in the state,
+/// so a new leader can go on with it. A job is not updated but run again (<see cref="JobPlan"/>). An update does not wait for lost nodes:
+/// the tasks of global services there are updated when they are back.
 /// </summary>
 internal static class UpdatePlan
 {

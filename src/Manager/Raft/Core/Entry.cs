@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Manager.Raft.Core;
 
-/// <summary>A voter's number in the cluster; zero is nobody.</summary>
+/// <summary>A voter's number in the cluster; zero means none.</summary>
 public readonly record struct PeerId(ulong Value) : IComparable<PeerId>
 {
     internal static readonly PeerId None;
@@ -19,10 +19,10 @@ public readonly record struct PeerId(ulong Value) : IComparable<PeerId>
     public static bool operator >=(PeerId a, PeerId b) => a.Value >= b.Value;
 }
 
-/// <summary>What an entry's bytes mean. Numbers are stored on disk.</summary>
+/// <summary>The kind of a log entry. The numbers are stored on disk.</summary>
 internal enum EntryKind : byte
 {
-    /// <summary>Bytes for the replicated machine.</summary>
+    /// <summary>Bytes for the state machine.</summary>
     Command = 0,
 
     /// <summary>A new leader's first entry, without bytes: it commits what earlier terms left (paper, section 5.4.2).</summary>
@@ -32,10 +32,12 @@ internal enum EntryKind : byte
     Membership = 2,
 }
 
-/// <summary>One place in the log.</summary>
+/// <summary>One entry of the Raft log.</summary>
 internal readonly record struct Entry(ulong Index, ulong Term, EntryKind Kind, ReadOnlyMemory<byte> Data);
 
-/// <summary>What must be on disk before a vote or an acknowledgement leaves this node (paper, figure 2, "persistent state").</summary>
+/// <summary>
+/// The state that must be on disk before a vote or an acknowledgement leaves this node (paper, figure 2, "persistent state").
+/// </summary>
 internal readonly record struct HardState(ulong Term, PeerId Vote, ulong Commit);
 
 /// <summary>Identifies a snapshot, which replaces the log through <paramref name="Index"/>, and names the members at that entry.</summary>

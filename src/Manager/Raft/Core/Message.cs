@@ -22,8 +22,8 @@ public enum MessageKind : byte
     HeartbeatReply = 8,
 
     /// <summary>
-    /// A piece of a snapshot (InstallSnapshot; paper, figure 13). The core names the snapshot and the offset. The node adds the bytes, the
-    /// total length and, with the last piece, the digest of the whole.
+    /// A chunk of a snapshot (InstallSnapshot; paper, figure 13). The core names the snapshot and the offset. The node adds the bytes, the
+    /// total length and, with the last chunk, the digest of the whole snapshot.
     /// </summary>
     Snapshot = 9,
 
@@ -66,13 +66,12 @@ public sealed record Message
     internal bool Transfer { get; init; }
 
     /// <summary>
-    /// The append only carries the commit index, so the leader needs an answer only if it is rejected. Releases before 0.10.0 always
-    /// answer.
+    /// The append only carries the commit index, so the leader needs a reply only if it is rejected. Releases before 0.10.0 always reply.
     /// </summary>
     internal bool Notice { get; init; }
 
     /// <summary>
-    /// In a heartbeat and its answer: the round that confirms reads, or zero. In messages about reads: the newest of the follower's reads
+    /// In a heartbeat and its reply: the round that confirms reads, or zero. In messages about reads: the newest of the follower's reads
     /// that is covered.
     /// </summary>
     internal ulong Context { get; init; }
@@ -87,6 +86,6 @@ public sealed record Message
     internal long Length { get; init; }
     internal ReadOnlyMemory<byte> SnapshotData { get; init; }
 
-    /// <summary>SHA-256 of the whole snapshot. Only the last piece has it.</summary>
+    /// <summary>SHA-256 of the whole snapshot. Only the last chunk has it.</summary>
     internal ReadOnlyMemory<byte> Digest { get; init; }
 }

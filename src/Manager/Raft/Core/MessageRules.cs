@@ -7,7 +7,8 @@ namespace Orchestrator.Manager.Raft.Core;
 internal static class MessageRules
 {
     /// <summary>
-    /// Why the message has to be dropped; null if it is right. The numbers are this voter's: its term, and the last index of its log.
+    /// Returns the reason why the message has to be dropped; null if it is valid. The numbers are this voter's: its term, and the last
+    /// index of its log.
     /// </summary>
     internal static string? Broken(Message message, ulong term, bool leads, ulong last) => message.Kind switch
     {

@@ -12,8 +12,8 @@ internal sealed class Outbox(PeerId self, Func<ulong> term)
     internal void Send(Message m)
     {
         var stamped = m with { From = self, Term = m.Term == 0 ? term() : m.Term };
-        // Votes, requests for votes and answers to appends are promises that a crash must not take back, so they wait for the disk. The
-        // rest promises nothing: a leader's messages, a pre-vote, read points. An answer to a heartbeat says only that this node knows no
+        // Votes, requests for votes and replies to appends are promises that a crash must not take back, so they wait for the disk. The
+        // rest promises nothing: a leader's messages, a pre-vote, read points. A reply to a heartbeat says only that this node knows no
         // later term at this moment. If a later leader had committed anything by then, a majority would have its term on disk (thesis,
         // section 6.4).
         var promises = m.Kind is MessageKind.PreVoteReply or MessageKind.Vote or MessageKind.VoteReply or MessageKind.AppendReply;

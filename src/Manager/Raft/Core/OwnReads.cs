@@ -1,7 +1,7 @@
 namespace Orchestrator.Manager.Raft.Core;
 
 /// <summary>
-/// The reads of this node that wait for a read point from the leader (thesis, section 6.4). They are numbered, and a question or an answer
+/// The reads of this node that wait for a read point from the leader (thesis, section 6.4). They are numbered, and a request or a reply
 /// covers all reads up to its number.
 /// </summary>
 internal sealed class OwnReads(ulong first)
@@ -11,7 +11,7 @@ internal sealed class OwnReads(ulong first)
     private ulong answered = first;
     private bool due;
 
-    /// <summary>There is a question to send, or an answer to hand out.</summary>
+    /// <summary>There is a request to send, or a read point to hand out.</summary>
     internal bool HasNews => due || points.Count > 0;
 
     /// <summary>Adds a read and returns its number. All reads of one turn are sent in one message.</summary>
@@ -21,10 +21,10 @@ internal sealed class OwnReads(ulong first)
         return ++last;
     }
 
-    /// <summary>Asks again for reads without an answer, because question or answer may be lost.</summary>
+    /// <summary>Asks again for reads without a reply, because the request or the reply may be lost.</summary>
     internal void Repeat() => due |= last > answered;
 
-    /// <summary>The question to send: the number of the newest read. Null if no question is due.</summary>
+    /// <summary>The request to send: the number of the newest read. Null if no request is due.</summary>
     internal ulong? TakeQuestion()
     {
         ulong? question = due && last > answered ? last : null;
@@ -35,7 +35,7 @@ internal sealed class OwnReads(ulong first)
     internal void Answer(ulong through, ulong? index)
     {
         if (through <= answered || through > last)
-            return; // a repeated answer, or one to a read from before this node restarted, when the numbers began elsewhere
+            return; // a repeated reply, or one to a read from before this node restarted, when the numbers began elsewhere
         answered = through;
         points.Add(new(through, index));
     }

@@ -1,19 +1,19 @@
 namespace Orchestrator.Manager.Raft.Core;
 
-/// <summary>How the leader sends to one follower.</summary>
+/// <summary>The mode in which the leader sends to one follower (etcd's probe, replicate and snapshot).</summary>
 internal enum Pace
 {
     /// <summary>One append at a time until it is known where the logs agree.</summary>
     Probe,
 
-    /// <summary>Many appends at once, without waiting for each answer.</summary>
+    /// <summary>Many appends at once, without waiting for each reply.</summary>
     Replicate,
 
     /// <summary>A snapshot is on its way; appends wait for it.</summary>
     Snapshot,
 }
 
-/// <summary>What the leader knows of one follower (figure 2, nextIndex and matchIndex).</summary>
+/// <summary>The replication progress of one follower, as the leader knows it (figure 2, nextIndex and matchIndex).</summary>
 internal sealed class Progress
 {
     private readonly Queue<(ulong Last, long Bytes)> inflight = new();
@@ -43,7 +43,7 @@ internal sealed class Progress
     /// <summary>Whether it has answered since the last check of the quorum.</summary>
     internal bool RecentlyActive { get; set; }
 
-    /// <summary>When it last answered, in the leader's ticks.</summary>
+    /// <summary>The time of its last reply, in the leader's ticks.</summary>
     internal long LastHeard { get; private set; }
 
     /// <summary>As a voter it would not delay the others (thesis, section 4.2.1).</summary>
@@ -135,7 +135,7 @@ internal sealed class Progress
     }
 
     /// <summary>
-    /// The follower answered a heartbeat. This allows one more probe, or frees one place in a full pipeline, in case answers were lost.
+    /// The follower answered a heartbeat. This allows one more probe, or frees one slot in a full pipeline, in case replies were lost.
     /// </summary>
     internal void MakeRoom()
     {

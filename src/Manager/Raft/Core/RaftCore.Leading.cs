@@ -72,7 +72,7 @@ internal sealed partial class RaftCore
             follower.Probe();
     }
 
-    /// <summary>A piece of a snapshot did not reach the peer.</summary>
+    /// <summary>A chunk of a snapshot did not reach the peer.</summary>
     internal void ReportSnapshotLost(PeerId peer)
     {
         if (Followers.TryGetValue(peer, out var follower))
@@ -124,7 +124,7 @@ internal sealed partial class RaftCore
         if (paceBefore != follower.Pace)
             replication.SendAppend(m.From, follower); // also without entries: while it was probed, it did not get the commit index
         else if (moved && follower.Next <= log.Last)
-            broadcastDue = true; // there is room for more entries, which are sent at the end of this turn
+            broadcastDue = true; // more entries may be in flight now; they are sent at the end of this turn
         FinishTransfer(m.From, follower);
     }
 
@@ -152,7 +152,7 @@ internal sealed partial class RaftCore
         var index = replication.Committed;
         if (log.TermAt(index) != Term || !log.CommitTo(index))
             return;
-        broadcastDue = true; // one broadcast for all answers of this turn
+        broadcastDue = true; // one broadcast for all replies of this turn
         replication.NoteCommit();
         if (log.MembershipIndex <= log.Commit && (Membership.IsJoint || !Membership.IsVoter(Self) || replication.HasStrangers))
             FinishMembership();
@@ -173,7 +173,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        replication.Broadcast(); // tells removed members before they are forgotten
+        replication.Broadcast(); // notifies removed members before they are forgotten
         replication.ForgetStrangers();
         if (Membership.IsVoter(Self))
             return;

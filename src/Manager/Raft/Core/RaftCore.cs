@@ -157,7 +157,7 @@ internal sealed partial class RaftCore
     /// <summary>The node stored a snapshot of its applied state; entries through the index can be dropped.</summary>
     internal void Compact(SnapshotMeta snapshot, ulong through) => log.Compact(snapshot, through);
 
-    /// <summary>Everything to be done since the last call.</summary>
+    /// <summary>Returns the work that has become due since the last call.</summary>
     internal Ready TakeReady()
     {
         if (broadcastDue && Role == Role.Leader)

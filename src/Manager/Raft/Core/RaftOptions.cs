@@ -16,7 +16,7 @@ internal sealed record RaftOptions
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = 1;
 
-    /// <summary>Appends on their way to one follower before the leader waits for answers (thesis, section 10.2.1, pipelining).</summary>
+    /// <summary>Appends on their way to one follower before the leader waits for replies (thesis, section 10.2.1, pipelining).</summary>
     internal int MaxInflight
     {
         get;
@@ -44,7 +44,7 @@ internal sealed record RaftOptions
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = 256 << 10;
 
-    /// <summary>Pieces of a snapshot on their way to one follower before the leader waits for answers.</summary>
+    /// <summary>Chunks of a snapshot on their way to one follower before the leader waits for replies.</summary>
     internal int MaxPieces
     {
         get;

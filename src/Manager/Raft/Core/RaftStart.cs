@@ -1,6 +1,6 @@
 namespace Orchestrator.Manager.Raft.Core;
 
-/// <summary>What a voter begins with: its number, and what its journal holds.</summary>
+/// <summary>The initial state of a voter: its number, and the contents of its journal.</summary>
 internal sealed record RaftStart
 {
     internal required PeerId Self { get; init; }
@@ -15,7 +15,7 @@ internal sealed record RaftStart
     internal IReadOnlyList<Entry> Entries { get; init; } = [];
 
     /// <summary>
-    /// Far from the numbers of reads before a restart of this node, so that a late answer to one is not taken for one to a new read.
+    /// Far from the numbers of reads before a restart of this node, so that a late reply to one is not taken for one to a new read.
     /// </summary>
     internal ulong FirstRead { get; init; }
 }

@@ -49,7 +49,7 @@ internal sealed class ReadRounds(PeerId self)
         return true;
     }
 
-    /// <summary>This node no longer leads: the askers will ask the new leader.</summary>
+    /// <summary>This node no longer leads: the requesters will ask the new leader.</summary>
     internal void Drop()
     {
         gathering.Clear();

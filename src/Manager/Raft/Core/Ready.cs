@@ -10,8 +10,8 @@ internal enum Role
 }
 
 /// <summary>
-/// What the node has to do now. Order: hand the write to the journal; send <see cref="Messages"/> without waiting for it
-/// (thesis, section 10.2.1: the leader writes while its followers do); restore the snapshot; apply <see cref="Committed"/>.
+/// The work that the core hands to the node, as in etcd's Ready. Order: hand the write to the journal; send <see cref="Messages"/> without
+/// waiting for it (thesis, section 10.2.1: the leader writes while its followers do); restore the snapshot; apply <see cref="Committed"/>.
 /// </summary>
 internal sealed record Ready
 {
@@ -23,7 +23,7 @@ internal sealed record Ready
     /// <summary>To be stored; the first replaces everything stored at and after its index.</summary>
     internal IReadOnlyList<Entry> Entries { get; init; } = [];
 
-    /// <summary>Pieces of a leader's snapshot to be stored, in order. One at offset zero starts a new snapshot.</summary>
+    /// <summary>Chunks of a leader's snapshot to be stored, in order. One at offset zero starts a new snapshot.</summary>
     internal IReadOnlyList<StagedPiece> Staged { get; init; } = [];
 
     /// <summary>A leader's snapshot, staged completely, that replaces log and state, before anything else of this Ready is done.</summary>
@@ -39,11 +39,12 @@ internal sealed record Ready
     internal IReadOnlyList<ReadPoint> Reads { get; init; } = [];
 }
 
-/// <param name="Reply">To be sent when the piece is stored, so that the leader does not send faster than the disk writes; null with the
-/// last piece.</param>
+/// <param name="Reply">
+/// To be sent when the chunk is stored, so that the leader does not send faster than the disk writes; null with the last chunk.
+/// </param>
 internal readonly record struct StagedPiece(Message Piece, Message? Reply);
 
-/// <summary>An answer to <see cref="RaftCore.AskRead"/>.</summary>
-/// <param name="Through">Answers all reads up to this number.</param>
+/// <summary>The result of <see cref="RaftCore.AskRead"/>.</summary>
+/// <param name="Through">Covers all reads up to this number.</param>
 /// <param name="Index">The index that has to be applied first; null if the leader was lost before it answered.</param>
 internal readonly record struct ReadPoint(ulong Through, ulong? Index);

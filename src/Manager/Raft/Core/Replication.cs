@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Orchestrator.Manager.Raft.Core;
 
 /// <summary>
-/// What the leader knows of its followers and sends to them: appends (paper, section 5.3), heartbeats, and snapshots instead of compacted
-/// entries (section 7).
+/// Replicates the leader's log to its followers: appends (paper, section 5.3), heartbeats, and snapshots instead of compacted entries
+/// (section 7).
 /// </summary>
 internal sealed class Replication
 {
@@ -75,8 +75,8 @@ internal sealed class Replication
     }
 
     /// <summary>
-    /// Notes whether the follower keeps up. Also called without news: if nothing is written, a slow first round would never be followed by
-    /// a second.
+    /// Records whether the follower keeps up. Also called when nothing has changed: if nothing is written, a slow first round would never
+    /// be followed by a second.
     /// </summary>
     internal void CatchUp(Progress follower) => follower.CatchUp(log.Last, now, options.ElectionTicks);
 
@@ -147,7 +147,7 @@ internal sealed class Replication
         follower.Sent(entries.Count > 0 ? entries[^1].Index : previous, entries);
     }
 
-    /// <summary>A follower that is probed has to answer. Another one would only repeat its answer to the last entries.</summary>
+    /// <summary>A follower that is probed has to reply. Another one would only repeat its reply to the last entries.</summary>
     private void SendCommit(PeerId peer, Progress follower)
     {
         if (follower.Pace != Pace.Replicate || log.TermAt(log.Last) is not { } term)
@@ -162,13 +162,13 @@ internal sealed class Replication
         });
     }
 
-    /// <summary>Sends the pieces of a snapshot again whose answers have not come.</summary>
+    /// <summary>Sends the chunks of a snapshot again whose replies have not come.</summary>
     internal void RepeatPieces()
     {
         foreach (var (peer, follower) in followers)
         {
             if (follower.Sending is not { } sending || IsSilent(follower))
-                continue; // a silent follower is not sent the same pieces again and again
+                continue; // a silent follower is not sent the same chunks again and again
             sending.Repeat(now, options.ElectionTicks);
             SendPieces(peer, follower);
         }

@@ -1,6 +1,6 @@
 namespace Orchestrator.Manager.Raft.Core;
 
-/// <summary>Puts a leader's snapshot together from the pieces that arrive (paper, section 7).</summary>
+/// <summary>Reassembles a leader's snapshot from the chunks that arrive (paper, section 7).</summary>
 internal sealed class SnapshotArrival(PeerId self)
 {
     private readonly List<StagedPiece> staged = [];
@@ -8,8 +8,8 @@ internal sealed class SnapshotArrival(PeerId self)
 
     internal bool HasStaged => staged.Count > 0;
 
-    /// <summary>Takes a piece. Returns true if the snapshot is complete now.</summary>
-    /// <param name="reply">To be sent at once; null if the piece has to be stored first, or was the last.</param>
+    /// <summary>Takes a chunk. Returns true if the snapshot is complete now.</summary>
+    /// <param name="reply">To be sent at once; null if the chunk has to be stored first, or was the last.</param>
     internal bool Take(Message piece, SnapshotMeta meta, out Message? reply)
     {
         var into = intake is { } same && (same.Index, same.Term, same.Length) == (meta.Index, meta.Term, piece.Length)
@@ -26,7 +26,7 @@ internal sealed class SnapshotArrival(PeerId self)
 
         if (!into.IsWhole)
         {
-            reply = Holding(piece, into); // this piece came twice, or an earlier one was lost
+            reply = Holding(piece, into); // this chunk came twice, or an earlier one was lost
             return false;
         }
 
@@ -49,7 +49,7 @@ internal sealed class SnapshotArrival(PeerId self)
     }
 
     /// <summary>
-    /// Says how much of the snapshot this node has. A piece is taken only in its leader's term, which is this node's term, too.
+    /// Says how much of the snapshot this node has. A chunk is taken only in its leader's term, which is this node's term, too.
     /// </summary>
     private Message Holding(Message piece, SnapshotIntake into) => new()
     {

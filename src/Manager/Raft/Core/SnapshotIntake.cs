@@ -20,7 +20,7 @@ internal sealed class SnapshotIntake(ulong index, ulong term, long length)
 
     internal bool IsWhole => Held == length;
 
-    /// <summary>False if this is not the next piece.</summary>
+    /// <summary>False if this is not the next chunk.</summary>
     internal bool Take(long offset, ReadOnlySpan<byte> piece)
     {
         if (offset != Held || piece.Length > length - Held || (piece.IsEmpty && !IsWhole))

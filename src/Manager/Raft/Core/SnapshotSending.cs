@@ -1,7 +1,8 @@
 namespace Orchestrator.Manager.Raft.Core;
 
 /// <summary>
-/// How much of a snapshot was sent to a follower. The follower says how much it has, even from an earlier attempt, which is then continued.
+/// The progress of a snapshot transfer to a follower. The follower reports how much it has, even from an earlier attempt, which is then
+/// continued.
 /// </summary>
 internal sealed class SnapshotSending(ulong index, long now)
 {
@@ -13,7 +14,7 @@ internal sealed class SnapshotSending(ulong index, long now)
     /// <summary>The index of the log's snapshot when sending began. The journal may send a newer one.</summary>
     internal ulong Index { get; } = index;
 
-    /// <summary>The offset of the next piece to send; null while answers are waited for.</summary>
+    /// <summary>The offset of the next chunk to send; null while the leader waits for replies.</summary>
     internal long? Next(RaftOptions options)
     {
         if (length is { } whole ? next >= whole || next - held >= (long)options.MaxPieces * options.PieceBytes : next > 0)
@@ -26,7 +27,7 @@ internal sealed class SnapshotSending(ulong index, long now)
     internal void Holds(long bytes, long ofLength, long now)
     {
         if (length is not null && bytes == held)
-            return; // a piece came twice or too early
+            return; // a chunk came twice or too early
         if (length is null || bytes < held)
             next = bytes; // the follower continues an earlier attempt, or has lost what it had
         length = ofLength;
@@ -35,7 +36,7 @@ internal sealed class SnapshotSending(ulong index, long now)
         progress = now;
     }
 
-    /// <summary>If no progress was made for too long, everything after the last answer is sent again.</summary>
+    /// <summary>If no progress was made for too long, everything after the last reply is sent again.</summary>
     internal void Repeat(long now, int timeout)
     {
         if (now - progress < timeout)
@@ -44,6 +45,6 @@ internal sealed class SnapshotSending(ulong index, long now)
         progress = now;
     }
 
-    /// <summary>A piece is known to be lost: the next tick repeats it.</summary>
+    /// <summary>A chunk is known to be lost: the next tick repeats it.</summary>
     internal void Lost() => progress = long.MinValue / 2;
 }

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>Slow work beside the loop. Its results come back as messages. So does a failure, which ends the loop.</summary>
+/// <summary>Runs slow work outside of the Raft loop. Its results come back as messages. So does a failure, which ends the loop.</summary>
 /// <param name="stop">Cancelled when the loop ends.</param>
 internal sealed class AsideWork(Mailbox<NodeMessage> inbox, CancellationToken stop)
 {
@@ -24,10 +24,10 @@ internal sealed class AsideWork(Mailbox<NodeMessage> inbox, CancellationToken st
         return run;
     }
 
-    /// <summary>Sends the loop a message. Waits for room in its inbox.</summary>
+    /// <summary>Sends the loop a message. Waits for space in its inbox.</summary>
     internal async Task TellAsync(NodeMessage message) => await inbox.SendAsync(message, stop);
 
-    /// <summary>Sends the loop a message if there is room in its inbox.</summary>
+    /// <summary>Sends the loop a message if there is space in its inbox.</summary>
     internal void TryTell(NodeMessage message) => inbox.TrySend(message);
 
     internal void ForgetCompleted() => running.RemoveAll(t => t.IsCompletedSuccessfully);

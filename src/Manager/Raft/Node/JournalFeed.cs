@@ -5,7 +5,7 @@ using Orchestrator.Manager.Raft.Transport;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// Hands over to the journal what the core wants stored, in the core's order: votes, entries, and the pieces of a leader's snapshot.
+/// Writes to the journal what the core has to persist, in the core's order: votes, entries, and the chunks of a leader's snapshot.
 /// </summary>
 internal sealed class JournalFeed(IJournal journal, IPeerNetwork network, AsideWork aside)
 {
@@ -13,7 +13,7 @@ internal sealed class JournalFeed(IJournal journal, IPeerNetwork network, AsideW
     private Task staging = Task.CompletedTask;
     private Task handing = Task.CompletedTask;
 
-    /// <summary>Stores a piece of a leader's snapshot.</summary>
+    /// <summary>Stores a chunk of a leader's snapshot.</summary>
     internal void Stage(StagedPiece piece)
     {
         var before = staging;
@@ -42,7 +42,7 @@ internal sealed class JournalFeed(IJournal journal, IPeerNetwork network, AsideW
         return write;
     }
 
-    /// <summary>Drops an incomplete snapshot, when the work beside the loop has ended.</summary>
+    /// <summary>Drops an incomplete snapshot, when the background work has ended.</summary>
     internal async Task EndAsync()
     {
         // Its failure was reported already.

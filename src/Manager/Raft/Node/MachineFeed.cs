@@ -3,7 +3,9 @@ using Orchestrator.Manager.Raft.Storage;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>Gives committed entries to the machine. They wait while the machine is being restored from a leader's snapshot.</summary>
+/// <summary>
+/// Applies committed entries to the state machine. They wait while the machine is being restored from a leader's snapshot.
+/// </summary>
 /// <param name="applied">The last entry that the machine has at the start.</param>
 internal sealed class MachineFeed(
     NodeSurroundings outside, WaitingCallers callers, SnapshotSchedule schedule, AsideWork aside, ulong applied)

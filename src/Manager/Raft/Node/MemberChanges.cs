@@ -19,7 +19,7 @@ internal sealed class MemberChanges(RaftCore core, TimeSpan patience)
     }
 
     /// <summary>
-    /// Answers requests for changes that are done or impossible, and proposes the next change. Returns true if the core has something new
+    /// Completes requests for changes that are done or impossible, and proposes the next change. Returns true if the core has something new
     /// to do.
     /// </summary>
     internal bool Steer()

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>What everybody in this process can read and watch of the voter's loop.</summary>
+/// <summary>Raft's status: the values of the voter's loop that any thread can read and watch.</summary>
 internal sealed class NodeBoard
 {
     private volatile LogProgress log = new(0, 0, 0);
@@ -11,13 +11,13 @@ internal sealed class NodeBoard
 
     internal LatestValue<MembershipView> Members { get; } = new(MembershipView.None);
 
-    /// <summary>How long votes and entries take until they are durable in this voter's journal.</summary>
+    /// <summary>The time until votes and entries are durable in this voter's journal.</summary>
     internal Durations Appends { get; } = new(Durations.OfDisk);
 
-    /// <summary>How long entries that were proposed here take until they are applied.</summary>
+    /// <summary>The time until entries that were proposed here are applied.</summary>
     internal Durations Proposals { get; } = new();
 
-    /// <summary>How far the log, its commitment and the state are. Replaced as a whole.</summary>
+    /// <summary>The last, committed and applied indexes. They are replaced together.</summary>
     internal LogProgress Log { get => log; set => log = value; }
 }
 

@@ -3,7 +3,7 @@ using Orchestrator.Manager.Raft.Transport;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>What the node loop reads from its inbox.</summary>
+/// <summary>A message in the inbox of the Raft loop.</summary>
 internal abstract record NodeMessage
 {
     internal sealed record Tick : NodeMessage;
@@ -17,16 +17,16 @@ internal abstract record NodeMessage
     /// <summary>The machine has restored the leader's snapshot.</summary>
     internal sealed record Restored(SnapshotMeta Meta, long Bytes) : NodeMessage;
 
-    /// <summary>Work beside the loop failed, and the loop ends with its exception.</summary>
+    /// <summary>Background work failed, and the loop ends with its exception.</summary>
     internal sealed record Failed(Exception Failure) : NodeMessage;
 
-    /// <summary>A request whose caller waits for the answer.</summary>
+    /// <summary>A request whose caller waits for the result.</summary>
     internal abstract record Request(TaskCompletionSource<ulong> Done) : NodeMessage;
 
-    /// <summary>Answered with the entry's index.</summary>
+    /// <summary>Completed with the entry's index.</summary>
     internal sealed record Proposal(ReadOnlyMemory<byte> Entry, TaskCompletionSource<ulong> Done) : Request(Done);
 
-    /// <summary>Answered with the index that had to be applied first.</summary>
+    /// <summary>Completed with the index that had to be applied first.</summary>
     internal sealed record Read(TaskCompletionSource<ulong> Done) : Request(Done);
 
     internal sealed record Add(PeerId Peer, TaskCompletionSource<ulong> Done) : Request(Done);

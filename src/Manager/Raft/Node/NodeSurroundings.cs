@@ -4,5 +4,7 @@ using Orchestrator.Manager.Raft.Transport;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>What a voter works with: its journal, the way to its peers, and the machine that gets the committed entries.</summary>
+/// <summary>
+/// The dependencies of a voter: its journal, the network to its peers, and the state machine that gets the committed entries.
+/// </summary>
 internal sealed record NodeSurroundings(IJournal Journal, IPeerNetwork Network, IReplicatedMachine Machine, TimeProvider Time, ILogger Log);

@@ -123,7 +123,7 @@ internal sealed class RaftLoop
         board.Leadership.Write(new(core.Term, null, false));
     }
 
-    /// <summary>Completes when all work beside the loop has ended.</summary>
+    /// <summary>Completes when all background work has ended.</summary>
     internal async Task EndAsync()
     {
         await aside.EndedAsync();

@@ -11,7 +11,7 @@ namespace Orchestrator.Manager.Raft.Node;
 internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside, Func<int, int> draw) : IProposer
 {
     /// <summary>
-    /// The most messages that wait, and the most that the loop takes in one turn, so that a stream of messages cannot keep the disk
+    /// The maximum number of messages that wait, and that the loop takes in one turn, so that a stream of messages cannot keep the disk
     /// waiting.
     /// </summary>
     private const int InboxSize = 4096;
@@ -32,7 +32,7 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
 
     public IAsyncEnumerable<MembershipView> WatchMembersAsync(CancellationToken stop) => board.Members.WatchAsync(stop);
 
-    /// <summary>What the loop and its callers have counted.</summary>
+    /// <summary>Raft's status and metrics.</summary>
     internal NodeBoard Board => board;
 
     public Task<ulong> ProposeAsync(ReadOnlyMemory<byte> entry, CancellationToken stop) =>

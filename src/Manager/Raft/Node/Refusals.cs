@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>Exceptions that several parts of the node answer with.</summary>
+/// <summary>Exceptions with which several parts of the node fail a request.</summary>
 internal static class Refusals
 {
     internal static NotLeaderException NotLeader(RaftCore core) => new(core.Leader.IsNone || core.Leader == core.Self ? null : core.Leader);

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>A stored snapshot as the stream that a machine restores itself from; it reads piece by piece.</summary>
+/// <summary>A stored snapshot as the stream that a machine restores itself from; it reads chunk by chunk.</summary>
 internal sealed class SnapshotReading(ISnapshotReader reader) : AsyncForwardStream
 {
     private ReadOnlyMemory<byte> rest;

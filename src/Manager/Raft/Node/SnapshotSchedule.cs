@@ -1,7 +1,7 @@
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// Says when the next snapshot is due: after a certain number of entries or bytes, but never before the log has grown by the size of the
+/// Decides when the next snapshot is due: after a certain number of entries or bytes, but never before the log has grown by the size of the
 /// last snapshot. So the work for snapshots stays in proportion to what is written.
 /// </summary>
 /// <param name="last">The index of the last snapshot.</param>

@@ -5,13 +5,13 @@ using Orchestrator.Manager.Raft.Transport;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// Sends the journal's snapshot to peers, in pieces. Each peer gets its pieces in the order in which the core asks for them.
+/// Sends the journal's snapshot to peers, in chunks. Each peer gets its chunks in the order in which the core asks for them.
 /// </summary>
 internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, int pieceBytes, AsideWork aside)
 {
     private readonly Dictionary<PeerId, (SnapshotSource Source, Task Last)> sources = [];
 
-    /// <param name="ask">The core's message, which lacks the piece itself.</param>
+    /// <param name="ask">The core's message, which lacks the chunk itself.</param>
     internal void Send(Message ask)
     {
         var (source, before) = sources.TryGetValue(ask.To, out var known)
@@ -20,7 +20,7 @@ internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, in
         sources[ask.To] = (source, aside.AfterAsync(before, async () => network.Send(await source.FillAsync(ask, aside.Stop))));
     }
 
-    /// <summary>Closes the snapshots of peers that need no more pieces.</summary>
+    /// <summary>Closes the snapshots of peers that need no more chunks.</summary>
     internal void CloseUnused(IReadOnlyDictionary<PeerId, Progress> followers)
     {
         if (sources.Count == 0)
@@ -38,7 +38,7 @@ internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, in
         }
     }
 
-    /// <summary>Closes all snapshots, when the work beside the loop has ended.</summary>
+    /// <summary>Closes all snapshots, when the background work has ended.</summary>
     internal async Task EndAsync()
     {
         foreach (var (source, _) in sources.Values)

@@ -5,7 +5,7 @@ using Orchestrator.Manager.Raft.Storage;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// Reads the pieces of the snapshot that is sent to one peer. It keeps to the snapshot that it began with until the log begins after a
+/// Reads the chunks of the snapshot that is sent to one peer. It keeps to the snapshot that it began with until the log begins after a
 /// later one.
 /// </summary>
 internal sealed class SnapshotSource(IJournal journal, int pieceBytes)

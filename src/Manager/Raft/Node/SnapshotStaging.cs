@@ -4,7 +4,7 @@ using Orchestrator.Manager.Raft.Transport;
 
 namespace Orchestrator.Manager.Raft.Node;
 
-/// <summary>Writes a leader's snapshot to the journal as its pieces arrive. Each piece is answered when it is written.</summary>
+/// <summary>Writes a leader's snapshot to the journal as its chunks arrive. Each chunk is acknowledged when it is written.</summary>
 internal sealed class SnapshotStaging(IJournal journal, IPeerNetwork network)
 {
     private ISnapshotWriter? writer;

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// The stream that a machine writes its snapshot to; it gathers pieces, so that neither the loop nor the journal holds the whole.
+/// The stream that a machine writes its snapshot to; it gathers chunks, so that neither the loop nor the journal holds the whole snapshot.
 /// </summary>
 internal sealed class SnapshotWriting(ISnapshotWriter writer, int pieceBytes) : AsyncForwardStream
 {

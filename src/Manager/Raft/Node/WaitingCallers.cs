@@ -11,14 +11,14 @@ internal sealed class WaitingCallers
     private readonly Queue<(ulong Read, TaskCompletionSource<ulong> Done)> reads = new();
     private readonly PriorityQueue<TaskCompletionSource<ulong>, ulong> awaiting = new();
 
-    /// <summary>The proposal became the entry at this place, if no other leader's takes it.</summary>
+    /// <summary>The proposal became the entry at this position, unless another leader's entry replaces it.</summary>
     internal void Proposed((ulong Index, ulong Term) place, TaskCompletionSource<ulong> done) =>
         proposals.Enqueue((place.Index, place.Term, done));
 
     /// <summary>The leader was asked for a read point, under this number.</summary>
     internal void AskedRead(ulong read, TaskCompletionSource<ulong> done) => reads.Enqueue((read, done));
 
-    /// <summary>Answers the proposals that the entry decides: its own, and older ones that it has overtaken.</summary>
+    /// <summary>Completes the proposals that the entry decides: its own, and older ones that it has overtaken.</summary>
     internal void Applied(Entry entry)
     {
         while (proposals.TryPeek(out var oldest) && oldest.Index <= entry.Index)
@@ -31,7 +31,7 @@ internal sealed class WaitingCallers
         }
     }
 
-    /// <summary>Takes new read points, and answers the reads whose point is applied.</summary>
+    /// <summary>Takes new read points, and completes the reads whose point is applied.</summary>
     internal void AnswerReads(IReadOnlyList<ReadPoint> points, ulong applied)
     {
         foreach (var (through, index) in points)

@@ -30,14 +30,14 @@ internal interface IJournal : IAsyncDisposable
     Task<(SnapshotMeta Meta, ReadOnlyMemory<byte> State)?> ReadSnapshotAsync(CancellationToken stop);
 
     /// <summary>
-    /// Opens the newest snapshot for reading in pieces; null when there is none. It stays readable while newer ones are stored, until it is
+    /// Opens the newest snapshot for reading in chunks; null when there is none. It stays readable while newer ones are stored, until it is
     /// disposed.
     /// </summary>
     async Task<ISnapshotReader?> OpenSnapshotAsync(CancellationToken stop) =>
         await ReadSnapshotAsync(stop) is var (meta, state) ? new WholeSnapshotReader(meta, state) : null;
 
     /// <summary>
-    /// Begins a snapshot that is written in pieces. It has no effect before <c>SaveAsync</c> or <c>InstallAsync</c> completes.
+    /// Begins a snapshot that is written in chunks. It has no effect before <c>SaveAsync</c> or <c>InstallAsync</c> completes.
     /// </summary>
     ISnapshotWriter BeginSnapshot(SnapshotMeta meta) => new WholeSnapshotWriter(this, meta);
 }
@@ -59,5 +59,5 @@ internal interface ISealedJournal : IJournal
 /// <summary>One write: the hard state if it changed, and new entries if there are any.</summary>
 internal sealed record JournalWrite(HardState? HardState, IReadOnlyList<Entry> Entries);
 
-/// <summary>What a journal held when it was opened: entries follow the snapshot without a gap, or overlap it.</summary>
+/// <summary>The contents of a journal when it was opened: entries follow the snapshot without a gap, or overlap it.</summary>
 internal sealed record JournalContents(HardState HardState, SnapshotMeta Snapshot, IReadOnlyList<Entry> Entries);

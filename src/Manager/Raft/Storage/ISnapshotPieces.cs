@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>A stored snapshot, read in pieces.</summary>
+/// <summary>A stored snapshot, read in chunks.</summary>
 internal interface ISnapshotReader : IAsyncDisposable
 {
     SnapshotMeta Meta { get; }
@@ -11,8 +11,7 @@ internal interface ISnapshotReader : IAsyncDisposable
     long Length { get; }
 
     /// <summary>
-    /// Returns some of the state's bytes from an offset on, and none at or after its end. Each reading of a snapshot returns the same
-    /// pieces.
+    /// Returns some of the state's bytes from an offset on, and none at or after its end. Each read of a snapshot returns the same chunks.
     /// </summary>
     /// <exception cref="JournalException">The stored data is damaged.</exception>
     Task<ReadOnlyMemory<byte>> ReadAsync(long offset, CancellationToken stop);
@@ -26,7 +25,7 @@ internal interface ISnapshotWriter : IAsyncDisposable
     /// <summary>Bytes appended so far.</summary>
     long Length { get; }
 
-    /// <summary>Takes the next bytes, of any length; completes when there is room for more. The memory may be used again then.</summary>
+    /// <summary>Takes the next bytes, of any length; completes when more can be taken. The memory may be used again then.</summary>
     Task AppendAsync(ReadOnlyMemory<byte> bytes);
 
     /// <summary>As <see cref="IJournal.SaveSnapshotAsync"/>, with what was appended.</summary>

@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>Opening, compaction, pieces of snapshots, and keys. All of it runs on the journal's thread.</summary>
+/// <summary>Opening, compaction, chunks of snapshots, and keys. All of it runs on the journal's thread.</summary>
 internal sealed partial class Journal
 {
     private const int BusyStep = 256;
@@ -61,7 +61,7 @@ internal sealed partial class Journal
             options.Log.TornTail(store.Name, torn, head.Last);
     }
 
-    /// <summary>Deletes a limited number of entries and pieces that compaction and newer snapshots have made unneeded.</summary>
+    /// <summary>Deletes a limited number of entries and chunks that compaction and newer snapshots have made unneeded.</summary>
     private void Tidy(JournalBatch batch, uint step)
     {
         if (forgetBelow > batch.Head.First)
@@ -86,7 +86,7 @@ internal sealed partial class Journal
     internal void Save(JournalBatch batch, StoredSnapshot next, ulong compactThrough)
     {
         if (next.Meta.Index <= batch.Head.Snapshot)
-            return; // a leader's newer snapshot was installed while this one was written; its writer drops the pieces
+            return; // a leader's newer snapshot was installed while this one was written; its writer drops the chunks
         Supersede(next with { Key = seal!.Keys.Newest });
         batch.Save(next.Seal(seal));
         // The last of the compacted entries is kept: the next append is checked against its term.
@@ -100,7 +100,7 @@ internal sealed partial class Journal
         forgetBelow = 0;
     }
 
-    /// <summary>The pieces can be deleted, unless they are those of the stored snapshot.</summary>
+    /// <summary>The chunks can be deleted, unless they are those of the stored snapshot.</summary>
     internal void Abandon(long which)
     {
         if (series.TryGetValue(which, out var pieces) && which != snapshot?.Series)
@@ -182,7 +182,7 @@ internal sealed partial class Journal
         }
     }
 
-    /// <summary>The stored pieces of one snapshot.</summary>
+    /// <summary>The stored chunks of one snapshot.</summary>
     private sealed class Series(int from, int to, uint key)
     {
         internal int From { get; set; } = from;

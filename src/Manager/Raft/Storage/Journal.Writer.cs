@@ -1,6 +1,6 @@
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>The journal's thread: gathers work, commits it and answers.</summary>
+/// <summary>The journal's thread: gathers work, commits it and notifies the writers.</summary>
 internal sealed partial class Journal
 {
     // The limits of one transaction, so that a write need not wait for all of the writes before it.
@@ -8,7 +8,7 @@ internal sealed partial class Journal
     private const int MostBytes = 4 << 20;
     private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(5);
 
-    // When a commit takes this long, it pays to wait for the writers that the last commit answered, until none of them arrives for a
+    // When a commit takes this long, it pays to wait for the writers that the last commit acknowledged, until none of them arrives for a
     // moment.
     private static readonly TimeSpan SlowCommit = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan Lull = TimeSpan.FromMilliseconds(1);
@@ -50,8 +50,8 @@ internal sealed partial class Journal
             return gathered;
         var (entries, bytes) = (first.Entries, first.Bytes);
         var isFull = !TakeMore(TimeSpan.Zero, ref entries, ref bytes);
-        // With a slow disk, writers that wait for their answers split into two groups, and each arrives while the other's writes are
-        // committed.
+        // With a slow disk, writers that wait for their acknowledgements split into two groups, and each arrives while the other's writes
+        // are committed.
         var since = options.Time.GetElapsedTime(before.Answered);
         if (!isFull && before.Took >= SlowCommit && since < before.Took)
         {
@@ -95,7 +95,7 @@ internal sealed partial class Journal
             });
         }
 
-        // Set before the first answer: a writer that gets one may queue its next write at once, on this thread.
+        // Set before the first acknowledgement: a writer that gets one may queue its next write at once, on this thread.
         before.Answered = options.Time.GetTimestamp();
         expected = before.Entries + Volatile.Read(ref asked);
         foreach (var work in works)

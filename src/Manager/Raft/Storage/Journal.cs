@@ -41,7 +41,7 @@ internal sealed partial class Journal : ISealedJournal
 
     public Task InstallSnapshotAsync(SnapshotMeta meta, ReadOnlyMemory<byte> state, HardState hardState)
     {
-        // All pieces are queued before this returns, so entries that are written later come after them.
+        // All chunks are queued before this returns, so entries that are written later come after them.
         var writer = new JournalSnapshotWriter(this, meta);
         writer.Append(state.Span);
         return writer.InstallAsync(hardState);
@@ -100,7 +100,7 @@ internal sealed partial class Journal : ISealedJournal
         return bytes;
     }
 
-    /// <summary>One piece of work for the thread.</summary>
+    /// <summary>One operation for the thread.</summary>
     /// <param name="Into">Adds its rows to the next transaction; or null.</param>
     /// <param name="Alone">Runs between two transactions; or null.</param>
     internal sealed record Work(Action<JournalBatch>? Into, Action? Alone, int Entries, int Bytes)

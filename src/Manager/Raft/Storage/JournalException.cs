@@ -6,7 +6,7 @@ public class JournalException(string message, Exception? inner = null) : Excepti
 /// <summary>The journal's keys are encrypted, and the unlock key is missing or wrong.</summary>
 public sealed class JournalLockedException(string message, Exception? inner = null) : JournalException(message, inner);
 
-/// <summary>The journal's server is away, full or read-only. The journal can be opened again when the server takes writes.</summary>
+/// <summary>The journal's server is unreachable, full or read-only. The journal can be opened again when the server takes writes.</summary>
 public sealed class JournalAwayException(string message, Exception? inner = null) : JournalException(message, inner)
 {
     /// <summary>Searches the failure and its causes for this exception. Returns null if it is not found.</summary>

@@ -2,13 +2,13 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>The column that names the kind of a payload. A payload in another form gets another name.</summary>
+/// <summary>The values of the manifest column, which names the kind of a payload. A payload in another form gets another name.</summary>
 internal static class JournalManifest
 {
     /// <summary>The whole state in a snapshot's row: format 1.</summary>
     internal const string State = "state";
 
-    /// <summary>A snapshot's row that names its pieces.</summary>
+    /// <summary>A snapshot's row that names its chunks.</summary>
     internal const string Pieces = "pieces";
 
     internal const string Piece = "piece";

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Metrics;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>Where a journal is stored, and how to open it.</summary>
+/// <summary>The location of a journal, and the settings for opening it.</summary>
 public sealed record JournalOptions
 {
     /// <summary>
@@ -28,7 +28,7 @@ public sealed record JournalOptions
     /// <summary>32 bytes, or null when the operator has given none.</summary>
     internal byte[]? UnlockKey { get; init; }
 
-    /// <summary>How long writes wait for a server that cannot be reached before the manager stops.</summary>
+    /// <summary>The time for which writes wait for an unreachable server before the manager stops.</summary>
     internal TimeSpan ServerPatience
     {
         get;

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace Orchestrator.Manager.Raft.Storage;
 
 /// <summary>
-/// A file that reserves room on the journal's disk (<c>journal.reserve</c>). It is deleted when the disk is full: a daemon that starts then
-/// can still open its journal, and the cluster's own entries can be written for a while.
+/// A file that reserves space on the journal's disk (<c>journal.reserve</c>). It is deleted when the disk is full: a daemon that starts
+/// then can still open its journal, and the cluster's own entries can be written for a while.
 /// </summary>
 internal sealed class JournalReserve(string directory, TimeProvider time)
 {
@@ -17,7 +17,7 @@ internal sealed class JournalReserve(string directory, TimeProvider time)
     private bool isThere;
     private long? tried;
 
-    /// <summary>Creates the file if it is missing and there is more than enough room. Asks the disk only now and then.</summary>
+    /// <summary>Creates the file if it is missing and there is more than enough space. Asks the disk only now and then.</summary>
     internal void Restore()
     {
         if (isThere || (tried is { } last && time.GetElapsedTime(last) < Pause))

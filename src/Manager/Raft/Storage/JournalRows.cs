@@ -3,7 +3,7 @@ namespace Orchestrator.Manager.Raft.Storage;
 /// <summary>A log entry as a store keeps it: encrypted.</summary>
 internal readonly record struct EntryRow(ulong Index, ulong Term, string Manifest, byte[] Payload);
 
-/// <summary>A snapshot's row. Its payload names its pieces; journals of format 1 have the state itself there.</summary>
+/// <summary>A snapshot's row. Its payload names its chunks; journals of format 1 have the state itself there.</summary>
 internal sealed record SnapshotRow(ulong Index, ulong Term, string Voters, string Manifest, byte[] Payload);
 
 /// <param name="Series">Identifies the snapshot. It is a random number, because two snapshots with the same index may be written at
@@ -13,8 +13,8 @@ internal readonly record struct PieceRow(long Series, int Number, byte[] Payload
 /// <param name="Payload">The encrypted head; null in a journal of format 1, which has only the hard state.</param>
 internal sealed record HeadRow(JournalHead Head, byte[]? Payload);
 
-/// <param name="From">The first piece.</param>
-/// <param name="To">One after the last piece.</param>
+/// <param name="From">The first chunk.</param>
+/// <param name="To">One after the last chunk.</param>
 internal readonly record struct PieceRange(long Series, int From, int To);
 
 /// <summary>One transaction of a store. It deletes rows first, then adds new ones, then writes the head.</summary>
@@ -38,9 +38,9 @@ internal sealed record JournalRows
     internal SnapshotRow? Snapshot { get; init; }
 }
 
-/// <summary>Everything that a store holds of one journal when it is opened, except the bytes of pieces.</summary>
+/// <summary>Everything that a store holds of one journal when it is opened, except the bytes of chunks.</summary>
 /// <param name="Head">Null if nothing was ever written.</param>
-/// <param name="Series">All stored pieces, including those of unfinished or replaced snapshots.</param>
+/// <param name="Series">All stored chunks, including those of unfinished or replaced snapshots.</param>
 /// <param name="TornTail">Describes an unfinished write that was found and dropped; null if there was none.</param>
 internal sealed record StoredRows(
     HeadRow? Head, SnapshotRow? Snapshot, IReadOnlyList<EntryRow> Entries, IReadOnlyList<PieceRange> Series, string? TornTail = null);
@@ -60,7 +60,7 @@ internal interface IJournalStore : IDisposable
     /// <exception cref="JournalException">The write failed, and nothing more may be written.</exception>
     void Commit(JournalRows rows);
 
-    /// <summary>The piece's bytes, or null when it is not there.</summary>
+    /// <summary>The chunk's bytes, or null when it is not there.</summary>
     byte[]? ReadPiece(long series, int number);
 
     /// <summary>Deletes a journal that is not open here. The store cannot be used for anything else then.</summary>

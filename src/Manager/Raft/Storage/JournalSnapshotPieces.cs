@@ -4,7 +4,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>Cuts a state into the journal's pieces. A full piece is queued at once, and a few may be in the queue.</summary>
+/// <summary>Cuts a state into the journal's chunks. A full chunk is queued at once, and a few may be in the queue.</summary>
 internal sealed class JournalSnapshotWriter(Journal journal, SnapshotMeta meta) : ISnapshotWriter
 {
     private const int MostUnderWay = 4;
@@ -50,7 +50,7 @@ internal sealed class JournalSnapshotWriter(Journal journal, SnapshotMeta meta) 
 
     public Task InstallAsync(HardState hardState) => Finish((batch, whole) => journal.Install(batch, whole, hardState));
 
-    /// <summary>Drops the pieces, unless the snapshot was completed.</summary>
+    /// <summary>Drops the chunks, unless the snapshot was completed.</summary>
     public async ValueTask DisposeAsync()
     {
         if (pieces == 0)
@@ -61,7 +61,7 @@ internal sealed class JournalSnapshotWriter(Journal journal, SnapshotMeta meta) 
         }
         catch (JournalException)
         {
-            // the journal is closed or broken: it deletes pieces without a snapshot after it is opened again
+            // the journal is closed or broken: it deletes chunks without a snapshot after it is opened again
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class JournalSnapshotWriter(Journal journal, SnapshotMeta meta) 
         if (filled > 0)
             PutPiece();
         var whole = new StoredSnapshot(meta, series, Length, null);
-        return journal.Ask(Journal.Work.Change(batch => finish(batch, whole), 0, 0)); // comes after its pieces, which were queued before
+        return journal.Ask(Journal.Work.Change(batch => finish(batch, whole), 0, 0)); // comes after its chunks, which were queued before
     }
 
     private void PutPiece()
@@ -84,7 +84,7 @@ internal sealed class JournalSnapshotWriter(Journal journal, SnapshotMeta meta) 
     }
 }
 
-/// <summary>Reads a stored snapshot. Its pieces are kept until this is disposed.</summary>
+/// <summary>Reads a stored snapshot. Its chunks are kept until this is disposed.</summary>
 internal sealed class JournalSnapshotReader(Journal journal, StoredSnapshot snapshot) : ISnapshotReader
 {
     private bool disposed;

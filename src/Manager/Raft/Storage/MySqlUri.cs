@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>How the connection to a MySQL or MariaDB server is encrypted, and how the server is verified.</summary>
+/// <summary>The TLS mode of a connection to a MySQL or MariaDB server: its encryption, and the verification of the server.</summary>
 internal enum MySqlTls
 {
     /// <summary>TLS if the server offers it.</summary>

@@ -3,12 +3,13 @@ using System.Net.Sockets;
 namespace Orchestrator.Manager.Raft.Storage;
 
 /// <summary>
-/// Repeats a request while the journal's server cannot be reached, for at most <see cref="JournalOptions.ServerPatience"/>. Nothing is
+/// Retries a request while the journal's server cannot be reached, for at most <see cref="JournalOptions.ServerPatience"/>. Nothing is
 /// acknowledged during that time.
 /// </summary>
 /// <param name="name">The server, without its password.</param>
-/// <param name="isTemporary">Whether the same request can succeed later: the connection broke, or the server is stopping, starting or out
-/// of space.</param>
+/// <param name="isTemporary">
+/// Whether the same request can succeed later: the connection broke, or the server is stopping, starting or out of space.
+/// </param>
 /// <param name="disconnect">Closes the connection that failed.</param>
 internal sealed class ServerWait(JournalOptions options, string name, Func<Exception, bool> isTemporary, Action disconnect) : IDisposable
 {

@@ -46,7 +46,7 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
         }
     }
 
-    /// <summary>The index of the write-ahead log needs room, too: it is created at each start.</summary>
+    /// <summary>The index of the write-ahead log needs space, too: it is created at each start.</summary>
     private static bool IsWithoutRoom(SqliteException e) =>
         e.SqliteErrorCode == raw.SQLITE_FULL || e.SqliteExtendedErrorCode == NoRoomForIndex;
 

@@ -4,10 +4,10 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>A snapshot's row, decrypted: it says which pieces hold the state, or, in journals of format 1, has the state itself.</summary>
+/// <summary>A snapshot's row, decrypted: it says which chunks hold the state, or, in journals of format 1, has the state itself.</summary>
 internal sealed record StoredSnapshot(SnapshotMeta Meta, long Series, long Length, ReadOnlyMemory<byte>? Whole)
 {
-    /// <summary>The length of every piece but the last.</summary>
+    /// <summary>The length of every chunk but the last.</summary>
     internal const int PieceBytes = WholeSnapshotReader.PieceBytes;
 
     /// <summary>The key that decrypts the row. A row that is not encrypted needs none.</summary>
@@ -16,7 +16,7 @@ internal sealed record StoredSnapshot(SnapshotMeta Meta, long Series, long Lengt
     internal int Pieces => Whole is null ? (int)((Length + PieceBytes - 1) / PieceBytes) : 0;
 
     /// <summary>
-    /// The row's payload: series, length, the pieces' length, and the members. The column with the members is for people to read.
+    /// The row's payload: series, length, the chunks' length, and the members. The column with the members is for people to read.
     /// </summary>
     internal SnapshotRow Seal(JournalSeal seal)
     {
@@ -59,7 +59,7 @@ internal sealed record StoredSnapshot(SnapshotMeta Meta, long Series, long Lengt
         }
     }
 
-    /// <summary>The first piece that is not in the store, or null.</summary>
+    /// <summary>The first chunk that is not in the store, or null.</summary>
     internal int? MissingPiece(IReadOnlyList<PieceRange> stored)
     {
         if (Pieces == 0)
@@ -68,7 +68,7 @@ internal sealed record StoredSnapshot(SnapshotMeta Meta, long Series, long Lengt
         return from > 0 ? 0 : to < Pieces ? to : null;
     }
 
-    /// <summary>Decrypts a piece.</summary>
+    /// <summary>Decrypts a chunk.</summary>
     internal ReadOnlyMemory<byte> Open(int number, byte[]? stored, JournalSeal seal, JournalDamage damage)
     {
         try

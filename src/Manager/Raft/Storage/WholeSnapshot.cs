@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
-/// <summary>Reads a snapshot in pieces from a journal that returns it as a whole.</summary>
+/// <summary>Reads a snapshot in chunks from a journal that returns it in one buffer.</summary>
 internal sealed class WholeSnapshotReader(SnapshotMeta meta, ReadOnlyMemory<byte> state) : ISnapshotReader
 {
     internal const int PieceBytes = 64 << 10;
@@ -21,7 +21,7 @@ internal sealed class WholeSnapshotReader(SnapshotMeta meta, ReadOnlyMemory<byte
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }
 
-/// <summary>Gathers pieces for a journal that takes snapshots whole.</summary>
+/// <summary>Buffers chunks for a journal that takes a snapshot in one call.</summary>
 internal sealed class WholeSnapshotWriter(IJournal journal, SnapshotMeta meta) : ISnapshotWriter
 {
     private readonly MemoryStream state = new();

@@ -19,7 +19,7 @@ internal interface IPeerNetwork : IAsyncDisposable
     }
 }
 
-/// <summary>What the network reports to the node.</summary>
+/// <summary>An event that the network reports to the node.</summary>
 public abstract record PeerEvent
 {
     internal sealed record Received(Message Message) : PeerEvent;
@@ -30,6 +30,6 @@ public abstract record PeerEvent
     /// <summary>The connection to this peer broke, and messages were lost. The peer may be dead.</summary>
     internal sealed record Broken(PeerId Peer) : PeerEvent;
 
-    /// <summary>A piece of a snapshot for this peer was sent or lost.</summary>
+    /// <summary>A chunk of a snapshot for this peer was sent or lost.</summary>
     internal sealed record SnapshotSent(PeerId Peer, bool Arrived) : PeerEvent;
 }

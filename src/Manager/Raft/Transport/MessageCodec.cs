@@ -6,9 +6,9 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Raft.Transport;
 
 /// <summary>
-/// The binary form of a message: version byte, kind, flags, then unsigned LEB128 numbers in the order of the fields; silent
-/// members as count and numbers; entries as count and (index, term, kind, length, bytes); a piece of a snapshot as
-/// index, term, membership, bytes, digest, the last three with their lengths before them.
+/// The binary form of a message: version byte, kind, flags, then unsigned LEB128 numbers in the order of the fields; silent members as
+/// count and numbers; entries as count and (index, term, kind, length, bytes); a chunk of a snapshot as index, term, membership, bytes,
+/// digest, the last three with their lengths before them.
 /// </summary>
 internal sealed class MessageCodec : RpcCodec<Message>
 {

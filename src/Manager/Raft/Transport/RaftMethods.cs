@@ -3,7 +3,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Raft.Transport;
 
-/// <summary>The raft service that managers offer each other.</summary>
+/// <summary>The Raft service between managers.</summary>
 internal static class RaftMethods
 {
     /// <summary>The header with the sending manager's own address, <c>host:port</c>.</summary>
@@ -12,7 +12,7 @@ internal static class RaftMethods
     private const string Service = "orch.raft.v1.Raft";
 
     /// <summary>
-    /// A stream of messages in one direction, as long as the sender runs. It has no answers: Raft's replies use the stream in the other
+    /// A stream of messages in one direction, as long as the sender runs. It has no responses: Raft's replies use the stream in the other
     /// direction.
     /// </summary>
     internal static readonly RpcMethod<Message, ReadOnlyMemory<byte>> Messages =

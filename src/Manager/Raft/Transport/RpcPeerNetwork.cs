@@ -66,10 +66,10 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> reach, TimeP
             TakeDown(peer, gently: false);
     }
 
-    /// <summary>Answers the raft service on this node's server.</summary>
+    /// <summary>Serves the raft service on this node's server.</summary>
     public void Map(RpcServer server) => Map(server, () => this);
 
-    /// <summary>Answers with the network that there is at the moment. None means that this node is not a manager.</summary>
+    /// <summary>Serves the calls with the current network. None means that this node is not a manager.</summary>
     public static void Map(RpcServer server, Func<RpcPeerNetwork?> current) => server
         .MapClientStreaming(RaftMethods.Messages, RpcAccess.Manager, async (messages, call) =>
         {

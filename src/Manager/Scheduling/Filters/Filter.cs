@@ -5,7 +5,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Scheduling.Filters;
 
 /// <summary>
-/// One reason why a node can't take a task, and its message: in Swarm's words, which users know, followed by the details.
+/// A scheduler filter: one reason why a node can't take a task, and its message: in Swarm's words, which users know, followed by the
+/// details.
 /// </summary>
 /// <param name="Passes">Whether the node passes this filter.</param>
 /// <param name="Explain">The message for the number of nodes that did not pass.</param>

@@ -37,7 +37,7 @@ internal static class Applying
         }
     }
 
-    /// <summary>What the command would do if it were the next entry.</summary>
+    /// <summary>Computes what the command would do if it were the next entry.</summary>
     internal static Applied Foresee(ClusterState state, Command command) =>
         Run(state, state.Index + 1, command with { RequestId = null, Rules = ApplyRules.InForce(state) });
 

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>Applies the commands that attach containers to networks and give them addresses.</summary>
 internal static class AttachmentSteps
 {
     internal static void Attach(Draft draft, AttachContainers command)

@@ -3,7 +3,9 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>The next state while one entry is applied: objects put and removed, problems collected, changes noted.</summary>
+/// <summary>
+/// The next state while one entry is applied: it collects the objects that are put and removed, the problems, and the changes.
+/// </summary>
 internal sealed class Draft
 {
     private readonly ClusterState start;
@@ -64,7 +66,7 @@ internal sealed class Draft
     internal IReadOnlyDictionary<string, Secret> Secrets => secrets;
     internal IReadOnlyDictionary<string, Config> Configs => configs;
 
-    /// <summary>The kind of the first problem, which decides the status of the answer.</summary>
+    /// <summary>The kind of the first problem, which decides the status of the response.</summary>
     internal RefusalKind? Refused { get; private set; }
     internal IReadOnlyList<Problem> Problems => problems;
 
@@ -200,7 +202,7 @@ internal sealed class Draft
 
     internal void Detach(string attachment) => attachments.Remove(attachment);
 
-    /// <summary>Notes for the audit trail what a client did to the registry. Watchers get no more than that.</summary>
+    /// <summary>Records for the audit trail what a client did to the registry. Watchers get no more than that.</summary>
     internal void Note(RegistryAct act, ChangeKind kind) =>
         Note((object)act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
 

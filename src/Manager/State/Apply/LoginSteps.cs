@@ -21,7 +21,7 @@ internal static class LoginSteps
             draft.Put((login.For(service, next.TaskTemplate) ?? login.Current(service)) with { Previous = login.Current(service) });
     }
 
-    /// <summary>The two logins change places.</summary>
+    /// <summary>The two logins are swapped.</summary>
     /// <param name="service">The service before its rollback.</param>
     internal static void RollBack(Draft draft, Service service)
     {

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>Applies the commands that create, allocate and remove networks.</summary>
 internal static class NetworkSteps
 {
     internal static void Create(Draft draft, NetworkId id, NetworkCreateRequest spec, string where = "")

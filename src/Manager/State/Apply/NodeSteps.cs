@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>Applies the commands that add, change and remove nodes.</summary>
 internal static class NodeSteps
 {
     internal static void Update(Draft draft, UpdateNode command)

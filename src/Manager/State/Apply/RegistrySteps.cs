@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Changes the settings, tokens and repositories of the cluster's registry.</summary>
 internal static class RegistrySteps
 {
-    /// <summary>How many manifests all repositories may have together. Every manager keeps their records in memory.</summary>
+    /// <summary>The maximum number of manifests in all repositories together. Every manager keeps their records in memory.</summary>
     internal const int MostManifests = 50_000;
 
     internal const int MostTokens = 1000;

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>Applies the commands that create, update, roll back and remove services.</summary>
 internal static class ServiceSteps
 {
     internal static void Create(Draft draft, CreateService command)

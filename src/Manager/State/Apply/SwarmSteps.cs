@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>Applies the commands that create the cluster and change its settings.</summary>
 internal static class SwarmSteps
 {
     internal const string IngressName = "ingress";

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>Applies the commands that create, place, update and delete tasks.</summary>
 internal static class TaskSteps
 {
     internal static void Create(Draft draft, CreateTasks command)

@@ -4,8 +4,8 @@ using System.Text;
 namespace Orchestrator.Manager.State.Backups;
 
 /// <summary>
-/// What seals a backup: a passphrase, or an elliptic-curve key in PEM. The public key seals and only the private one opens, so a host that
-/// writes backups need not be able to read them.
+/// The secret that encrypts a backup: a passphrase, or an elliptic-curve key in PEM. The public key seals and only the private one opens,
+/// so a host that writes backups need not be able to read them.
 /// </summary>
 public sealed record BackupSecret
 {

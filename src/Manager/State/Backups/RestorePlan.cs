@@ -7,14 +7,14 @@ namespace Orchestrator.Manager.State.Backups;
 public static class RestorePlan
 {
     /// <summary>
-    /// How far the new log begins after the backup. The nodes have seen changes that were made after it, and refuse versions that are older
-    /// than those (as etcd's <c>--bump-revision</c>).
+    /// The distance between the backup's index and the start of the new log. The nodes have seen changes that were made after it, and
+    /// refuse versions that are older than those (as etcd's <c>--bump-revision</c>).
     /// </summary>
     private const ulong Ahead = 1_000_000_000;
 
     /// <summary>
-    /// The former manager whose place the new host takes, with its id and labels; null if there is none. It is the one with the same
-    /// address, because the workers accept only its id there, or else the one with the same host name.
+    /// The former manager that the new host replaces, with its id and labels; null if there is none. It is the one with the same address,
+    /// because the workers accept only its id there, or else the one with the same host name.
     /// </summary>
     public static Node? Former(ClusterState backup, string address, string hostname)
     {

@@ -1,10 +1,10 @@
 namespace Orchestrator.Shared.Model.Validation;
 
-/// <summary>Finds services that wait for each other in a circle.</summary>
+/// <summary>Finds a cycle in the dependencies between services.</summary>
 /// <remarks>Not recursive: users decide how long a chain is, and a stack overflow ends the process because nothing can catch it.</remarks>
 public static class DependencyCircle
 {
-    /// <summary>The names in a circle, with the same name first and last; null when there is no circle.</summary>
+    /// <summary>The names in a cycle, with the same name first and last; null when there is no cycle.</summary>
     /// <param name="needs">Each name with the names that it waits for. Names that wait for nothing may be left out.</param>
     public static IReadOnlyList<string>? Find(IReadOnlyDictionary<string, IReadOnlyList<string>> needs)
     {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Shared.Model.Validation;
 
-/// <summary>Finds limits that are wrong on every host. The messages are Docker's.</summary>
+/// <summary>Finds a container's resource limits that are invalid on every host. The messages are Docker's.</summary>
 public static class LimitWords
 {
     /// <summary>Each problem names the member of <see cref="HostConfig"/>.</summary>

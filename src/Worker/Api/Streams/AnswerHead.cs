@@ -5,12 +5,12 @@ using Orchestrator.Shared.Http;
 namespace Orchestrator.Worker.Api.Streams;
 
 /// <summary>
-/// Keeps a program's output apart from the head of the answer before it. docker-py, and Ansible with it, read the head through a buffer and
+/// Separates a program's output from the HTTP response head before it. docker-py, and Ansible with it, read the head through a buffer and
 /// everything after it directly from the socket, so they lose output that arrives together with the head.
 /// </summary>
 internal static class AnswerHead
 {
-    /// <summary>How long a client may take to read the head. One that takes longer gets the output all the same.</summary>
+    /// <summary>The time that a client may take to read the head. One that takes longer gets the output all the same.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Worker.Api.Streams;
 
-/// <summary>Why a client's session at a program's stdio ended.</summary>
+/// <summary>The reason why a client's session at a program's stdio ended.</summary>
 internal enum StdioEnd
 {
     /// <summary>The program's output has ended.</summary>
@@ -56,7 +56,7 @@ internal sealed record Stdio
 /// <summary>Copies bytes in both directions between a client's connection and a program's stdio.</summary>
 internal sealed class StdioStream(HijackedConnection client, Stdio program, TimeProvider time) : IDisposable
 {
-    /// <summary>How long output is still read after the program has ended. Its children may keep the output open.</summary>
+    /// <summary>The time for which output is still read after the program has ended. Its children may keep the output open.</summary>
     internal static readonly TimeSpan LateOutput = TimeSpan.FromSeconds(2);
 
     private const int PieceSize = 32 << 10;
@@ -157,7 +157,7 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            return StdioEnd.Ended; // so ends a terminal, and a session whose runtime has gone
+            return StdioEnd.Ended; // a terminal ends this way, and so does a session whose runtime has gone
         }
         finally
         {

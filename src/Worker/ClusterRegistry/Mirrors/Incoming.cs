@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 
-/// <summary>Content that this node fetches from a mirrored registry. Any number of clients read it while it arrives.</summary>
+/// <summary>A blob that this node fetches from a mirrored registry. Any number of clients read it while it arrives.</summary>
 internal sealed class Incoming(Mirrored from, RegistryBlob blob)
 {
     private const int Part = 256 * 1024;

@@ -7,15 +7,15 @@ using Orchestrator.Worker.Images.Registry;
 namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 
 /// <summary>
-/// Answers calls for images of mirrored registries. One node fetches a repository, however many ask, and the others pass the calls on to
-/// it.
+/// Handles requests for images of mirrored registries. One node fetches a repository, however many ask, and the others forward the requests
+/// to it.
 /// </summary>
 internal sealed class MirrorCalls(ManifestCalls manifests, BlobCalls blobs, MirrorNews news, MirrorFetches fetches, RegistryParts parts)
 {
     /// <summary>The path of these calls between nodes.</summary>
     internal const string Path = "/registry/mirror";
 
-    /// <summary>What of an answer is passed on.</summary>
+    /// <summary>The response headers that are forwarded.</summary>
     private static readonly string[] passed = [RegistryAnswer.DigestHeader, "Accept-Ranges", "Retry-After", "ETag",
         RegistryAnswer.FilterHeader];
 
@@ -33,7 +33,7 @@ internal sealed class MirrorCalls(ManifestCalls manifests, BlobCalls blobs, Mirr
                 : null;
     }
 
-    /// <summary>Answers a client.</summary>
+    /// <summary>Handles a client's request.</summary>
     internal async Task GetAsync(HttpContext http, Mirrored what, RegistryRoute route)
     {
         if (await TryKeptAsync(http, what, route))
@@ -61,7 +61,7 @@ internal sealed class MirrorCalls(ManifestCalls manifests, BlobCalls blobs, Mirr
         }
     }
 
-    /// <summary>Answers another node, which has received a client's call.</summary>
+    /// <summary>Handles a client's request that another node has forwarded.</summary>
     internal Task AnswerPeerAsync(HttpContext http)
     {
         string Word(string name) => http.Request.Query[name].ToString();
@@ -85,7 +85,7 @@ internal sealed class MirrorCalls(ManifestCalls manifests, BlobCalls blobs, Mirr
     }
 
     /// <summary>
-    /// Answers with content that the cluster has. False: it does not, or the other registry has to say what a tag is now.
+    /// Responds with content that the cluster has. False: it does not, or the other registry has to resolve the tag again.
     /// </summary>
     private async Task<bool> TryKeptAsync(HttpContext http, Mirrored what, RegistryRoute route)
     {
@@ -167,7 +167,7 @@ internal sealed class MirrorCalls(ManifestCalls manifests, BlobCalls blobs, Mirr
     }
 
     /// <summary>
-    /// Sends the list of the manifests that refer to a manifest. While the other registry is away, it has those that the cluster has
+    /// Sends the list of the manifests that refer to a manifest. While the other registry is unavailable, it has those that the cluster has
     /// fetched.
     /// </summary>
     private async Task SendReferrersAsync(HttpContext http, Mirrored what, string digest)

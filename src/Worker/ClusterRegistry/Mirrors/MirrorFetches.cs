@@ -13,10 +13,10 @@ namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 /// </summary>
 internal sealed class MirrorFetches(Registries registries, KeptContent content, NodeCopies copies, RegistryParts parts)
 {
-    /// <summary>How many pieces of content are fetched at the same time.</summary>
+    /// <summary>The maximum number of blobs that are fetched at the same time.</summary>
     private const int Most = 4;
 
-    /// <summary>How long a manifest is remembered whose content does not all arrive.</summary>
+    /// <summary>The time for which a manifest is remembered if its content does not all arrive.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromHours(1);
 
     private readonly ConcurrentDictionary<string, Incoming> incoming = new(StringComparer.Ordinal);

@@ -6,8 +6,8 @@ using Orchestrator.Worker.Images.Registry;
 namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 
 /// <summary>
-/// Asks mirrored registries for what may change: the digest of a tag, and the list of signatures. They are asked once for all who want to
-/// know within a few seconds, and not before the time that a busy registry has named.
+/// Caches the mutable data of mirrored registries: the digest of a tag, and the list of signatures. One request serves all callers within a
+/// few seconds, and none is sent before the time that a busy registry has named.
 /// </summary>
 internal sealed class MirrorNews(Registries registries, TimeProvider time) : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class MirrorNews(Registries registries, TimeProvider time) : IDi
     public void Dispose() => asking.Dispose();
 
     /// <summary>The digest that a tag leads to.</summary>
-    /// <exception cref="ImageException">The registry does not say, or has no such tag.</exception>
+    /// <exception cref="ImageException">The registry does not respond, or has no such tag.</exception>
     internal Task<string> DigestAsync(Mirrored from, string tag, CancellationToken stop) => HearAsync(from, tag, async (session, name) =>
     {
         var manifests = new Manifests(session, name);
@@ -29,10 +29,9 @@ internal sealed class MirrorNews(Registries registries, TimeProvider time) : IDi
     }, stop);
 
     /// <summary>
-    /// Asks the registry for the manifests that refer to this manifest, such as its signatures. The answer is their index, or an empty
-    /// text.
+    /// Asks the registry for the manifests that refer to this manifest, such as its signatures. Returns their index, or an empty text.
     /// </summary>
-    /// <exception cref="ImageException">The registry does not say.</exception>
+    /// <exception cref="ImageException">The registry does not respond.</exception>
     internal Task<string> ReferrersAsync(Mirrored from, string digest, CancellationToken stop) =>
         HearAsync(from, digest, async (session, name) =>
         Encoding.UTF8.GetString(await Referrers.ReadAsync(session, name, digest, stop) ?? []), stop);

@@ -34,7 +34,7 @@ public sealed class AppArmorHost
     /// <summary>Whether new containers get the default profile.</summary>
     internal bool Confines => kernel is not null && problem is null;
 
-    /// <summary>A sentence if the kernel uses AppArmor, and containers run unconfined nevertheless.</summary>
+    /// <summary>A warning if the kernel uses AppArmor, and containers run unconfined nevertheless.</summary>
     internal string? Problem => problem is { } reason ? $"containers run without an AppArmor profile: {reason}" : null;
 
     /// <summary>Begins to load the default profile, so that the first container need not wait for it.</summary>

@@ -6,16 +6,19 @@ using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers.Execs;
 
-/// <summary>Execs: additional programs in running containers.</summary>
+/// <summary>Creates and runs execs: additional programs in running containers.</summary>
 internal sealed class ContainerExecs : IAsyncDisposable
 {
     private const int NoProgram = 126;
 
-    /// <summary>How long output is still read after a program has ended. A process that it left behind may keep the output open.</summary>
+    /// <summary>
+    /// The time for which output is still read after a program has ended. A process that it left behind may keep the output open.
+    /// </summary>
     private static readonly TimeSpan OutputRest = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a terminal's size waits for the program: clients send it as soon as they have asked for the start. Docker waits as long.
+    /// The maximum time that a resize waits for the program to start: clients send the size as soon as they have asked for the start.
+    /// Docker waits as long.
     /// </summary>
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(10);
 

@@ -3,7 +3,7 @@ namespace Orchestrator.Worker.Containers.Execs;
 /// <summary>The execs of this host by id. An exec is forgotten some minutes after its end, or together with its container.</summary>
 internal sealed class ExecRegistry : IDisposable
 {
-    /// <summary>How long an ended exec is remembered: at least as long as with Docker.</summary>
+    /// <summary>The time for which an ended exec is kept: at least as long as with Docker.</summary>
     internal static readonly TimeSpan Memory = TimeSpan.FromMinutes(5);
 
     private readonly Lock guard = new();

@@ -9,7 +9,7 @@ using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Containers.Files;
 
-/// <summary>How an archive is unpacked into a container.</summary>
+/// <summary>The options for unpacking an archive into a container.</summary>
 internal readonly record struct UploadOptions
 {
     /// <summary>Refuses to replace a directory by another kind of file, or the other way round.</summary>
@@ -221,7 +221,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     }
 }
 
-/// <summary>What a container wrote.</summary>
+/// <summary>A container's writable layer.</summary>
 /// <param name="Upper">The overlay's upper directory.</param>
 /// <param name="IsPlace">Whether a path exists only as a mount point.</param>
 /// <param name="Seen">Returns an entry with the owners that the container sees.</param>

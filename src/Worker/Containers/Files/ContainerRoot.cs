@@ -6,7 +6,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Worker.Containers.Files;
 
-/// <summary>What becomes of changes to a stopped container's root.</summary>
+/// <summary>The treatment of changes to a stopped container's root.</summary>
 internal enum RootChanges
 {
     /// <summary>They are lost with the mount, and the container may start at the same time.</summary>

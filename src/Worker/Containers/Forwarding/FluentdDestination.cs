@@ -13,7 +13,7 @@ internal static class FluentdDestination
     private static readonly TimeSpan LongestRetryWait = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// How long Fluentd's own sender waits for a confirmation. Docker waits for ever, also when the receiver's host is gone.
+    /// The time that Fluentd's own sender waits for an acknowledgement. Docker waits for ever, also when the receiver's host is gone.
     /// </summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(190);
 

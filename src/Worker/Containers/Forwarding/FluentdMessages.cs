@@ -5,8 +5,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Containers.Forwarding;
 
 /// <summary>
-/// Events of Fluentd's Forward protocol (github.com/fluent/fluentd/wiki/Forward-Protocol-Specification-v1), one in each message, with the
-/// fields of Docker's driver.
+/// Encodes events of Fluentd's Forward protocol (github.com/fluent/fluentd/wiki/Forward-Protocol-Specification-v1), one in each message,
+/// with the fields of Docker's driver.
 /// </summary>
 internal sealed class FluentdMessages : LogMessages
 {
@@ -21,7 +21,7 @@ internal sealed class FluentdMessages : LogMessages
     /// <summary>Whether times have nanoseconds. Receivers before Fluentd 0.14 know only whole seconds.</summary>
     public bool HasNanoseconds { get; init; }
 
-    /// <summary>Whether the receiver is asked to confirm each message.</summary>
+    /// <summary>Whether the receiver is asked to acknowledge each message.</summary>
     public bool IsConfirmed { get; init; }
 
     /// <summary>Returns a new id of at most 31 ASCII characters, for a message or a long line.</summary>
@@ -74,7 +74,7 @@ internal sealed class FluentdMessages : LogMessages
         message.WriteText(Text(record));
     }
 
-    /// <summary>A map with one entry: the form of a message's options, and of the answer to them.</summary>
+    /// <summary>A map with one entry: the form of a message's options, and of their acknowledgement.</summary>
     private static void Write(ArrayBufferWriter<byte> into, string name, string value)
     {
         into.WriteMap(1);

@@ -8,8 +8,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Containers.Forwarding;
 
 /// <summary>
-/// Messages of the Graylog Extended Log Format 1.1, which is JSON. Datagrams are compressed and split into chunks; on a stream a zero byte
-/// ends each message.
+/// Encodes messages of the Graylog Extended Log Format 1.1, which is JSON. Datagrams are compressed and split into chunks; on a stream a
+/// zero byte ends each message.
 /// </summary>
 internal sealed class GelfMessages : LogMessages
 {

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Containers.Forwarding;
 
 /// <summary>
-/// Entries in the native protocol of systemd's journal (systemd.io/JOURNAL_NATIVE_PROTOCOL), with the fields of Docker's driver.
+/// Encodes entries in the native protocol of systemd's journal (systemd.io/JOURNAL_NATIVE_PROTOCOL), with the fields of Docker's driver.
 /// </summary>
 internal sealed class JournalMessages : LogMessages
 {
@@ -41,7 +41,7 @@ internal sealed class JournalMessages : LogMessages
         return [entry.WrittenMemory];
     }
 
-    /// <summary>Marks the pieces of a long line with a common id and their numbers.</summary>
+    /// <summary>Marks the fragments of a long line with a common id and their numbers.</summary>
     private void Piece(ArrayBufferWriter<byte> entry, LogRecord record)
     {
         if (pieces.Next(record, () => $"{Epoch}-{sent}") is not { } piece)

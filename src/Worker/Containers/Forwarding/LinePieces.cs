@@ -13,7 +13,7 @@ internal sealed class LinePieces
 
     /// <summary>Null for a record that holds a whole line.</summary>
     /// <param name="record">The next record of the log.</param>
-    /// <param name="newId">Makes the id that the pieces of a line have in common.</param>
+    /// <param name="newId">Makes the id that the fragments of a line have in common.</param>
     internal LinePiece? Next(LogRecord record, Func<string> newId)
     {
         var isLast = record.Line.Length < LogLines.LongestPiece || record.Line.Span[^1] == '\n';
@@ -29,7 +29,8 @@ internal sealed class LinePieces
     }
 }
 
-/// <param name="Id">What all pieces of the line have in common.</param>
+/// <summary>One fragment of a long log line.</summary>
+/// <param name="Id">The id that all fragments of the line share.</param>
 /// <param name="Ordinal">Counts from 1.</param>
-/// <param name="IsLast">Whether the piece ends the line.</param>
+/// <param name="IsLast">Whether the fragment ends the line.</param>
 internal readonly record struct LinePiece(string Id, int Ordinal, bool IsLast);

@@ -18,13 +18,14 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
     /// <summary>Whether there is a connection that the receiver has not closed.</summary>
     internal bool IsOpen => socket is not null && !(secure?.IsClosed ?? IsClosed(socket));
 
-    /// <param name="message">The message, or its pieces as separate datagrams.</param>
-    /// <param name="answer">What the receiver confirms the message with; empty: it confirms nothing.</param>
+    /// <param name="message">The message, or its chunks as separate datagrams.</param>
+    /// <param name="answer">The acknowledgement that the receiver must send; empty: it sends none.</param>
     /// <param name="stop">Ends the call before the message is sent.</param>
     /// <exception cref="SocketException">The message was not sent completely; with TLS also an <see cref="IOException"/>.</exception>
-    /// <exception cref="IOException">The receiver did not confirm the message.</exception>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">One side does not accept the other's
-    /// certificate.</exception>
+    /// <exception cref="IOException">The receiver did not acknowledge the message.</exception>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">
+    /// One side does not accept the other's certificate.
+    /// </exception>
     internal async Task SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> message, ReadOnlyMemory<byte> answer, CancellationToken stop)
     {
         if (!IsOpen || time.GetElapsedTime(opened) > Limits.Life)
@@ -53,8 +54,8 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
     public void Dispose() => Close();
 
     /// <summary>
-    /// Receivers send nothing but answers, which have been read. So a readable socket means that the receiver has closed the connection,
-    /// and anything written after that would be lost.
+    /// Receivers send nothing but acknowledgements, which have been read. So a readable socket means that the receiver has closed the
+    /// connection, and anything written after that would be lost.
     /// </summary>
     private static bool IsClosed(Socket socket) =>
         socket.SocketType == SocketType.Stream && socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0;

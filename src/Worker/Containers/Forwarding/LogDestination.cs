@@ -7,7 +7,7 @@ using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers.Forwarding;
 
-/// <summary>Where a container's log is sent, in addition to the copy on its host, and in which format.</summary>
+/// <summary>The receiver to which a container's log is sent, in addition to the copy on its host, and the format.</summary>
 internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
 {
     private const string DefaultTag = "{{.ID}}";
@@ -21,7 +21,7 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
     /// <summary>The delays between attempts to send a line.</summary>
     public Backoff Retries { get; init; } = new() { First = TimeSpan.FromMilliseconds(250), Most = TimeSpan.FromSeconds(10) };
 
-    /// <summary>How often a line is sent again before it is dropped; null: until it is sent.</summary>
+    /// <summary>The number of retries before a line is dropped; null: no limit.</summary>
     public int? MostRetries { get; init; }
 
     public LogLimits Limits { get; init; } = new();

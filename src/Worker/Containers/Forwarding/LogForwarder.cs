@@ -138,6 +138,7 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
 }
 
 /// <param name="Log">The newest file of the log.</param>
-/// <param name="Mark">The file that records how much was sent. It is not in the log's folder, because that folder is watched for
-/// changes.</param>
+/// <param name="Mark">
+/// The file that records how much was sent. It is not in the log's directory, because that directory is watched for changes.
+/// </param>
 internal readonly record struct LogPaths(string Log, string Mark);

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Containers.Forwarding;
 internal sealed class LogForwarding(ContainerServices services, LogWatch watch) : IAsyncDisposable
 {
     /// <summary>
-    /// How long a removal waits until the rest of the log is sent. It does not wait for a destination that cannot be reached.
+    /// The maximum time that a removal waits until the rest of the log is sent. It does not wait for a destination that cannot be reached.
     /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 

@@ -1,12 +1,12 @@
 namespace Orchestrator.Worker.Containers.Forwarding;
 
-/// <summary>The times of a connection to a log receiver.</summary>
+/// <summary>The timeouts of a connection to a log receiver.</summary>
 internal sealed record LogLimits
 {
-    /// <summary>How long a receiver may take to accept a message; null: as long as its connection lives.</summary>
+    /// <summary>The time that a receiver may take to accept a message; null: as long as its connection is open.</summary>
     public TimeSpan? Write { get; init; }
 
-    /// <summary>How long a receiver may take to confirm a message; null: for ever.</summary>
+    /// <summary>The time that a receiver may take to acknowledge a message; null: no limit.</summary>
     public TimeSpan? Answer { get; init; }
 
     /// <summary>

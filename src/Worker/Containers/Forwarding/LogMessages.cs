@@ -2,14 +2,14 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Containers.Forwarding;
 
-/// <summary>Turns records of a container's log into messages that a log receiver understands.</summary>
+/// <summary>Encodes records of a container's log as messages that a log receiver understands.</summary>
 internal abstract class LogMessages
 {
-    /// <summary>The bytes to send for one record: a message, or its pieces as separate datagrams. Empty: nothing is sent.</summary>
+    /// <summary>The bytes to send for one record: a message, or its chunks as separate datagrams. Empty: nothing is sent.</summary>
     /// <exception cref="InvalidDataException">The record does not fit into a message of the protocol.</exception>
     internal abstract IReadOnlyList<ReadOnlyMemory<byte>> Of(LogRecord record);
 
-    /// <summary>What the receiver answers to the message that was made last; empty: nothing.</summary>
+    /// <summary>The acknowledgement that the receiver sends for the message that was encoded last; empty: none.</summary>
     internal virtual ReadOnlyMemory<byte> Answer => default;
 
     /// <summary>The severities of syslog(3), which all receivers use.</summary>

@@ -39,8 +39,8 @@ internal sealed class SecureLogStream : IDisposable
     internal ValueTask<int> ReceiveAsync(Memory<byte> into, CancellationToken stop) => stream.ReadAsync(into, stop);
 
     /// <summary>
-    /// Notices the end of a connection to a receiver that answers nothing. It sends only TLS's own messages, which a read does not return,
-    /// so a read ends with the connection.
+    /// Notices the end of a connection to a receiver that sends no acknowledgements. It sends only TLS's own messages, which a read does
+    /// not return, so a read ends with the connection.
     /// </summary>
     internal void Watch() => ended ??= UntilEndAsync(stream);
 
@@ -53,7 +53,7 @@ internal sealed class SecureLogStream : IDisposable
         {
             while (await stream.ReadAsync(ignored) > 0)
             {
-                // A receiver's text is no answer to anything.
+                // Data from the receiver acknowledges nothing, so it is discarded.
             }
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)

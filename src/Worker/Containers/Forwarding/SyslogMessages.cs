@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Containers.Forwarding;
 
 /// <summary>
-/// Messages of RFC 3164 and RFC 5424, as Docker's driver writes them: each ends in a newline, which separates them on a stream.
+/// Encodes messages of RFC 3164 and RFC 5424, as Docker's driver writes them: each ends in a newline, which separates them on a stream.
 /// </summary>
 internal sealed class SyslogMessages : LogMessages
 {

@@ -36,7 +36,7 @@ internal static class HealthPlan
         return check.StartInterval < ordinary ? check.StartInterval : ordinary;
     }
 
-    /// <summary>What <c>docker ps</c> adds to a running container's status.</summary>
+    /// <summary>The suffix that <c>docker ps</c> adds to a running container's status.</summary>
     internal static string Suffix(ContainerHealth? health) => health?.Status switch
     {
         null => "",

@@ -8,7 +8,9 @@ namespace Orchestrator.Worker.Containers.Health;
 /// <summary>Runs one probe inside a container, and kills it when it takes too long.</summary>
 internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
 {
-    /// <summary>How long output is still read after the probe has ended. A process that it left behind may keep the output open.</summary>
+    /// <summary>
+    /// The time for which output is still read after the probe has ended. A process that it left behind may keep the output open.
+    /// </summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
 
     /// <exception cref="OperationCanceledException">The caller has cancelled the probe.</exception>

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Containers.Life;
 
-/// <summary>The inbox of a container's owner: pieces of work that run one at a time, in the order in which they arrive.</summary>
+/// <summary>The inbox of a container's supervisor: operations that run one at a time, in the order in which they arrive.</summary>
 internal sealed class ContainerInbox(string id, ILogger log)
 {
     private const int Capacity = 256;
@@ -11,7 +11,7 @@ internal sealed class ContainerInbox(string id, ILogger log)
     private readonly Mailbox<(string Name, Func<Task> Do, Action? Refuse)> mailbox = new(Capacity, WhenFull.Wait);
     private bool isAbandoned;
 
-    /// <summary>Runs the work until the inbox is closed. A piece that fails is logged, and the next one runs.</summary>
+    /// <summary>Runs the operations until the inbox is closed. An operation that fails is logged, and the next one runs.</summary>
     internal async Task RunAsync()
     {
         await foreach (var (name, work, refuse) in mailbox.Reader.ReadAllAsync())
@@ -60,7 +60,7 @@ internal sealed class ContainerInbox(string id, ILogger log)
     }, stop);
 
     /// <summary>Queues work that nobody waits for. Does nothing when the inbox is closed.</summary>
-    /// <param name="stop">Cancels the waiting for room.</param>
+    /// <param name="stop">Cancels the wait for a full inbox.</param>
     internal async Task TellAsync(string name, Func<Task> work, CancellationToken stop) =>
         await mailbox.SendAsync((name, work, null), stop);
 

@@ -137,7 +137,7 @@ internal sealed class ContainerLaunch(
         File.WriteAllText(directory.File("hostname"), hostname + "\n");
         if (sandbox is null)
         {
-            // The host's network, or another container's, which lends its files too.
+            // The host's network, or another container's, whose files are used too.
             File.WriteAllText(
                 directory.File("hosts"), HostsFile.OfHost(File.Exists(HostHosts) ? File.ReadAllText(HostHosts) : "", host.ExtraHosts));
             File.WriteAllText(directory.File("resolv.conf"), HostResolver(host));

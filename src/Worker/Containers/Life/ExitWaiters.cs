@@ -14,7 +14,7 @@ internal sealed class ExitWaiters
         return done.Task;
     }
 
-    /// <summary>Answers every call that waits for one of the conditions.</summary>
+    /// <summary>Completes every call that waits for one of the conditions.</summary>
     internal void Release(ContainerWaitReply reply, params ReadOnlySpan<WaitCondition> conditions)
     {
         for (var i = waiting.Count - 1; i >= 0; i--)

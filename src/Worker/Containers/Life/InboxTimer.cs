@@ -2,10 +2,10 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Containers.Life;
 
-/// <summary>Puts one piece of work into the inbox when its time has come. A new time replaces the last one.</summary>
+/// <summary>Posts one operation to the inbox when its time has come. A new time replaces the last one.</summary>
 internal sealed class InboxTimer(ContainerInbox inbox, TimeProvider time)
 {
-    /// <summary>When the inbox is tried again if it was full. The timer's thread cannot wait for room.</summary>
+    /// <summary>The delay before a full inbox is tried again. The timer's thread cannot wait for free space.</summary>
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
     private ITimer? timer;

@@ -3,7 +3,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Containers.Life;
 
 /// <summary>
-/// A container's two records: on the disk, and as the snapshot that everything except the owner sees. Only the owner's loop changes them.
+/// A container's two records: on the disk, and as the snapshot that everything except its supervisor sees. Only the supervisor's loop
+/// changes them.
 /// </summary>
 internal sealed class RecordedContainer
 {
@@ -66,7 +67,7 @@ internal sealed class RecordedContainer
         }
     }
 
-    /// <summary>Keeps the result of a health check and wakes those who watch the container's health.</summary>
+    /// <summary>Keeps the result of a health check and wakes the watchers of the container's health.</summary>
     internal void Keep(ContainerHealth next)
     {
         var changed = healthChanged;
@@ -75,7 +76,7 @@ internal sealed class RecordedContainer
         changed.TrySetResult();
     }
 
-    /// <summary>Wakes those who watch the container's health, because the container has ended.</summary>
+    /// <summary>Wakes the watchers of the container's health, because the container has ended.</summary>
     internal void WakeHealthWatchers()
     {
         var changed = healthChanged;

@@ -12,8 +12,8 @@ namespace Orchestrator.Worker.Containers.Life;
 internal sealed record StartedRun(StartedContainer Process, IReadOnlyList<StoredEndpoint> Endpoints, IReadOnlyList<StoredPort> Ports);
 
 /// <summary>
-/// What a run of the container holds on this host, from its start to its end: networks, volumes, shared memory, and its place in the
-/// runtime.
+/// The resources that a run of the container holds on this host, from its start to its end: networks, volumes, shared memory, and its entry
+/// in the runtime.
 /// </summary>
 internal sealed class RunResources(
     ContainerServices services, RecordedContainer recorded, ContainerLaunch launch, SharedMemory memory, LogForwarding forwarding)
@@ -82,7 +82,8 @@ internal sealed class RunResources(
     }
 
     /// <summary>
-    /// Gives up what the ended run held. Leaving the networks takes longer and goes on aside, until <see cref="Settled"/> completes.
+    /// Releases what the ended run held. Leaving the networks takes longer and continues in the background, until <see cref="Settled"/>
+    /// completes.
     /// </summary>
     internal async Task EndAsync()
     {

@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.Containers.Logs;
 /// <summary>Joins the parts of long lines. Only the last part of a line ends with a newline.</summary>
 internal sealed class LogAssembler
 {
-    /// <summary>A line that grows beyond this size is returned in pieces.</summary>
+    /// <summary>A line that grows beyond this size is returned in parts.</summary>
     internal const int MostHeld = 1 << 20;
 
     private readonly Dictionary<string, (LogRecord First, MemoryStream Bytes)> open = new(StringComparer.Ordinal);

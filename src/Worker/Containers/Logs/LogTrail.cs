@@ -2,9 +2,9 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Containers.Logs;
 
-/// <summary>A place between two records of a log.</summary>
+/// <summary>A position between two records of a container's log.</summary>
 /// <param name="Part">The number of the file, which it keeps when it is rotated and compressed.</param>
-/// <param name="Offset">Bytes of the file before the place.</param>
+/// <param name="Offset">Bytes of the file before the position.</param>
 /// <param name="Began">The time of the file's first record in 100 ns since the year 1, because file systems use a number again.</param>
 internal readonly record struct TrailPlace(ulong Part, long Offset, long Began);
 
@@ -33,7 +33,7 @@ internal sealed class LogTrail : IAsyncDisposable
     /// <summary>Whether rotation deleted files before they were read.</summary>
     internal bool HasGap { get; private set; }
 
-    /// <summary>Starts after a place, or with the oldest file when the file of the place no longer exists.</summary>
+    /// <summary>Starts after a cursor, or with the oldest file when the cursor's file no longer exists.</summary>
     internal static async Task<LogTrail> FromAsync(string path, LogCodec codec, TrailPlace? place, CancellationToken stop)
     {
         var all = LogFiles.OpenAll(path);
@@ -104,7 +104,7 @@ internal sealed class LogTrail : IAsyncDisposable
     /// <summary>The file with the last record that was read.</summary>
     internal LogPart Current => files.Peek();
 
-    /// <summary>The place after the last record that was read.</summary>
+    /// <summary>The position after the last record that was read.</summary>
     internal TrailPlace Place => new(Current.Number, before + lines.Taken, began);
 
     public async ValueTask DisposeAsync()

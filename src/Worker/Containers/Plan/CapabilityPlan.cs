@@ -3,7 +3,9 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>Which capabilities a container keeps: Docker's default set, changed by <c>CapAdd</c> and <c>CapDrop</c>.</summary>
+/// <summary>
+/// Decides which Linux capabilities a container keeps: Docker's default set, changed by <c>CapAdd</c> and <c>CapDrop</c>.
+/// </summary>
 internal static class CapabilityPlan
 {
     internal static ImmutableArray<string> Default { get; } =

@@ -10,7 +10,7 @@ using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>Which networks a container joins and which ports it publishes.</summary>
+/// <summary>The networks that a container joins and the ports that it publishes.</summary>
 internal sealed record EndpointPlan
 {
     internal const string DefaultNetwork = "bridge";
@@ -137,7 +137,7 @@ internal sealed record EndpointPlan
             Mac = Mac(settings, problems),
             Links = Links(settings, problems),
             LinkLocal = LinkLocal(settings, problems),
-            // The container's own name comes first: it is the answer to a question about the address.
+            // The container's own name comes first: a reverse DNS query for the address returns it.
             Aliases = network.Name == DefaultNetwork
                 ? []
                 : [.. names.Take(1).Concat(settings?.Aliases ?? []).Concat(names).Distinct(StringComparer.Ordinal)],

@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>Paths of the namespaces and files that a container takes from other containers. Null: it has its own, or the host's.</summary>
 internal sealed record JoinPlan
 {
-    /// <summary>A container may join one that has itself joined another. More steps than this are a circle.</summary>
+    /// <summary>A container may join one that has itself joined another. A longer chain than this counts as a cycle.</summary>
     private const int MostSteps = 16;
 
     public string? NetnsPath { get; init; }

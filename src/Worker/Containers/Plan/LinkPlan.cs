@@ -20,7 +20,7 @@ internal static class LinkPlan
 {
     private const string Field = "HostConfig.Links";
 
-    /// <summary>More containers that join the next one's network are a circle.</summary>
+    /// <summary>A longer chain of containers that each join the next one's network counts as a cycle.</summary>
     private const int MostSteps = 16;
 
     /// <summary>
@@ -68,7 +68,7 @@ internal static class LinkPlan
         return links;
     }
 
-    /// <summary>Why the container cannot start: one of its links leads nowhere.</summary>
+    /// <summary>The reason why the container cannot start: one of its links has no usable target.</summary>
     internal static string? Obstacle(StoredContainer container, Func<string, ContainerSnapshot?> find)
     {
         if (!IsOnDefault(container))

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>Where and how a container's output is stored. <see cref="LogOptions"/> checks the driver and its options.</summary>
+/// <summary>Decides where and how a container's output is stored. <see cref="LogOptions"/> checks the driver and its options.</summary>
 internal static class LogPlan
 {
     internal const string Driver = LogOptions.JsonFile;

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>Which namespaces a container has of its own, and which it shares with the host or with another container.</summary>
+/// <summary>The mode of each of a container's namespaces: its own, the host's, or another container's.</summary>
 internal sealed record NamespaceModes
 {
     internal const string Host = "host";

@@ -3,10 +3,10 @@ using Orchestrator.Runtime;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>What a daemon finds on the disk about a container.</summary>
+/// <summary>A container's records as a starting daemon finds them on the disk.</summary>
 internal sealed record FoundContainer(string Id, StoredContainer? Container, StoredState? State)
 {
-    /// <summary>Why its record cannot be read; null when it can be read or does not exist.</summary>
+    /// <summary>The reason why its record cannot be read; null when it can be read or does not exist.</summary>
     internal string? Damage { get; init; }
 }
 

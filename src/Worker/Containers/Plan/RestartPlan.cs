@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>Whether and when a container is restarted, by Docker's rules (moby, <c>restartmanager</c>).</summary>
+/// <summary>Decides whether and when a container is restarted, by Docker's rules (moby, <c>restartmanager</c>).</summary>
 internal static class RestartPlan
 {
-    /// <summary>When a container has run this long, the delays before restarts begin again with the first one.</summary>
+    /// <summary>The run time after which the delays before restarts begin again with the first one.</summary>
     internal static readonly TimeSpan Healthy = TimeSpan.FromSeconds(10);
 
     // No jitter, because the containers of one host do not overload anything by restarting together.

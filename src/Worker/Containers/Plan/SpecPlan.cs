@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>What is known only when a container starts.</summary>
+/// <summary>The inputs of a container's OCI specification that are known only when it starts.</summary>
 internal sealed record StartFacts
 {
     /// <summary>Null: the host's own network.</summary>

@@ -4,7 +4,7 @@ using Orchestrator.Worker.Containers.Life;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>How a start and an exit change a container's state.</summary>
+/// <summary>Computes a container's state after a start or an exit.</summary>
 internal static class StatePlan
 {
     /// <param name="restarts">How often the container was restarted since a user last started it.</param>

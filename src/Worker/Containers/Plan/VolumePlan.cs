@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <param name="ReadOnly">Mounts all of them read-only, even if the other container can write to them.</param>
 internal sealed record LentMounts(IReadOnlyList<StoredMount> Mounts, bool ReadOnly);
 
-/// <summary>Which volumes a container has, where, and under which names.</summary>
+/// <summary>Decides which volumes a container has, where, and under which names.</summary>
 internal static class VolumePlan
 {
     /// <summary>Reads <c>CONTAINER[:ro|rw]</c>; null when the text has another form.</summary>

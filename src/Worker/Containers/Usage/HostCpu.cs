@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Orchestrator.Worker.Containers.Usage;
 
 /// <summary>The host's CPU time, with which a container's is compared.</summary>
-/// <param name="Total">Nanoseconds of all processors since boot, idle ones included.</param>
+/// <param name="Total">Nanoseconds of all CPUs since boot, idle ones included.</param>
 /// <param name="Online">The number of CPUs that are online.</param>
 internal sealed record HostCpu(long Total, int Online)
 {

@@ -4,7 +4,7 @@ using Orchestrator.Worker.Containers.Processes;
 
 namespace Orchestrator.Worker.Containers.Usage;
 
-/// <summary>Reads what running containers use, and lists their processes.</summary>
+/// <summary>Reads the resource usage of running containers, and lists their processes.</summary>
 internal sealed class UsageReader(ContainerServices services, ContainerIndex index)
 {
     /// <summary>

@@ -10,7 +10,7 @@ using SharpCompress.Compressors.Xz;
 
 namespace Orchestrator.Worker.Images.Archives;
 
-/// <summary>How an archive or layer is compressed.</summary>
+/// <summary>The compression format of an archive or layer.</summary>
 internal enum CompressionKind
 {
     None,

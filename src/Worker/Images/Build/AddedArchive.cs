@@ -5,13 +5,13 @@ using Orchestrator.Worker.Images.Unpack;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// Places the entries of an archive that ADD unpacks, as tar would in the image. A directory that the archive only implies keeps the
-/// image's attributes, and the image's link in its place is followed.
+/// Maps the entries of an archive that ADD unpacks to their paths, as tar would in the image. A directory that the archive only implies
+/// keeps the image's attributes, and the image's link in its place is followed.
 /// </summary>
 /// <param name="target">The destination without links. The layer has it already.</param>
 internal sealed class AddedArchive(LayeredView image, CopyRequest request, string target)
 {
-    /// <summary>Where the directories and links that the layer has are in it, by their paths as written.</summary>
+    /// <summary>The resolved paths of the layer's directories and links, by their paths as written.</summary>
     private readonly Dictionary<string, string> places = new(StringComparer.Ordinal) { [""] = "", [target] = target };
 
     /// <summary>The directories that the layer still lacks for the entry, and then the entry itself.</summary>

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>One connection to an SSH agent: sends it the requests, and returns its answers.</summary>
+/// <summary>One connection to an SSH agent: sends it the requests, and returns its responses.</summary>
 internal delegate IAsyncEnumerable<byte[]> AgentCall(IAsyncEnumerable<byte[]> requests, CancellationToken stop);
 
 /// <summary>

@@ -20,7 +20,7 @@ internal sealed record CachedStep
     /// <summary>The media type of the blob; null: a plain tar.</summary>
     public string? MediaType { get; init; }
 
-    /// <summary>When a build last needed it, to the minute. It is the date of the step's file.</summary>
+    /// <summary>The time at which a build last used it, to the minute. It is the date of the step's file.</summary>
     [JsonIgnore]
     public DateTimeOffset Used { get; init; }
 
@@ -28,7 +28,7 @@ internal sealed record CachedStep
         DiffId is null ? null : new(new() { MediaType = MediaType ?? MediaTypes.Layer, Digest = Blob!, Size = Size }, DiffId);
 }
 
-/// <summary>Results of steps by key, one file each. The layer of an entry is not deleted.</summary>
+/// <summary>The build cache: results of steps by key, one file each. The layer of an entry is not deleted.</summary>
 internal sealed class BuildCache(string root, TimeProvider time)
 {
     private static readonly TimeSpan Precision = TimeSpan.FromMinutes(1);

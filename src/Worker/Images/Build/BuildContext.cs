@@ -19,7 +19,7 @@ internal sealed record BuildContext
     public required BuildFiles Files { get; init; }
     public required string Dockerfile { get; init; }
 
-    /// <summary>Where the files come from, if they were fetched.</summary>
+    /// <summary>The origin of the files, if they were fetched.</summary>
     public Material? Source { get; init; }
 
     /// <summary>Dispose of it after the build. Null: all files are in the build's temporary folder.</summary>
@@ -84,7 +84,7 @@ internal sealed record BuildContext
         return await FetchAsync(url, source with { Agent = agent?.Address }, dockerfile, folder, blobs, stop);
     }
 
-    /// <param name="source">What the URL names, or a certain commit of it.</param>
+    /// <param name="source">The source that the URL names, or a certain commit of it.</param>
     internal static async Task<Material> FetchAsync(
         string url, RemoteSource source, string dockerfile, string folder, BlobStore blobs, CancellationToken stop)
     {

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>Delivers the outputs of a build: images to this host, files and archives to the client.</summary>
+/// <summary>Exports the outputs of a build: images to this host, files and archives to the client.</summary>
 internal sealed class BuildDelivery(ImageContent content, IBuildClient client, IProgress<BuildEvent>? events)
 {
     /// <summary>

@@ -2,16 +2,17 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>What happens in a build, for clients that show every step by itself.</summary>
+/// <summary>A progress event of a build, for clients that show every step by itself.</summary>
 internal abstract record BuildEvent;
 
-/// <summary>The Dockerfile, before anything of it runs.</summary>
+/// <summary>The event that the Dockerfile was parsed, before anything of it runs.</summary>
 /// <param name="Problems">If there are any, the build ends.</param>
-/// <param name="Hints">Advice about parts that work and may not do what their author wants.</param>
+/// <param name="Hints">Lint warnings about parts that work and may not do what their author wants.</param>
 internal sealed record DockerfileRead(string Path, string Text, ImmutableArray<DockerfileProblem> Problems,
     ImmutableArray<DockerfileProblem> Hints) : BuildEvent;
 
-/// <param name="Step">Tells the steps of one build apart.</param>
+/// <summary>The event that a step has begun.</summary>
+/// <param name="Step">Identifies the step within its build.</param>
 internal sealed record StepBegan(string Step, string Name) : BuildEvent;
 
 /// <summary>A part of what the step's command writes.</summary>

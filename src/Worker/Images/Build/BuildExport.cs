@@ -17,8 +17,8 @@ internal enum BuildExportKind
     Archive,
 }
 
-/// <summary>Something that a build makes of its last stage.</summary>
-/// <param name="Number">Its place in the client's list, by which the client recognises it.</param>
+/// <summary>An output of a build, made from its last stage.</summary>
+/// <param name="Number">Its index in the client's list, by which the client recognises it.</param>
 internal sealed record BuildExport(BuildExportKind Kind, int Number)
 {
     /// <summary>The names of the image.</summary>

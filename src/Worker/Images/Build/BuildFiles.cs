@@ -10,6 +10,6 @@ internal sealed record BuildFiles(ImmutableArray<string> Folders, string? Key)
 {
     internal LayeredView View { get; } = new(Folders);
 
-    /// <summary>What earlier builds have copied of the same files; null: the files are new.</summary>
+    /// <summary>The cached summaries of earlier copies from the same files; null: the files are new.</summary>
     internal CopyMemory? Copies { get; init; }
 }

@@ -3,8 +3,8 @@ using System.Text;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// The text of a build. Stages are built at the same time and speak one after another: the text of the first one that is not finished is
-/// shown at once, and that of later ones when it is their turn.
+/// The text output of a build. Stages are built at the same time, and their output is shown in order: that of the first unfinished stage at
+/// once, and that of later ones when the earlier ones have finished.
 /// </summary>
 internal sealed class BuildLog(Action<string> say)
 {

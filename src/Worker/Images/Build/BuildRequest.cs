@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>What <c>POST /build</c> asks for.</summary>
+/// <summary>The parameters of <c>POST /build</c>.</summary>
 internal sealed record BuildRequest
 {
     /// <summary>The build context: a tar, plain or compressed.</summary>
@@ -39,7 +39,8 @@ internal sealed record BuildRequest
     public bool IsIndex { get; init; }
 
     /// <summary>
-    /// Say in the result how it was built; null: only in an index for several platforms, if <see cref="ProvenanceWish.IsUsual"/>.
+    /// The provenance attestation to add to the result; null: only in an index for several platforms, if
+    /// <see cref="ProvenanceWish.IsUsual"/>.
     /// </summary>
     public ProvenanceWish? Provenance { get; init; }
 
@@ -66,7 +67,9 @@ internal sealed record BuildRequest
     /// <summary>Network, limits, security and lines for /etc/hosts of RUN steps.</summary>
     public HostConfig Host { get; init; } = new();
 
-    /// <summary>What RUN may ask for beyond an ordinary container: <c>network.host</c>, <c>security.insecure</c>.</summary>
+    /// <summary>
+    /// The entitlements that RUN may ask for beyond an ordinary container: <c>network.host</c>, <c>security.insecure</c>.
+    /// </summary>
     public ImmutableHashSet<string> Allowed { get; init; } = [];
 
     /// <summary>A Git repository, a Dockerfile or an archive on another host that is the context; null: <see cref="Context"/>.</summary>
@@ -95,13 +98,13 @@ internal sealed record BuildRequest
     /// <summary>Caches whose results are used as if this host had built them.</summary>
     public ImmutableArray<CachePlace> CacheFrom { get; init; } = [];
 
-    /// <summary>Where the results of the steps go after the build.</summary>
+    /// <summary>The destinations to which the cache is exported after the build.</summary>
     public ImmutableArray<CachePlace> CacheTo { get; init; } = [];
 
     /// <summary>Receives events for a client that shows each step by itself; null: the client shows the text.</summary>
     public IProgress<BuildEvent>? Events { get; init; }
 
-    /// <summary>Where the client's folder comes from, which only the client says: <c>source</c>, <c>revision</c>.</summary>
+    /// <summary>The version control data of the client's folder, as the client reports it: <c>source</c>, <c>revision</c>.</summary>
     public ImmutableSortedDictionary<string, string> SourceControl { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The names that the result gets.</summary>

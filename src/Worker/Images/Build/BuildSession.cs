@@ -9,7 +9,7 @@ using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>What all stages of one build share.</summary>
+/// <summary>The state that all stages of one build share.</summary>
 internal sealed record BuildSession
 {
     public required ImageContent Content { get; init; }
@@ -53,10 +53,10 @@ internal sealed record BuildSession
     /// <summary>Finds the image that a stage begins with, for a platform; without one, as this host has it.</summary>
     public required Func<string, OciPlatform?, CancellationToken, Task<StoredImage?>> BaseImage { get; init; }
 
-    /// <summary>Where the context comes from, if it was fetched.</summary>
+    /// <summary>The origin of the context, if it was fetched.</summary>
     public Material? Source { get; init; }
 
-    /// <summary>What the build got from elsewhere.</summary>
+    /// <summary>The materials of the build: images, repositories and files that it fetched.</summary>
     public BuildMaterials Materials { get; init; } = new();
 
     /// <summary>
@@ -74,7 +74,7 @@ internal sealed record BuildSession
     /// </summary>
     internal bool NamesSteps => Latest is null || Request.CacheTo.Any(place => place.Kind == CacheKind.Image);
 
-    /// <summary>Where an instruction is, for error messages.</summary>
+    /// <summary>The file and line of an instruction, for error messages.</summary>
     internal string PlaceOf(Instruction instruction) => $"{Request.DockerfilePath}:{instruction.Line}";
 
     internal LayeredView View(StageState state) => FilesOf(state).View;

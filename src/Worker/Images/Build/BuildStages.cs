@@ -42,9 +42,10 @@ internal sealed class BuildStages
         return session.FilesOf(await FindAsync(name, stage, step, session.Target, numbers: true));
     }
 
-    /// <summary>What a stage begins with: an earlier stage, or an image, which is pulled if this host does not have it.</summary>
-    /// <param name="platform">The platform of an image; null: as this host has it. A stage keeps the platform that it was built
-    /// for.</param>
+    /// <summary>The base of a stage: an earlier stage, or an image, which is pulled if this host does not have it.</summary>
+    /// <param name="platform">
+    /// The platform of an image; null: as this host has it. A stage keeps the platform that it was built for.
+    /// </param>
     /// <param name="numbers">Whether a number means a stage. It does not after FROM.</param>
     internal async Task<StageState> FindAsync(string name, Stage stage, Instruction step, OciPlatform? platform, bool numbers = false)
     {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>How much of the build cache a prune leaves, in bytes. 0: not given.</summary>
+/// <summary>The size limits for a prune of the build cache, in bytes. 0: not given.</summary>
 /// <param name="Reserved">This much may stay in any case.</param>
 /// <param name="Most">More than this does not stay.</param>
 /// <param name="Free">This much is to be free on the disk.</param>
@@ -10,8 +10,8 @@ public readonly record struct CacheLimits(long Reserved, long Most, long Free)
     internal static CacheLimits Usual(long disk) => new(Math.Min(disk / 20, 10L << 30), Math.Min(disk / 5, 100L << 30), disk / 5);
 
     /// <summary>
-    /// What has been used since this time fits into the limits, and the rest does not. An entry whose layer an image has takes no space of
-    /// its own.
+    /// The cutoff time: the entries used since then fit into the limits, and the rest do not. An entry whose layer an image has takes no
+    /// space of its own.
     /// </summary>
     /// <param name="available">The free space on the disk.</param>
     internal DateTimeOffset Until(IReadOnlyCollection<CacheEntry> cache, long available)

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>The files that a COPY or ADD writes, without the files.</summary>
+/// <summary>A summary of the files that a COPY or ADD writes: their hash and number.</summary>
 /// <param name="Hash">See <see cref="CopySelection.Hash"/>.</param>
 internal readonly record struct CopySummary(string Hash, int Count, bool HasArchive)
 {
@@ -12,8 +12,7 @@ internal readonly record struct CopySummary(string Hash, int Count, bool HasArch
 }
 
 /// <summary>
-/// Remembers what each COPY of a folder wrote that does not change, so that a build that the cache has need not read thousands of files
-/// again.
+/// Caches the summary of each COPY from a folder that does not change, so that a cached build need not read thousands of files again.
 /// </summary>
 internal sealed class CopyMemory
 {

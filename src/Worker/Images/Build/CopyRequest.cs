@@ -41,7 +41,7 @@ internal sealed record CopyRequest
     /// <summary>Changes permission bits, given whether the file is a directory; null keeps each source's.</summary>
     public Func<uint, bool, uint>? Mode { get; init; }
 
-    /// <summary>What <c>--exclude</c> leaves out, below each source.</summary>
+    /// <summary>The patterns of <c>--exclude</c>, relative to each source.</summary>
     public DockerIgnore Excluded { get; init; } = DockerIgnore.Nothing;
 
     /// <summary>Keeps the directories of the sources, from <c>/./</c> on if a source has that (<c>--parents</c>).</summary>

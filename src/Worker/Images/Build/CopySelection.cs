@@ -135,7 +135,7 @@ internal sealed class CopySelection
         }
     }
 
-    /// <param name="there">What the image has at the target.</param>
+    /// <param name="there">The image's file at the target.</param>
     private void Children(ViewNode folder, ViewNode? there, string target, string prefix)
     {
         FileTree.DemandDepth(target);

@@ -5,12 +5,12 @@ using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>A file or directory that a source means.</summary>
+/// <summary>A file or directory that a source of COPY or ADD matches.</summary>
 /// <param name="Name">Its path below the destination: its name, or with <c>--parents</c> also its directories.</param>
 /// <param name="Top">The directory that <paramref name="Name"/> is relative to.</param>
 internal sealed record FoundSource(CopySource Source, ViewNode Node, string Name, string Top = "");
 
-/// <summary>Finds the files that the sources of a COPY or ADD mean.</summary>
+/// <summary>Finds the files that the sources of a COPY or ADD match.</summary>
 internal static class CopySources
 {
     /// <summary>A link is followed, but keeps its own name. A pattern may match nothing, as in <c>COPY .npmrc* ./</c>.</summary>

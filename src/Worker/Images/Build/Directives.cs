@@ -1,14 +1,14 @@
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// The comments <c># NAME=VALUE</c> before anything else in a Dockerfile: <c>escape</c> and <c>check</c>. <c>syntax</c> names a BuildKit
-/// frontend, which is not fetched, because this builder knows the language itself.
+/// Parser directives: the comments <c># NAME=VALUE</c> before anything else in a Dockerfile: <c>escape</c> and <c>check</c>. <c>syntax</c>
+/// names a BuildKit frontend, which is not fetched, because this builder knows the language itself.
 /// </summary>
 internal sealed record Directives
 {
     public char Escape { get; init; } = '\\';
 
-    /// <summary>The names of hints that the author does not want; <c>all</c> means every one.</summary>
+    /// <summary>The names of lint rules that the author does not want; <c>all</c> means every one.</summary>
     public IReadOnlyList<string> SkippedHints { get; init; } = [];
 
     public bool HintsAreErrors { get; init; }

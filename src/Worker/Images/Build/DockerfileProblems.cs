@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>Collects the mistakes of a Dockerfile, and finds the place of each.</summary>
+/// <summary>Collects the errors of a Dockerfile, and finds the position of each.</summary>
 /// <param name="lines">The lines of the file.</param>
 internal sealed class DockerfileProblems(string[] lines)
 {

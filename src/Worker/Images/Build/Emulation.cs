@@ -6,13 +6,14 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// Tells whether this host runs programs of other processors. The kernel gives them to an emulator, if one is registered for them.
+/// Checks whether this host can run programs of other CPU architectures. The kernel gives them to an emulator, if one is registered for
+/// them.
 /// </summary>
 internal static class Emulation
 {
     private const string Root = "/proc/sys/fs/binfmt_misc";
 
-    /// <summary>What processors run beside their own programs.</summary>
+    /// <summary>The other architectures that each CPU runs natively.</summary>
     private static readonly (string Host, string Other)[] related = [("amd64", "386"), ("arm64", "arm")];
 
     /// <summary>The platforms whose programs run in any container: this host's, and those with an emulator.</summary>
@@ -21,7 +22,7 @@ internal static class Emulation
         .Where(p => p != Platforms.Host && Problem(p, _ => false) is null)
         .Prepend(Platforms.Host);
 
-    /// <summary>Why a step cannot run; null: it can.</summary>
+    /// <summary>The reason why a step cannot run; null: it can.</summary>
     /// <param name="exists">Whether the step's files contain a path.</param>
     internal static string? Problem(OciPlatform platform, Func<string, bool> exists) =>
         related.Contains((HostPlatform.Architecture, platform.Architecture)) ? null : Problem(platform, Registered(), exists);
@@ -64,7 +65,7 @@ internal sealed record ProgramHandler(string Name, string Interpreter, bool IsOp
     /// <summary>The bits of <see cref="Magic"/> that count; empty: all.</summary>
     public ImmutableArray<byte> Mask { get; init; } = [];
 
-    /// <summary>Reads what the kernel tells about a handler; null: it is disabled, or is for files with a certain ending.</summary>
+    /// <summary>Parses the kernel's description of a handler; null: it is disabled, or is for files with a certain ending.</summary>
     internal static ProgramHandler? Parse(string name, string text)
     {
         var lines = text.Split('\n').Select(l => l.Split(' ', 2)).Where(l => l.Length == 2)
@@ -92,7 +93,7 @@ internal sealed record ProgramHandler(string Name, string Interpreter, bool IsOp
     }
 }
 
-/// <summary>How programs of a processor begin (elf(5)).</summary>
+/// <summary>The first bytes of an executable for each CPU architecture (elf(5)).</summary>
 internal static class ProgramHeader
 {
     private const int Length = 64;

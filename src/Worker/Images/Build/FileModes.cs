@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>Values of <c>--chmod</c>: octal, or symbolic as chmod(1) takes them.</summary>
+/// <summary>Parses values of <c>--chmod</c>: octal, or symbolic as chmod(1) takes them.</summary>
 internal static partial class FileModes
 {
     private const uint AllBits = 0xfff;

@@ -2,9 +2,7 @@ using System.Runtime.ExceptionServices;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>
-/// What the stages of a build share to end together: the first failure cancels the others, and is the one that the client sees.
-/// </summary>
+/// <summary>The first failure among the stages of a build: it cancels the others, and is the one that the client sees.</summary>
 internal sealed class FirstFailure(CancellationToken stop) : IDisposable
 {
     private readonly CancellationTokenSource ends = CancellationTokenSource.CreateLinkedTokenSource(stop);

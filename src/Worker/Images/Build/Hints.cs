@@ -4,8 +4,8 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// Finds common mistakes that do not stop a build, under the names that BuildKit gives them (docs/reference/build-checks), so that <c>#
-/// check=skip=NAME</c> works alike.
+/// Lints a Dockerfile: finds common mistakes that do not stop a build, under the names that BuildKit gives them
+/// (docs/reference/build-checks), so that <c># check=skip=NAME</c> works alike.
 /// </summary>
 internal static class Hints
 {

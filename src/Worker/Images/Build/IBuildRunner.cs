@@ -21,7 +21,7 @@ public interface IBuildRunner
 /// <summary>Receives what the command writes; called from one thread at a time, the bytes are valid only during the call.</summary>
 public delegate void BuildOutput(BuildStream stream, ReadOnlySpan<byte> bytes);
 
-/// <summary>Which descriptor the bytes came from.</summary>
+/// <summary>The output stream of a build step: stdout or stderr.</summary>
 public enum BuildStream
 {
     Stdout = 1,
@@ -59,7 +59,7 @@ public sealed record BuildStep
     public ImmutableArray<StepSecret> Secrets { get; init; } = [];
 }
 
-/// <summary>A place that a step sees and that does not become a part of its layer.</summary>
+/// <summary>A mount that a step sees and that does not become a part of its layer.</summary>
 /// <param name="Target">The absolute path in the step.</param>
 /// <param name="HostPath">A directory, file or socket of the host; null: a new file system in memory.</param>
 public sealed record StepMount(string Target, string? HostPath)

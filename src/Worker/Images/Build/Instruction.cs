@@ -22,7 +22,7 @@ internal sealed record Instruction
     /// </summary>
     public ImmutableArray<KeyValuePair<string, string>> Flags { get; init; } = [];
 
-    /// <summary>What follows keyword and flags.</summary>
+    /// <summary>The text after the keyword and the flags.</summary>
     public string Rest { get; init; } = "";
 
     /// <summary>The arguments when <see cref="Rest"/> is a JSON array of strings.</summary>
@@ -60,7 +60,7 @@ internal sealed record DockerfileProblem(int Line, int Column, string Message)
 }
 
 /// <summary>A parsed Dockerfile; it can be built if there are no problems.</summary>
-/// <param name="Hints">Advice about parts that work and may not do what their author wants.</param>
+/// <param name="Hints">Lint warnings about parts that work and may not do what their author wants.</param>
 internal sealed record Dockerfile(
     ImmutableArray<Instruction> Instructions, ImmutableArray<DockerfileProblem> Problems, ImmutableArray<DockerfileProblem> Hints);
 

@@ -66,7 +66,7 @@ internal static class InstructionChecks
 
     private static string Unquoted(string word) => word.Trim('"', '\'');
 
-    /// <summary>Finds open quotes and wrong substitutions, which no value of a variable could mend.</summary>
+    /// <summary>Finds open quotes and wrong substitutions, which no value of a variable could correct.</summary>
     private static void CheckWords(Instruction instruction, Action<string, string?> say)
     {
         var words = instruction.Keyword switch

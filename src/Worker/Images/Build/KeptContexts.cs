@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>A folder that a client sent for an earlier build.</summary>
+/// <summary>A cached build context: a folder that a client sent for an earlier build.</summary>
 internal sealed record KeptContext(string Key, string Folder, long Size, DateTimeOffset Used)
 {
-    /// <summary>What the folder has the files of.</summary>
+    /// <summary>Identifies the files in the folder.</summary>
     public SentFiles? Sent { get; init; }
 }
 
@@ -23,8 +23,8 @@ internal record SentFiles(string Digest)
 internal sealed record SentArchive(string Digest, string Dockerfile, string? Mark) : SentFiles(Digest);
 
 /// <summary>
-/// The folders that clients sent for their last builds, so that they send only what has changed since. The ones that were used last are
-/// kept, up to a number and a size. They are lost when the daemon starts.
+/// Caches the contexts that clients sent for their last builds, so that they send only what has changed since. The ones that were used last
+/// are kept, up to a number and a size. They are lost when the daemon starts.
 /// </summary>
 /// <param name="root">The folder of builds.</param>
 /// <param name="mostBytes">The limit for the size of all of them.</param>
@@ -120,7 +120,7 @@ internal sealed class KeptContexts(string root, TimeProvider time, long mostByte
         /// <summary>The size of the files, once the folder holds everything that the client has. Null: the folder is deleted.</summary>
         internal long? Size { get; set; }
 
-        /// <summary>What the folder has the files of.</summary>
+        /// <summary>Identifies the files in the folder.</summary>
         internal SentFiles? Sent { get; set; }
 
         public void Dispose()

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>Guesses which word of a Dockerfile was meant.</summary>
+/// <summary>Suggests the word that a misspelt word of a Dockerfile probably means.</summary>
 internal static class Spelling
 {
     /// <summary>Returns <c> (did you mean WORD?)</c>, or nothing if no word is near.</summary>

@@ -47,7 +47,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         }
         catch (ImageException e)
         {
-            // The sentence itself comes first and stays as it is, because scripts look for it.
+            // The message itself comes first and stays as it is, because scripts look for it.
             var location = session.PlaceOf(instruction);
             throw Failed(instruction, e.Fault, e.Location == location ? e.Message : $"{e.Message}\n{location}: {instruction.Text}", e);
         }

@@ -30,7 +30,7 @@ internal sealed record StageState
 
     internal OciPlatform Platform => new() { Os = Os, Architecture = Architecture, Variant = Variant };
 
-    /// <summary>Programs of the stage are for another processor than this host's. An image may leave its own unsaid.</summary>
+    /// <summary>Programs of the stage are for another processor than this host's. An image may omit its architecture.</summary>
     internal bool IsForeign => Architecture.Length > 0 && Architecture != HostPlatform.Architecture;
 
     /// <summary>Finds variables. Of an ARG and an ENV with the same name the later one counts, as with BuildKit.</summary>
@@ -70,11 +70,13 @@ internal sealed record StageState
     };
 }
 
-/// <summary>What a step will do: the config after it, and how its layer is made unless the cache has it.</summary>
+/// <summary>A step that is ready to run: the config after it, and how its layer is made unless the cache has it.</summary>
 /// <param name="CreatedBy">The step's line in the image's history.</param>
 internal sealed record PreparedStep(ImageConfig Config, string CreatedBy)
 {
-    /// <summary>What the step reads and the instruction does not say. It decides whether a cached result can be used.</summary>
+    /// <summary>
+    /// The inputs of the step that the instruction's text does not show. They decide whether a cached result can be used.
+    /// </summary>
     public ImmutableArray<string> Reads { get; init; } = [];
 
     /// <summary>Makes the layer; null: the step has none.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>The stages of a Dockerfile for one platform, and their steps' places among all steps of the build.</summary>
+/// <summary>The stages of a Dockerfile for one platform, and their steps' positions among all steps of the build.</summary>
 /// <param name="All">Every stage of the file.</param>
 /// <param name="Needed">Those that are built. The last one is the result.</param>
 /// <param name="Before">The number of steps before the first of these stages.</param>

@@ -2,7 +2,7 @@ namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>Reports the steps of one stage. As with BuildKit, only instructions that can make a layer are steps.</summary>
 /// <param name="title">The platform and the stage's name, as far as there are several.</param>
-/// <param name="platform">Tells the steps for different platforms apart.</param>
+/// <param name="platform">Distinguishes the steps for different platforms.</param>
 internal sealed class StepLog(IProgress<BuildEvent> to, Stage stage, string title, string platform)
 {
     private static readonly HashSet<string> shown = new(StringComparer.Ordinal) { "FROM", "RUN", "COPY", "ADD", "WORKDIR" };

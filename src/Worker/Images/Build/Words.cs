@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Orchestrator.Worker.Images.Build;
 
-/// <summary>Words of instructions: splitting, quotes and substitution.</summary>
+/// <summary>Splits instructions into words, removes quotes and substitutes variables.</summary>
 internal static class Words
 {
     /// <summary>Splits at white space; quotes have no meaning (COPY, EXPOSE, FROM).</summary>

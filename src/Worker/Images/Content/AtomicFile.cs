@@ -3,7 +3,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Images.Content;
 
-/// <summary>Replaces a file as a whole, and returns when the replacement is on the disk.</summary>
+/// <summary>Replaces a file atomically, and returns when the replacement is synced to disk.</summary>
 internal static class AtomicFile
 {
     /// <param name="suffix">Names the file until it is complete. Two writers of the same file need two suffixes.</param>

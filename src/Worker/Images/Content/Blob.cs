@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images.Content;
 
-/// <summary>A piece of content: its digest and length.</summary>
+/// <summary>A content-addressed blob: its digest and length.</summary>
 internal readonly record struct Blob(string Digest, long Size);
 
 /// <summary>Digests as written in OCI documents.</summary>
@@ -24,7 +24,7 @@ internal static class Digests
 
     internal static bool IsSha512(string digest) => IsOf(Sha512, 128, digest);
 
-    /// <summary>The place of content below a store's folder of blobs.</summary>
+    /// <summary>The path of a blob below a store's folder of blobs.</summary>
     internal static string PathOf(string digest) => IsSha512(digest) ? $"sha512/{digest[Sha512.Length..]}" : $"sha256/{Hex(digest)}";
 
     internal static string Of(ReadOnlySpan<byte> hash) => Sha256 + Convert.ToHexStringLower(hash);

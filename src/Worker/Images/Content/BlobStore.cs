@@ -71,7 +71,7 @@ internal sealed class BlobStore(string root, Pins pins)
 
     /// <summary>Refuses a download before its first byte if its announced size is too large.</summary>
     /// <exception cref="ImageException">It exceeds the limit for layers.</exception>
-    /// <exception cref="IOException">The disk has no room for it.</exception>
+    /// <exception cref="IOException">The disk has too little free space.</exception>
     internal void DemandRoom(long bytes, string what) =>
         new DiskRoom(Root).Demand(bytes <= DiskRoom.LargestLayer ? bytes : throw DiskRoom.TooLarge($"{what} ({bytes} bytes)"));
 
@@ -102,7 +102,7 @@ internal sealed class BlobStore(string root, Pins pins)
     internal Blob Put(ReadOnlySpan<byte> content, Pins.Scope scope)
     {
         var digest = Digests.Of(SHA256.HashData(content));
-        scope.Add(digest); // before the question, so that nobody deletes it after the answer
+        scope.Add(digest); // before the check, so that nothing deletes it after the check
         if (Has(digest))
             return new(digest, content.Length);
         var path = TemporaryPath("blob");

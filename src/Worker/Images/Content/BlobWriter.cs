@@ -42,7 +42,7 @@ internal sealed class BlobWriter : ForwardStream
     /// <summary>The temporary file.</summary>
     internal string Place => path;
 
-    /// <summary>Writes a part at its place. Parts may come in any order; <see cref="Reach"/> follows.</summary>
+    /// <summary>Writes a part at its offset. Parts may come in any order; <see cref="Reach"/> follows.</summary>
     internal void WriteAt(long at, ReadOnlySpan<byte> part)
     {
         RandomAccess.Write(file.SafeFileHandle, part, at);

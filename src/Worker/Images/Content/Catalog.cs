@@ -7,8 +7,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Images.Content;
 
 /// <summary>
-/// Owns index.json: every change of names and images is on disk before it becomes visible. When an image got a name that it already had is
-/// written with the next such change.
+/// The image catalog, which owns index.json: every change of names and images is on disk before it becomes visible. The time at which an
+/// image got a name that it already had is written with the next such change.
 /// </summary>
 internal sealed class Catalog(BlobStore blobs, SetAside unreadable)
 {

@@ -10,8 +10,8 @@ namespace Orchestrator.Worker.Images.Content;
 internal sealed record StoredImage(string Id, Descriptor Manifest, ImmutableArray<Descriptor> Layers, ImageDocument Document)
 {
     /// <summary>
-    /// When the image last got a name on this host, by a build, import, commit or tag; null: its names came with it from a registry or an
-    /// archive.
+    /// The time at which the image last got a name on this host, by a build, import, commit or tag; null: its names came with it from a
+    /// registry or an archive.
     /// </summary>
     internal DateTimeOffset? Tagged { get; init; }
 
@@ -27,7 +27,7 @@ internal sealed record StoredImage(string Id, Descriptor Manifest, ImmutableArra
     internal OciPlatform Platform =>
         Manifest.Platform ?? new() { Os = Document.Os, Architecture = Document.Architecture, Variant = Document.Variant };
 
-    /// <summary>Whether this member of an index tells something about an image, such as how it was built.</summary>
+    /// <summary>Whether this member of an index is an attestation about an image, such as its provenance.</summary>
     internal bool IsStatement => Manifest.Platform is { Os: "unknown" };
 
     /// <summary>The image for each platform; one, if this is no index.</summary>

@@ -17,7 +17,7 @@ internal sealed class DiskRoom(string path)
     /// <summary>The bytes that stay free. A small disk keeps a twentieth instead.</summary>
     internal const long Reserve = 512L << 20;
 
-    /// <summary>The disk is asked once for this many bytes. Smaller transfers may use the reserve.</summary>
+    /// <summary>The free space is checked once for this many bytes. Smaller transfers may use the reserve.</summary>
     private const long Stride = 4 << 20;
 
     private long unasked;

@@ -9,7 +9,7 @@ using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Content;
 
-/// <summary>What the image store keeps on disk.</summary>
+/// <summary>The on-disk storage of images: blobs, unpacked layers, the catalog and the build cache.</summary>
 internal sealed class ImageContent(
     string dataRoot, IContentReferences references, SetAside unreadable, TimeProvider time, Action<ImageEvent> onEvent) : IDisposable
 {

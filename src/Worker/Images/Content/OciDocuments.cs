@@ -34,14 +34,14 @@ internal static class Annotations
     internal const string NotBuiltHere = "orch.image.not-built-here";
 }
 
-/// <summary>image-spec descriptor.md.</summary>
+/// <summary>An OCI descriptor: the media type, digest and size of content (image-spec descriptor.md).</summary>
 internal sealed record Descriptor
 {
     [JsonPropertyName("mediaType")] public string MediaType { get; init => field = value ?? ""; } = "";
     [JsonPropertyName("digest")] public string Digest { get; init => field = value ?? ""; } = "";
     [JsonPropertyName("size")] public long Size { get; init; }
 
-    /// <summary>Where a layer that registries may not distribute can be downloaded.</summary>
+    /// <summary>The download URLs of a layer that registries may not distribute.</summary>
     [JsonPropertyName("urls")] public IReadOnlyList<string>? Urls { get; init; }
     [JsonPropertyName("annotations")] public ImmutableSortedDictionary<string, string>? Annotations { get; init; }
     [JsonPropertyName("platform")] public OciPlatform? Platform { get; init; }
@@ -63,7 +63,7 @@ internal sealed record OciPlatform
     public override string ToString() => string.IsNullOrEmpty(Variant) ? $"{Os}/{Architecture}" : $"{Os}/{Architecture}/{Variant}";
 }
 
-/// <summary>image-spec image-index.md.</summary>
+/// <summary>An OCI image index (image-spec image-index.md).</summary>
 internal sealed record OciIndex
 {
     [JsonPropertyName("schemaVersion")] public int SchemaVersion { get; init; } = 2;
@@ -72,7 +72,7 @@ internal sealed record OciIndex
     public ImmutableArray<Descriptor> Manifests { get; init => field = Descriptor.All(value); } = [];
 }
 
-/// <summary>image-spec manifest.md.</summary>
+/// <summary>An OCI image manifest (image-spec manifest.md).</summary>
 internal sealed record OciManifest
 {
     [JsonPropertyName("schemaVersion")] public int SchemaVersion { get; init; } = 2;

@@ -1,9 +1,9 @@
 namespace Orchestrator.Worker.Images.Content;
 
 /// <summary>
-/// The content that running operations need although nothing on disk refers to it yet. The deletion of unused content holds
-/// <see cref="Gate"/> while it checks and deletes, and an operation pins content under the same lock before it checks whether the content
-/// exists.
+/// Pins that protect content from garbage collection while running operations need it and nothing on disk refers to it yet. The deletion of
+/// unused content holds <see cref="Gate"/> while it checks and deletes, and an operation pins content under the same lock before it checks
+/// whether the content exists.
 /// </summary>
 internal sealed class Pins
 {

@@ -10,7 +10,7 @@ internal static class PlatformPlan
     /// <summary>The variants of 32-bit ARM, the newest first. A manifest without a variant comes before the one for the oldest.</summary>
     private static readonly ImmutableArray<string> ofArm = ["v8", "v7", "v6", "", "v5"];
 
-    /// <summary>How many manifests without a platform are looked at.</summary>
+    /// <summary>The maximum number of manifests without a platform that are examined.</summary>
     private const int MostUnnamed = 8;
 
     /// <summary>Null: the index names no manifest for this platform.</summary>
@@ -38,7 +38,7 @@ internal static class PlatformPlan
             $"no matching manifest for {wanted} in the manifest list entries of {what}: it is available for {(has.Count == 0 ? "no platform" : string.Join(", ", has))}");
     }
 
-    /// <summary>How well an image fits a platform: 0 is best, and -1 means not at all.</summary>
+    /// <summary>The rank of an image for a platform: 0 is the best match, and -1 means no match.</summary>
     internal static int Rank(OciPlatform wanted, OciPlatform image) => wanted.Os == image.Os && wanted.Architecture == image.Architecture
         ? Fitting(wanted.Architecture, wanted.Variant ?? "").IndexOf(image.Variant ?? "")
         : -1;

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>A request body with a blob's bytes, beginning at a position in the blob.</summary>
 internal sealed class BlobContent(BlobStore blobs, Blob blob, long from, Action<long> onProgress) : HttpContent
 {
-    /// <summary>Called whenever the connection has taken a piece; true after the last one.</summary>
+    /// <summary>Called whenever the connection has taken a chunk; true after the last one.</summary>
     internal Action<bool>? OnPiece { get; set; }
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

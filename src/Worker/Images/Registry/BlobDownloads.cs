@@ -1,14 +1,14 @@
 namespace Orchestrator.Worker.Images.Registry;
 
 /// <summary>The downloads of all pulls on this host: a few at a time, and each blob only once.</summary>
-/// <param name="most">How many at the same time.</param>
+/// <param name="most">The maximum number of concurrent downloads.</param>
 internal sealed class BlobDownloads(int most) : IDisposable
 {
     private readonly Lock gate = new();
     private readonly Dictionary<string, Task> running = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim places = new(most);
     private int allowed = most;
-    private int surplus; // places that disappear when their downloads end
+    private int surplus; // slots that disappear when their downloads end
 
     public void Dispose() => places.Dispose();
 

@@ -91,7 +91,7 @@ internal sealed class BlobUpload(RegistrySession session, string repository, Reg
         await session.CheckAsync(response, what, stop);
     }
 
-    /// <summary>How many bytes of an interrupted upload have arrived; null: the registry no longer knows the upload.</summary>
+    /// <summary>The number of bytes of an interrupted upload that have arrived; null: the registry no longer knows the upload.</summary>
     private async Task<long?> TakenAsync(string place, CancellationToken stop)
     {
         using var response = await session.SendAsync(HttpMethod.Get, place, null, stop);

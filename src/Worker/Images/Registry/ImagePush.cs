@@ -86,7 +86,7 @@ internal sealed class ImagePush(
         var transfer = new TransferProgress(progress, ImageIds.Short(diffId), host.Time);
         if (stored.Urls is { Count: > 0 })
         {
-            transfer.Say("Skipped foreign layer"); // its licence forbids to distribute it, and it has a place of its own
+            transfer.Say("Skipped foreign layer"); // its licence forbids to distribute it, and it has a URL of its own
             return stored;
         }
 

@@ -2,7 +2,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Registry;
 
-/// <summary>Which of the images behind a name a pull brings.</summary>
+/// <summary>The options that select which of the images behind a name a pull fetches.</summary>
 internal sealed record PullChoice
 {
     /// <summary>The image for this host.</summary>

@@ -2,13 +2,13 @@ using System.Net;
 
 namespace Orchestrator.Worker.Images.Registry;
 
-/// <summary>Where a registry's redirect leads, by the rules of Docker's client.</summary>
+/// <summary>Decides how to follow a registry's redirect, by the rules of Docker's client.</summary>
 internal static class RedirectPlan
 {
     /// <summary>After this many redirects a call is given up.</summary>
     internal const int Most = 10;
 
-    /// <summary>The call that follows; null: the answer is no redirect.</summary>
+    /// <summary>The call that follows; null: the response is not a redirect.</summary>
     internal static (HttpMethod Method, Uri Address)? Next(HttpMethod method, Uri address, HttpStatusCode status, Uri? location)
     {
         if (location is null)

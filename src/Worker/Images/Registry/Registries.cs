@@ -16,7 +16,9 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
     /// </summary>
     private static readonly TimeSpan LongestWaitOfTasks = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long an update of a service may wait for a registry that does not answer. It then uses what this host knows.</summary>
+    /// <summary>
+    /// The time that an update of a service may wait for a registry that does not respond. It then uses what this host knows.
+    /// </summary>
     private static readonly TimeSpan LongestWaitToPin = TimeSpan.FromSeconds(5);
 
     private readonly BlobDownloads downloads = new(atStart.Options.MostDownloads);
@@ -278,7 +280,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
         new(host, host.ForPull(name.Domain), Scope(name, "pull"), credentials);
 
     /// <summary>A call for the cluster's mirror of a registry. It is anonymous, because the mirror gives everybody what it gets.</summary>
-    /// <param name="address">Where the registry is asked; empty: at its own address.</param>
+    /// <param name="address">The address at which the registry is called; empty: its own.</param>
     internal RegistryCall ForMirror(ImageReference name, string address) => new(
         host with { LongestWait = LongestWaitOfTasks },
         address.Length > 0 ? [RegistryPlan.At(name.Domain, address, host.Options)] : RegistryPlan.Own(name.Domain, host.Options),

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images.Registry;
 
-/// <summary>Reads registries' answers, with size limits because a registry may be hostile.</summary>
+/// <summary>Reads registries' responses, with size limits because a registry may be hostile.</summary>
 internal static class RegistryAnswers
 {
     /// <summary>The size of the largest manifest, config or list that is accepted.</summary>
@@ -14,7 +14,7 @@ internal static class RegistryAnswers
 
     private const int LongestComplaint = 300;
 
-    /// <exception cref="ImageException">The answer is too large, breaks off or stalls.</exception>
+    /// <exception cref="ImageException">The response is too large, breaks off or stalls.</exception>
     internal static async Task<byte[]> BytesAsync(
         this RegistrySession session, HttpResponseMessage response, string what, CancellationToken stop)
     {
@@ -41,7 +41,7 @@ internal static class RegistryAnswers
         }
     }
 
-    /// <summary>Returns the error in an answer, for use in a message: the registry's own text or, without one, the status.</summary>
+    /// <summary>Returns the error in an response, for use in a message: the registry's own text or, without one, the status.</summary>
     internal static async Task<string> ComplaintAsync(this RegistrySession session, HttpResponseMessage response, CancellationToken stop)
     {
         var status = $"{(int)response.StatusCode} {response.ReasonPhrase}".TrimEnd();

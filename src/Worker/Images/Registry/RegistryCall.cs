@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images.Registry;
 
-/// <summary>A call that one of several endpoints can answer.</summary>
+/// <summary>A call that one of several endpoints can serve.</summary>
 /// <param name="Endpoints">In the order in which they are tried.</param>
 /// <param name="Scopes">What the credentials must allow.</param>
 internal sealed record RegistryCall(

@@ -15,13 +15,13 @@ public sealed record RegistryHost
     public TimeProvider Time { get; init; } = TimeProvider.System;
     public ILogger Log { get; init; } = NullLogger.Instance;
 
-    /// <summary>How to connect to a registry that is the cluster's own; null: it is another one.</summary>
+    /// <summary>Returns the connector for a registry that is the cluster's own; null: it is another one.</summary>
     public Func<string, RpcConnect?> Cluster { get; init; } = _ => null;
 
-    /// <summary>How to connect to the cluster's registry if it mirrors a registry; null: it does not.</summary>
+    /// <summary>Returns the connector for the cluster's registry if it mirrors a registry; null: it does not.</summary>
     public Func<string, RpcConnect?> ClusterMirror { get; init; } = _ => null;
 
-    /// <summary>How to connect to a member of the cluster, by its id and address; null: this host is in no cluster.</summary>
+    /// <summary>Returns the connector for a member of the cluster, by its id and address; null: this host is in no cluster.</summary>
     public Func<string, string, RpcConnect>? Members { get; init; }
 
     /// <summary>Returns random numbers in [0, 1), which spread out repeated attempts.</summary>
@@ -44,10 +44,12 @@ public sealed record RegistryHost
     /// </summary>
     public TimeSpan ToConnectMember { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a registry may send nothing before or during an answer.</summary>
+    /// <summary>The time that a registry may send nothing before or during a response.</summary>
     public TimeSpan Silence { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long a registry may take to answer after it has received content, which it may have to check and to copy.</summary>
+    /// <summary>
+    /// The time that a registry may take to respond after it has received content, which it may have to check and to copy.
+    /// </summary>
     public TimeSpan ToStore { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>Repeats calls that do not reach a registry, until <see cref="Attempts"/> in a row have failed.</summary>

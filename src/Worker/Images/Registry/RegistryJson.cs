@@ -3,23 +3,23 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Worker.Images.Registry;
 
-/// <summary>A registry's error answer (distribution-spec, error codes).</summary>
+/// <summary>A registry's error response (distribution-spec, error codes).</summary>
 internal sealed record RegistryErrors
 {
     [JsonPropertyName("errors")] public ImmutableArray<RegistryError>? Errors { get; init; }
 
-    /// <summary>A token service's sentence (RFC 6749, section 5.2).</summary>
+    /// <summary>A token service's error description (RFC 6749, section 5.2).</summary>
     [JsonPropertyName("error_description")] public string? Description { get; init; }
 }
 
-/// <summary>One error in such an answer.</summary>
+/// <summary>One error in such an response.</summary>
 internal sealed record RegistryError
 {
     [JsonPropertyName("code")] public string? Code { get; init; }
     [JsonPropertyName("message")] public string? Message { get; init; }
 }
 
-/// <summary>A token service's answer. Older services use <c>token</c>, OAuth uses <c>access_token</c>.</summary>
+/// <summary>A token service's response. Older services use <c>token</c>, OAuth uses <c>access_token</c>.</summary>
 internal sealed record TokenReply
 {
     [JsonPropertyName("token")] public string? Token { get; init; }
@@ -32,7 +32,7 @@ internal sealed record TagList
     [JsonPropertyName("tags")] public ImmutableArray<string>? Tags { get; init; }
 }
 
-/// <summary>Reads registries' answers.</summary>
+/// <summary>Reads registries' responses.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(RegistryErrors))]
 [JsonSerializable(typeof(TokenReply))]

@@ -13,10 +13,10 @@ public sealed record RegistryOptions
     /// <summary>Mirrors that are asked first for Docker Hub's images, each <c>http(s)://host[:port][/path]</c>.</summary>
     public ImmutableArray<string> Mirrors { get; init; } = [];
 
-    /// <summary>How many layers are downloaded at the same time, for all pulls together.</summary>
+    /// <summary>The maximum number of concurrent layer downloads, for all pulls together.</summary>
     public int MostDownloads { get; init; } = 3;
 
-    /// <summary>How many layers of a push are uploaded at the same time.</summary>
+    /// <summary>The maximum number of concurrent layer uploads of a push.</summary>
     public int MostUploads { get; init; } = 5;
 
     /// <summary>The number of attempts in a row without progress after which a transfer fails.</summary>

@@ -56,7 +56,7 @@ public static class RegistryPlan
             : [new(domain, secure, Verified: true)];
     }
 
-    /// <summary>What is wrong with a mirror's address; null: nothing.</summary>
+    /// <summary>Validates a mirror's address and returns the error; null: it is valid.</summary>
     public static string? CheckMirror(string mirror) =>
         !Uri.TryCreate(mirror, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https") || address.Host.Length == 0
             ? $"'{mirror}' is not http(s)://HOST[:PORT]"
@@ -64,7 +64,7 @@ public static class RegistryPlan
                 ? $"'{mirror}' must have neither credentials nor query"
                 : null;
 
-    /// <summary>What is wrong with the name of an insecure registry; null: nothing.</summary>
+    /// <summary>Validates the name of an insecure registry and returns the error; null: it is valid.</summary>
     public static string? CheckInsecure(string entry) =>
         AddressText.TryReadNetwork(entry, out _) || (Uri.TryCreate($"https://{entry}/", UriKind.Absolute, out var address)
             && address.AbsolutePath == "/" && address.UserInfo.Length == 0)

@@ -17,14 +17,16 @@ internal sealed partial class RegistrySession
             proof = null;
     }
 
-    /// <summary>Gets the proof that a 401 answer asks for. Returns false if there is none to get, so that the refusal is final.</summary>
-    /// <param name="shown">The proof that the refused call contained.</param>
+    /// <summary>
+    /// Gets the authorization that a 401 response asks for. Returns false if there is none to get, so that the refusal is final.
+    /// </summary>
+    /// <param name="shown">The authorization that the refused call contained.</param>
     private async Task<bool> ProveAsync(HttpResponseMessage refusal, AuthenticationHeaderValue? shown, CancellationToken stop)
     {
         await asking.WaitAsync(stop);
         try
         {
-            // Layers are transferred in parallel: one call gets the proof, and the others use it.
+            // Layers are transferred in parallel: one call gets the authorization, and the others use it.
             if (!ReferenceEquals(proof, shown))
                 return true;
             if (ChallengePlan.Of(refusal.Headers.WwwAuthenticate) is not { } challenge)

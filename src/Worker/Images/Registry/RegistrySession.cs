@@ -24,7 +24,7 @@ internal sealed partial class RegistrySession : IDisposable
     private ImmutableArray<string> wished = [];
     private volatile AuthenticationHeaderValue? proof;
 
-    /// <param name="scopes">What the calls are about, as token services name it (<c>repository:library/busybox:pull</c>).</param>
+    /// <param name="scopes">The scopes of the calls, as token services name it (<c>repository:library/busybox:pull</c>).</param>
     internal RegistrySession(RegistryEndpoint endpoint, ImmutableArray<string> scopes, RegistryAuth credentials, RegistryHost host)
     {
         // The credentials are the registry's and must not be sent to a mirror.
@@ -41,7 +41,7 @@ internal sealed partial class RegistrySession : IDisposable
 
     internal RegistryEndpoint Endpoint { get; }
 
-    /// <summary>Whether the endpoint has answered any call.</summary>
+    /// <summary>Whether the endpoint has responded to any call.</summary>
     internal bool HasAnswered { get; private set; }
 
     public void Dispose()
@@ -50,7 +50,7 @@ internal sealed partial class RegistrySession : IDisposable
         asking.Dispose();
     }
 
-    /// <summary>Sends a call and repeats it while the registry is busy. The caller must check the answer's status.</summary>
+    /// <summary>Sends a call and repeats it while the registry is busy. The caller must check the response's status.</summary>
     /// <param name="path">Relative to the endpoint, or a complete address, as registries return for uploads.</param>
     /// <param name="shape">Adds headers and body; called again for each attempt.</param>
     /// <exception cref="ImageException"><see cref="ImageFault.Unreachable"/>, or <see cref="ImageFault.Denied"/>.</exception>
@@ -76,7 +76,7 @@ internal sealed partial class RegistrySession : IDisposable
         return (await AskAsync(method, address, shape, stop)).Response;
     }
 
-    /// <summary>Reads the next bytes of an answer. Every body is read here, so that none can stall a call for ever.</summary>
+    /// <summary>Reads the next bytes of an response. Every body is read here, so that none can stall a call for ever.</summary>
     /// <exception cref="ImageException"><see cref="ImageFault.Unreachable"/>.</exception>
     internal async Task<int> ReadAsync(Stream body, Memory<byte> buffer, string what, CancellationToken stop)
     {
@@ -99,7 +99,7 @@ internal sealed partial class RegistrySession : IDisposable
     /// <summary>Whether the address may be asked: if the endpoint's certificate is checked, only encrypted ones are.</summary>
     internal bool MayAsk(Uri address) => !Endpoint.Verified || !RedirectPlan.IsDowngrade(Endpoint.Address, address);
 
-    /// <summary>Follows redirects. Each call has the proof only if it goes to the registry itself.</summary>
+    /// <summary>Follows redirects. Each call has the authorization only if it goes to the registry itself.</summary>
     private async Task<(HttpResponseMessage Response, AuthenticationHeaderValue? Proof)> AskAsync(
         HttpMethod method, Uri address, Action<HttpRequestMessage>? shape, CancellationToken stop)
     {
@@ -110,7 +110,7 @@ internal sealed partial class RegistrySession : IDisposable
             request.Headers.Authorization = ownProof;
             shape?.Invoke(request);
             if (method == HttpMethod.Get)
-                request.Content = null; // a redirect can turn an upload into a question
+                request.Content = null; // a redirect can turn an upload into a GET
             var response = await AnswerAsync(request, stop);
             HasAnswered = true;
             if (RedirectPlan.Next(method, address, response.StatusCode, response.Headers.Location) is not { } next)
@@ -132,7 +132,7 @@ internal sealed partial class RegistrySession : IDisposable
 
     private bool IsOwn(Uri address) => RedirectPlan.IsOwn(Endpoint.Address, address);
 
-    /// <summary>Repeats a call while the registry is busy. After the last attempt the call returns that attempt's answer.</summary>
+    /// <summary>Repeats a call while the registry is busy. After the last attempt the call returns that attempt's response.</summary>
     private ResiliencePipeline<HttpResponseMessage> UntilFree() =>
         new ResiliencePipelineBuilder<HttpResponseMessage> { TimeProvider = host.Time }
         .AddRetry(new()
@@ -147,8 +147,8 @@ internal sealed partial class RegistrySession : IDisposable
     /// <summary>Completes if the endpoint answers, with whatever status; else throws.</summary>
     internal async Task ReachAsync(CancellationToken stop) => (await SendAsync(HttpMethod.Get, "v2/", null, stop)).Dispose();
 
-    /// <summary>Throws the error in the answer unless it is a success.</summary>
-    /// <param name="subject">What was requested, for the message.</param>
+    /// <summary>Throws the error in the response unless it is a success.</summary>
+    /// <param name="subject">The requested object, for the message.</param>
     internal async Task CheckAsync(HttpResponseMessage response, string subject, CancellationToken stop)
     {
         if (response.IsSuccessStatusCode)
@@ -185,7 +185,7 @@ internal sealed partial class RegistrySession : IDisposable
         return new(ImageFault.Busy, message + later) { RetryAfter = wait };
     }
 
-    /// <summary>How long the registry asks clients to wait; null: it did not say.</summary>
+    /// <summary>The delay that the registry asks clients to wait; null: it named none.</summary>
     private TimeSpan? RetryAfter(HttpResponseMessage response)
     {
         var wait = response.Headers.RetryAfter is { } after ? after.Delta ?? after.Date - host.Time.GetUtcNow() : null;
@@ -199,7 +199,7 @@ internal sealed partial class RegistrySession : IDisposable
         {
             ConnectTimeout = host.ToConnect,
             UseCookies = false,
-            AllowAutoRedirect = false, // it would drop the proof where the registry needs it
+            AllowAutoRedirect = false, // it would drop the authorization where the registry needs it
             Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
             AutomaticDecompression = DecompressionMethods.None, // digests refer to the bytes as they are sent
         };
@@ -231,7 +231,7 @@ internal sealed partial class RegistrySession : IDisposable
         var limit = request.Content is null or BlobContent ? host.Silence : host.ToStore;
         patience.CancelAfter(limit);
         if (request.Content is BlobContent upload)
-            // An upload may take long, but not one piece of it.
+            // An upload may take long, but not one chunk of it.
             upload.OnPiece = isLast => patience.CancelAfter(limit = isLast ? host.ToStore : host.Silence);
         try
         {

@@ -3,31 +3,32 @@ using System.Collections.Immutable;
 namespace Orchestrator.Worker.Images.Sharing;
 
 /// <summary>A node from which a layer can come.</summary>
-/// <param name="IsManager">Its pieces are taken as they are. Those of other nodes are compared with the managers' checksums.</param>
-/// <param name="Busy">How many calls to it are under way.</param>
+/// <param name="IsManager">Its chunks are taken as they are. Those of other nodes are compared with the managers' checksums.</param>
+/// <param name="Busy">The number of calls to it in flight.</param>
 /// <param name="RestsUntil">It has failed or had nothing, and is asked again then.</param>
 internal readonly record struct FetchSource(string Id, bool IsManager, int Busy = 0, TimeSpan RestsUntil = default);
 
-/// <summary>A piece that a node is sending.</summary>
+/// <summary>A chunk that a node is sending.</summary>
 internal readonly record struct ComingPiece(int Piece, string From, TimeSpan Since);
 
-/// <summary>How fast pieces come.</summary>
-/// <param name="Asked">When the last node was asked, if it has not answered yet.</param>
-/// <param name="Usual">How long a piece takes on average.</param>
+/// <summary>The timing of a layer's chunk transfers.</summary>
+/// <param name="Asked">The time at which the last node was asked, if it has not responded yet.</param>
+/// <param name="Usual">The average duration of a chunk's transfer.</param>
 internal readonly record struct FetchPace(TimeSpan? Asked, TimeSpan Usual);
 
-/// <summary>Decides which node is asked for which pieces of a layer.</summary>
+/// <summary>Decides which node is asked for which chunks of a layer.</summary>
 /// <param name="Ask">The node to ask now; null: none.</param>
-/// <param name="Wanted">It may send any of these pieces.</param>
+/// <param name="Wanted">It may send any of these chunks.</param>
 /// <param name="WakeAt">When to decide again if nothing happens until then.</param>
 internal sealed record FetchPlan(string? Ask, ImmutableArray<int> Wanted, TimeSpan WakeAt)
 {
     /// <summary>
-    /// How long the others wait for a node that was asked and has not said yet which piece it sends. Without that, two would send the same.
+    /// The time that the others wait for a node that was asked and has not yet named the chunk that it sends. Without that, two would send
+    /// the same.
     /// </summary>
     internal static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>A piece is late after this time, or after <see cref="Slowness"/> times the usual time if that is longer.</summary>
+    /// <summary>A chunk is late after this time, or after <see cref="Slowness"/> times the average time if that is longer.</summary>
     private static readonly TimeSpan Late = TimeSpan.FromSeconds(1);
 
     private const int Slowness = 3;
@@ -37,7 +38,7 @@ internal sealed record FetchPlan(string? Ask, ImmutableArray<int> Wanted, TimeSp
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <param name="missing">The pieces that this node does not have, in ascending order.</param>
+    /// <param name="missing">The chunks that this node does not have, in ascending order.</param>
     /// <param name="coming">Those of them that nodes are sending.</param>
     internal static FetchPlan Next(
         IReadOnlyList<int> missing, IReadOnlyList<ComingPiece> coming, IReadOnlyList<FetchSource> sources, FetchPace pace, TimeSpan now)
@@ -57,7 +58,7 @@ internal sealed record FetchPlan(string? Ask, ImmutableArray<int> Wanted, TimeSp
         return new(null, [], sources.Where(s => s.RestsUntil > now).Select(s => s.RestsUntil).Append(now + Pause).Min());
     }
 
-    /// <summary>The pieces that nobody sends; without any, those that another node began to send before the given time.</summary>
+    /// <summary>The chunks that nobody sends; without any, those that another node began to send before the given time.</summary>
     private static ImmutableArray<int> Choose(
         IReadOnlyList<int> missing, IReadOnlyList<ComingPiece> coming, string source, TimeSpan before)
     {

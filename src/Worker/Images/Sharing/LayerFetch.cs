@@ -18,11 +18,11 @@ internal sealed record WantedLayer(Descriptor Blob, Pins.Scope Scope, Action<lon
 
 /// <summary>
 /// Gets one layer from several members of the cluster at the same time, and gives the others what has arrived. One loop owns the state; the
-/// calls run aside and send it messages.
+/// calls run in the background and send it messages.
 /// </summary>
 internal sealed class LayerFetch
 {
-    /// <summary>How long a node that has nothing new is left alone.</summary>
+    /// <summary>The delay before a node that had nothing new is asked again.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
 
     private readonly LayerMembers members;
@@ -37,7 +37,7 @@ internal sealed class LayerFetch
     private readonly Dictionary<string, FetchSource> sources;
     private readonly Dictionary<string, int> failures = new(StringComparer.Ordinal);
     private readonly HashSet<string> refused = new(StringComparer.Ordinal);
-    private (string Source, TimeSpan At)? asked; // a member that has not said yet which piece it sends
+    private (string Source, TimeSpan At)? asked; // a member that has not said yet which chunk it sends
     private TimeSpan usual;
 
     private LayerFetch(LayerMembers members, RegistryHost host, Descriptor blob, SharedLayer layer, BlobWriter writer)
@@ -126,7 +126,7 @@ internal sealed class LayerFetch
         }
     }
 
-    /// <summary>One call to a member. It never throws: the loop hears how it ended.</summary>
+    /// <summary>One call to a member. It never throws: it posts its result to the loop.</summary>
     private async Task CallAsync(string source, bool isManager, string wanted, CancellationToken stop)
     {
         int? piece = null;
@@ -187,7 +187,7 @@ internal sealed class LayerFetch
     private void Tell(Action act) => news.Writer.TryWrite(act);
 
     /// <summary>
-    /// Returns false if another member has begun to send the same piece since this one was asked. Its answer is then broken off.
+    /// Returns false if another member has begun to send the same chunk since this one was asked. Its response is then broken off.
     /// </summary>
     private bool Answered(string source, int? piece, TimeSpan askedAt, TimeSpan from, ImmutableArray<string> others)
     {

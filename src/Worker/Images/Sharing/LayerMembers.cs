@@ -24,7 +24,7 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
             client.Dispose();
     }
 
-    /// <summary>Reads the other nodes in a manager's answer, and returns their addresses.</summary>
+    /// <summary>Reads the other nodes in a manager's response, and returns their addresses.</summary>
     internal ImmutableArray<string> Learn(HttpResponseMessage answer)
     {
         if (host.Members is not { } connect || !answer.Headers.TryGetValues(LayerCalls.Nodes, out var lines))
@@ -35,7 +35,7 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
         return [.. found.Select(n => n[1])];
     }
 
-    /// <summary>Asks a member for one of the wanted pieces. Returns when it has said which one it sends.</summary>
+    /// <summary>Asks a member for one of the wanted chunks. Returns when it has said which one it sends.</summary>
     internal async Task<HttpResponseMessage> AskAsync(string member, string digest, string wanted, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, Address(member, digest));
@@ -43,7 +43,7 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
         return await Client(member).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
     }
 
-    /// <summary>The checksum of a piece from the first manager that knows it.</summary>
+    /// <summary>The checksum of a chunk from the first manager that knows it.</summary>
     /// <exception cref="IOException">None of them does.</exception>
     internal async Task<string> SumAsync(string digest, int piece, CancellationToken stop)
     {

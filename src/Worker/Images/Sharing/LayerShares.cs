@@ -39,7 +39,7 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
     /// <summary>Ends the sharing of a layer that this node could not get.</summary>
     internal void GiveUp(string digest, SharedLayer layer) => all.TryRemove(KeyValuePair.Create(digest, layer));
 
-    /// <summary>Notes that a node gets the layer, and returns the ones that it can get pieces from.</summary>
+    /// <summary>Records that a node gets the layer, and returns the ones that it can get chunks from.</summary>
     internal IReadOnlyList<string> Meet(SharedLayer layer, string node)
     {
         var now = time.GetTimestamp();

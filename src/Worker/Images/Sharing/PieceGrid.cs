@@ -1,12 +1,12 @@
 namespace Orchestrator.Worker.Images.Sharing;
 
-/// <summary>The pieces into which nodes divide a layer to exchange it. Every node divides it alike, because it knows the size.</summary>
+/// <summary>The chunks into which nodes divide a layer to exchange it. Every node divides it alike, because it knows the size.</summary>
 /// <param name="Size">The layer's size in bytes.</param>
 internal readonly record struct PieceGrid(long Size)
 {
     private const long Shortest = 1 << 20;
 
-    /// <summary>A node holds one piece of each source in memory until it has checked it.</summary>
+    /// <summary>A node holds one chunk of each source in memory until it has checked it.</summary>
     private const long Longest = 4 << 20;
 
     private const int Usual = 512;
@@ -19,7 +19,7 @@ internal readonly record struct PieceGrid(long Size)
 
     internal int LengthOf(int piece) => (int)Math.Min(Length, Size - StartOf(piece));
 
-    /// <summary>Writes a set of pieces as hexadecimal digits, one bit a piece.</summary>
+    /// <summary>Writes a set of chunks as hexadecimal digits, one bit a chunk.</summary>
     internal string Write(IEnumerable<int> pieces)
     {
         var bits = new byte[(Count + 7) / 8];
@@ -28,7 +28,7 @@ internal readonly record struct PieceGrid(long Size)
         return Convert.ToHexStringLower(bits);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote; null: it is not a set of this layer's pieces.</summary>
+    /// <summary>Reads what <see cref="Write"/> wrote; null: it is not a set of this layer's chunks.</summary>
     internal IReadOnlyList<int>? Read(string text)
     {
         var bits = new byte[(Count + 7) / 8];

@@ -2,15 +2,15 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Images.Sharing;
 
-/// <summary>What a node that has a layer, or a part of it, answers to one that wants it.</summary>
+/// <summary>Decides which chunk of a layer a node sends, and which other nodes a manager names.</summary>
 internal static class SendPlan
 {
     /// <summary>
-    /// The piece to send: of those that are wanted and here, the one that was sent least often. So the first holder sends every piece once
-    /// before it sends any a second time. The others get different pieces, which they can exchange.
+    /// The chunk to send: of those that are wanted and here, the one that was sent least often. So the first holder sends every chunk once
+    /// before it sends any a second time. The others get different chunks, which they can exchange.
     /// </summary>
     /// <param name="wanted">In ascending order.</param>
-    /// <param name="sent">How often each piece was sent.</param>
+    /// <param name="sent">How often each chunk was sent.</param>
     /// <returns>Null: none of them is here.</returns>
     internal static int? Piece(IEnumerable<int> wanted, IReadOnlyList<bool> here, IReadOnlyList<int> sent)
     {

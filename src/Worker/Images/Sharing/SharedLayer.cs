@@ -4,10 +4,8 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Sharing;
 
-/// <summary>
-/// A layer that other nodes can get from this one, which may still be getting it itself. Any thread may use it.
-/// </summary>
-/// <param name="place">The file with the pieces that are here.</param>
+/// <summary>A layer that other nodes can get from this one, which may still be getting it itself. Any thread may use it.</summary>
+/// <param name="place">The file with the chunks that are here.</param>
 /// <param name="isWhole">All of them are.</param>
 internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
 {
@@ -23,7 +21,7 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
     /// <summary>Whether this node has finished getting it, so that the file can be deleted as any content.</summary>
     internal bool IsWhole { get; private set; } = isWhole;
 
-    /// <summary>When it was last used.</summary>
+    /// <summary>The time of its last use.</summary>
     internal long Touched { get; set; }
 
     internal void Add(int piece)
@@ -32,14 +30,14 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
             here[piece] = true;
     }
 
-    /// <summary>This node has all pieces, and has checked the whole.</summary>
+    /// <summary>This node has all chunks, and has checked the whole.</summary>
     internal void Finish(string at)
     {
         place = at;
         IsWhole = true;
     }
 
-    /// <summary>Chooses the piece to send to a node, and counts it as sent; null: none of them is here.</summary>
+    /// <summary>Chooses the chunk to send to a node, and counts it as sent; null: none of them is here.</summary>
     internal int? Choose(IReadOnlyList<int> wanted)
     {
         lock (guard)
@@ -51,7 +49,7 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
         }
     }
 
-    /// <summary>Notes that a node gets this layer. Returns the others that did so since the given time.</summary>
+    /// <summary>Records that a node gets this layer. Returns the others that did so since the given time.</summary>
     internal IReadOnlyList<string> Meet(string node, long now, long since)
     {
         lock (guard)
@@ -76,7 +74,7 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
         }
     }
 
-    /// <summary>The checksum of a piece, by which another node checks what a third one sent; null: the piece is not here.</summary>
+    /// <summary>The checksum of a chunk, by which another node checks what a third one sent; null: the chunk is not here.</summary>
     internal string? SumOf(int piece)
     {
         lock (guard)

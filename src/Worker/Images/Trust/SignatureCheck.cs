@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Images.Trust;
 /// <summary>Finds an image's signatures in its repository, where cosign puts them, and demands one by a key of the operator.</summary>
 internal sealed class SignatureCheck(RegistrySession session, string root, SignedDigests signed)
 {
-    /// <summary>How many signatures of one image are looked at, and how large each may be.</summary>
+    /// <summary>The maximum number of an image's signatures that are examined, and the maximum size of each.</summary>
     private const int Most = 32;
     private const int Longest = 1 << 20;
 
@@ -28,8 +28,10 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
     }
 
     /// <summary>An error if the operator demands a signature for an image of this host, and none was checked when it was pulled.</summary>
-    /// <param name="reference">How the user named the image. A name needs the keys of its own repository, whichever repository the image
-    /// came from. An ID needs those of all names of the image.</param>
+    /// <param name="reference">
+    /// The image's reference as the user wrote it. A name needs the keys of its own repository, whichever repository the image came from.
+    /// An ID needs those of all names of the image.
+    /// </param>
     internal static ImageException? Problem(CatalogState state, StoredImage image, string reference, string root, SignedDigests signed)
     {
         if (!Directory.Exists(root))

@@ -29,7 +29,7 @@ internal static class SignaturePlan
         var names = (statement?["subject"] as JsonArray ?? []).Any(s => $"sha256:{(string?)s?["digest"]?["sha256"]}" == digest);
         if (!names || (string?)statement?["predicateType"] != SignedImage)
             return null;
-        // What is signed is not the payload alone (DSSE, pre-authentication encoding).
+        // The signature covers more than the payload (DSSE, pre-authentication encoding).
         byte[] signed = [.. Encoding.UTF8.GetBytes($"DSSEv1 {Encoding.UTF8.GetByteCount(type)} {type} {payload.Length} "), .. payload];
         return (envelope?["signatures"] as JsonArray ?? []).Select(s => Signer(signed, (string?)s?["sig"], keys))
             .FirstOrDefault(key => key is not null);

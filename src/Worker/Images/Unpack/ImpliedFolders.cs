@@ -5,9 +5,10 @@ using Orchestrator.Linux;
 namespace Orchestrator.Worker.Images.Unpack;
 
 /// <summary>
-/// A layer with <c>tmp/a</c> but without <c>tmp/</c> must leave the mode and owner of /tmp as they are. Overlayfs shows those of the
-/// topmost directory, and images with different bases share an unpacked layer. So a list beside the layer names the directories that it
-/// only implies, and an image in which they would hide other attributes gets one more layer that restores them.
+/// Tracks the directories that a layer only implies. A layer with <c>tmp/a</c> but without <c>tmp/</c> must leave the mode and owner of
+/// /tmp as they are. Overlayfs shows those of the topmost directory, and images with different bases share an unpacked layer. So a list
+/// beside the layer names the directories that it only implies, and an image in which they would hide other attributes gets one more layer
+/// that restores them.
 /// </summary>
 internal static class ImpliedFolders
 {

@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Images.Unpack;
 /// </summary>
 internal sealed class LayerUnpacker : IDisposable
 {
-    /// <summary>What an entry without content takes on a disk, about.</summary>
+    /// <summary>The approximate disk space of an entry without content.</summary>
     private const int EntryBytes = 4096;
 
     private readonly DiskRoom room;
@@ -40,7 +40,7 @@ internal sealed class LayerUnpacker : IDisposable
 
     /// <summary>Unpacks all entries of <paramref name="tar"/>.</summary>
     /// <exception cref="ImageException">The archive is damaged or too large.</exception>
-    /// <exception cref="IOException">The disk has no room for it.</exception>
+    /// <exception cref="IOException">The disk has too little free space.</exception>
     internal void Unpack(TarScanner tar, CancellationToken stop)
     {
         while (tar.Next() is { } entry)
@@ -156,7 +156,7 @@ internal sealed class LayerUnpacker : IDisposable
         for (int read; (read = content.Read(buffer)) > 0; offset += read)
         {
             if (offset > 0)
-                room.Demand(read); // other transfers may have taken the room since the file began
+                room.Demand(read); // other transfers may have taken the space since the file began
             RandomAccess.Write(file, buffer.AsSpan(0, read), offset);
         }
         Size += offset;
@@ -205,7 +205,7 @@ internal sealed class LayerUnpacker : IDisposable
     }
 }
 
-/// <summary>What to do with whiteout names.</summary>
+/// <summary>The handling of whiteout names during unpacking.</summary>
 internal enum WhiteoutUse
 {
     /// <summary>They become overlayfs's devices and attributes.</summary>

@@ -8,15 +8,11 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>
-/// Rules by which the kernel notes which backends do not answer the connections that this host sends them, in tables beside the instance's
-/// own.
-/// <code>
-/// asks        notes the backend of each new connection to a published port, and keeps a half-closed connection for an hour
-/// replies     strikes out a backend that answers. Drops the first refusal of a backend, if the port has others: a second later the client
-/// asks again, and the
-///             port's rules choose another one
-/// between     the same notes for connections between containers, which only a bridge sees
-/// </code>
+/// Passive health check: nf_tables rules, in tables beside the instance's own, by which the kernel records which backends do not respond to
+/// the connections that this host sends them. <code> asks        records the backend of each new connection to a published port, and keeps
+/// a half-closed connection for an hour replies     removes a backend that responds. Drops the first refusal of a backend, if the port has
+/// others: a second later the client retries, and the port's rules choose another one between     the same records for connections between
+/// containers, which only a bridge sees </code>
 /// </summary>
 internal sealed class AnswerKernel(LinkNames names, NetlinkSocket netfilter, ILogger log)
 {
@@ -26,8 +22,8 @@ internal sealed class AnswerKernel(LinkNames names, NetlinkSocket netfilter, ILo
     private const string HalfClosed = "half-closed";
 
     /// <summary>
-    /// How long the kernel remembers a silent connection that one side has closed. Its default of a minute loses a late response. Days, as
-    /// for open connections, would let clients that vanish fill the table.
+    /// The conntrack timeout of an idle connection that one side has closed. The kernel's default of a minute loses a late response. Days,
+    /// as for open connections, would let clients that vanish fill the table.
     /// </summary>
     internal static readonly TimeSpan HalfClosedTimeout = TimeSpan.FromHours(1);
 
@@ -67,7 +63,7 @@ internal sealed class AnswerKernel(LinkNames names, NetlinkSocket netfilter, ILo
             Create(ports); // another program has removed the rules
     }
 
-    /// <summary>The addresses that have not answered for this time since they were asked.</summary>
+    /// <summary>The addresses that have not responded for this time since a connection was sent to them.</summary>
     internal IReadOnlyList<IPAddress> Unanswered(TimeSpan since)
     {
         try
@@ -82,7 +78,7 @@ internal sealed class AnswerKernel(LinkNames names, NetlinkSocket netfilter, ILo
         }
     }
 
-    /// <summary>Removes an address from the notes. The next connection to it adds it again.</summary>
+    /// <summary>Removes an address from the kernel's set. The next connection to it adds it again.</summary>
     internal void Forget(IPAddress address)
     {
         foreach (var family in present)

@@ -78,7 +78,7 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
         return link.Index;
     }
 
-    /// <summary>Makes a bridge of this instance right again, whatever is wrong with it, and returns its interface index.</summary>
+    /// <summary>Repairs a bridge of this instance, whatever is wrong with it, and returns its interface index.</summary>
     internal int RepairBridge(string name, HostNetwork network, int mtu)
     {
         var index = EnsureBridge(name, network, mtu);
@@ -99,7 +99,7 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
 
     /// <summary>Corrects a bridge's sysctls, which udev overwrites on every new link. Returns whether one was wrong.</summary>
     internal static bool EnsureSettings(string bridge) => NetSysctl.Ensure(NetSysctl.OfLink(bridge, "route_localnet"), "1")
-        // A container on two networks sends its answers by the default route, so they may come in by the other bridge.
+        // A container on two networks sends its replies by the default route, so they may come in by the other bridge.
         | NetSysctl.Ensure(NetSysctl.OfLink(bridge, "rp_filter"), "2");
 
     /// <summary>Sends requests about links and routes.</summary>
@@ -208,7 +208,8 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     }
 
     /// <summary>
-    /// Deletes the conntrack entries of TCP connections to the ports that a removed backend never answered, so that the rules decide again.
+    /// Deletes the conntrack entries of TCP connections to the ports that a removed backend never replied to, so that the rules decide
+    /// again.
     /// </summary>
     internal void ForgetUnanswered(ImmutableDictionary<int, ImmutableHashSet<IPAddress>> ports) => Conntrack.ForgetUnanswered(
         netfilter, flow =>

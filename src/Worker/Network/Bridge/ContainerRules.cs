@@ -7,14 +7,14 @@ using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Bridge;
 
-/// <summary>A container in which the rules for virtual addresses must change.</summary>
+/// <summary>A change of the rules for virtual addresses in one container.</summary>
 /// <param name="Namespace">Closed after the change.</param>
 /// <param name="Have">The addresses in the rules now; null: unknown.</param>
 /// <param name="Turn">See <see cref="VirtualRules.Change"/>.</param>
 internal sealed record Redirection(
     SafeFileHandle Namespace, ImmutableArray<VirtualAddress>? Have, ImmutableArray<VirtualAddress> Want, int Turn);
 
-/// <summary>A container with connections that may wait for a backend that died.</summary>
+/// <summary>The connections of one container that may be waiting for backends that died.</summary>
 internal sealed record UnansweredContainer(SafeFileHandle Namespace, ImmutableArray<IPAddress> Backends);
 
 /// <summary>
@@ -32,7 +32,7 @@ internal sealed class ContainerRules : IDisposable
         => VisitAsync([.. containers.Select(container => new Visit(container.Namespace, socket => Change(socket, container)))]);
 
     /// <summary>
-    /// Deletes the conntrack entries of connections that one of the backends never answered, so that the rules decide again.
+    /// Deletes the conntrack entries of connections that one of the backends never replied to, so that the rules decide again.
     /// </summary>
     internal Task<IReadOnlyList<LinuxException?>> ForgetUnansweredAsync(IReadOnlyList<UnansweredContainer> containers)
         => VisitAsync([.. containers.Select(container => new Visit(container.Namespace, socket =>

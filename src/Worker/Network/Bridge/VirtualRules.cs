@@ -22,7 +22,7 @@ internal static class VirtualRules
     private const string Shared = "shared";
     private const string Datagrams = "datagrams";
 
-    /// <summary>Packets do not prolong a note; the first one after its end makes a new one. So it has to end seldom.</summary>
+    /// <summary>Packets do not prolong an entry; the first one after it has expired makes a new one. So it has to expire seldom.</summary>
     private static readonly TimeSpan DatagramMemory = TimeSpan.FromDays(7);
 
     /// <summary>Changes the rules in one transaction. A namespace without virtual addresses has no table.</summary>

@@ -5,13 +5,16 @@ using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 
-/// <summary>A range that an address driver has given to a network.</summary>
+/// <summary>A range that an address driver has allocated to a network.</summary>
 /// <param name="Gateway">Null: the driver has to be asked for it.</param>
 internal sealed record GivenPool(string Id, IPNetwork Prefix, IPAddress? Gateway);
 
-/// <summary>The methods of a plugin that gives addresses, in Docker's protocol. All throw <see cref="PluginException"/>.</summary>
-/// <param name="limit">Each method is called once, and the answer has to come within this time; null: the protocol's own times, with
-/// repetitions.</param>
+/// <summary>
+/// The client of an IPAM plugin, which allocates addresses, in Docker's protocol. All methods throw <see cref="PluginException"/>.
+/// </summary>
+/// <param name="limit">
+/// Each method is called once, and the response has to come within this time; null: the protocol's own timeouts, with retries.
+/// </param>
 internal sealed class AddressDriver(Plugin plugin, TimeSpan? limit = null)
 {
     internal const string Kind = "IpamDriver";

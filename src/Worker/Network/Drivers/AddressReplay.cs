@@ -14,7 +14,7 @@ internal sealed class AddressReplay(PluginHost plugins, ILogger log)
 
     private readonly Lock guard = new();
 
-    /// <summary>What each driver gave before the start, and may have forgotten.</summary>
+    /// <summary>The allocations that each driver made before the start, and may have forgotten.</summary>
     private readonly Dictionary<string, ImmutableArray<Hold>> due = new(StringComparer.Ordinal);
 
     private readonly Dictionary<string, Task> running = new(StringComparer.Ordinal);

@@ -4,9 +4,8 @@ using System.Net;
 namespace Orchestrator.Worker.Network.Drivers;
 
 /// <summary>
-/// What plugins hold for this host: a network, or a container's endpoint on one. It is written before the plugins are asked for more,
-/// so that after a crash they can be
-/// asked to give it back.
+/// An allocation that plugins hold for this host: a network, or a container's endpoint on one. It is written before the plugins are asked
+/// for more, so that after a crash they can be asked to release it.
 /// </summary>
 internal sealed record Hold
 {

@@ -4,14 +4,14 @@ using Orchestrator.Worker.Plugins;
 namespace Orchestrator.Worker.Network.Drivers;
 
 /// <summary>
-/// Asks plugins to give up what nothing uses any more. A plugin that cannot be reached is asked again later, so neither a container's
-/// end nor a network's removal waits for it.
+/// Asks plugins to release the holds that nothing uses any more. A plugin that cannot be reached is asked again later, so neither a
+/// container's end nor a network's removal waits for it.
 /// </summary>
 internal sealed class HoldReturns(HoldStore holds, PluginHost plugins, ILogger log)
 {
     private static readonly TimeSpan Most = TimeSpan.FromSeconds(10);
 
-    /// <summary>Gives up one hold. Does nothing if there is none.</summary>
+    /// <summary>Releases one hold. Does nothing if it does not exist.</summary>
     internal async Task GiveUpAsync(string? id)
     {
         if (id is null)
@@ -21,7 +21,7 @@ internal sealed class HoldReturns(HoldStore holds, PluginHost plugins, ILogger l
             log.PluginNotTold(hold.Network, reason);
     }
 
-    /// <summary>Gives up the left holds of one network, or of all.</summary>
+    /// <summary>Releases the unused holds of one network, or of all.</summary>
     internal async Task GiveUpLeftAsync(string? networkId = null)
     {
         var away = new HashSet<string?>(StringComparer.Ordinal);
@@ -84,9 +84,7 @@ internal sealed class HoldReturns(HoldStore holds, PluginHost plugins, ILogger l
             await AskAsync(hold, () => driver.ReleasePoolAsync(pool.Id));
     }
 
-    /// <summary>
-    /// A plugin that refuses has usually started again, and does not know what it is to give up. Asking again would not help.
-    /// </summary>
+    /// <summary>A plugin that refuses has usually restarted, and does not know the hold. Asking again would not help.</summary>
     private async Task AskAsync(Hold hold, Func<Task> call)
     {
         try

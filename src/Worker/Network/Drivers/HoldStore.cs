@@ -11,7 +11,7 @@ internal sealed class HoldStore(string folder, SetAside unreadable)
     private readonly Lock guard = new();
     private readonly Dictionary<string, Hold> holds = new(StringComparer.Ordinal);
 
-    /// <summary>The IDs of holds that the plugins have to be asked to give up.</summary>
+    /// <summary>The IDs of holds that the plugins have to be asked to release.</summary>
     private readonly HashSet<string> left = new(StringComparer.Ordinal);
 
     /// <summary>Returns what plugins hold for a network or an endpoint; null: no plugin holds anything.</summary>
@@ -21,7 +21,7 @@ internal sealed class HoldStore(string folder, SetAside unreadable)
             return id is null ? null : holds.GetValueOrDefault(id);
     }
 
-    /// <summary>What is in use.</summary>
+    /// <summary>The holds that are in use.</summary>
     internal ImmutableArray<Hold> Kept
     {
         get
@@ -35,7 +35,7 @@ internal sealed class HoldStore(string folder, SetAside unreadable)
     internal ImmutableArray<string> Drivers =>
         [.. Kept.Where(hold => hold.IsNetwork).Select(hold => hold.Driver).OfType<string>().Distinct(StringComparer.Ordinal)];
 
-    /// <summary>What nothing uses any more, and no caller of <see cref="Take"/> deals with.</summary>
+    /// <summary>The holds that nothing uses any more, and no caller of <see cref="Take"/> deals with.</summary>
     internal ImmutableArray<Hold> Left
     {
         get
@@ -55,7 +55,7 @@ internal sealed class HoldStore(string folder, SetAside unreadable)
         }
     }
 
-    /// <summary>Notes that nothing uses the hold any more.</summary>
+    /// <summary>Records that nothing uses the hold any more.</summary>
     internal void Leave(string id)
     {
         lock (guard)
@@ -65,7 +65,7 @@ internal sealed class HoldStore(string folder, SetAside unreadable)
         }
     }
 
-    /// <summary>Takes a left hold, so that only one caller asks the plugins to give it up. Null: another has taken it.</summary>
+    /// <summary>Takes an unused hold, so that only one caller asks the plugins to release it. Null: another has taken it.</summary>
     internal Hold? Take(string id)
     {
         lock (guard)
@@ -82,7 +82,7 @@ internal sealed class HoldStore(string folder, SetAside unreadable)
         }
     }
 
-    /// <summary>Reads the holds of an earlier daemon. Those that nothing uses are left.</summary>
+    /// <summary>Reads the holds of an earlier daemon. Those that nothing uses are marked as unused.</summary>
     internal void Recover(Func<Hold, bool> isUsed)
     {
         if (!Directory.Exists(folder))

@@ -4,9 +4,10 @@ using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 
-/// <summary>The methods of a network plugin, in Docker's protocol. All throw <see cref="PluginException"/>.</summary>
-/// <param name="limit">Each method is called once, and the answer has to come within this time; null: the protocol's own times, with
-/// repetitions.</param>
+/// <summary>The client of a network plugin, in Docker's protocol. All methods throw <see cref="PluginException"/>.</summary>
+/// <param name="limit">
+/// Each method is called once, and the response has to come within this time; null: the protocol's own timeouts, with retries.
+/// </param>
 internal sealed class NetworkDriver(Plugin plugin, TimeSpan? limit = null)
 {
     internal const string Kind = "NetworkDriver";
@@ -80,7 +81,7 @@ internal sealed class NetworkDriver(Plugin plugin, TimeSpan? limit = null)
     internal Task LeaveAsync(string network, string endpoint) => plugin.CallAsync(Leave, new(network, endpoint), limit);
 
     /// <summary>
-    /// Informs the driver that the container's way out is this endpoint, whose ports it has to publish. False: the driver does not
+    /// Informs the driver that this endpoint has the container's default route, so it has to publish the ports. False: the driver does not
     /// publish ports.
     /// </summary>
     internal Task<bool> PublishAsync(string network, string endpoint, JsonObject options) =>

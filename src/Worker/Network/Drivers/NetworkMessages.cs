@@ -84,7 +84,7 @@ internal sealed record DriverEndpointFacts(JsonObject? Value) : PluginAnswer;
 
 internal sealed record DriverEndpointAnswer : PluginAnswer
 {
-    /// <summary>What the driver has chosen itself.</summary>
+    /// <summary>The addresses that the driver has chosen itself.</summary>
     public DriverInterface? Interface { get; init; }
 }
 
@@ -94,7 +94,7 @@ internal sealed record DriverJoinAnswer : PluginAnswer
     public string? Gateway { get; init; }
     public IReadOnlyList<DriverRoute?>? StaticRoutes { get; init; }
 
-    /// <summary>The container does not get another way out if the driver names none.</summary>
+    /// <summary>The container does not get a default gateway from orch if the driver names none.</summary>
     public bool DisableGatewayService { get; init; }
 }
 

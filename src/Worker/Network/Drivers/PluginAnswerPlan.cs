@@ -8,7 +8,7 @@ using Orchestrator.Worker.Plugins;
 namespace Orchestrator.Worker.Network.Drivers;
 
 /// <summary>
-/// Turns a network plugin's answers into a container's interface. An answer that cannot be used is a <see cref="PluginException"/>.
+/// Turns a network plugin's responses into a container's interface. A response that cannot be used is a <see cref="PluginException"/>.
 /// </summary>
 internal static class PluginAnswerPlan
 {

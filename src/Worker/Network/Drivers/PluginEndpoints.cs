@@ -12,8 +12,8 @@ namespace Orchestrator.Worker.Network.Drivers;
 /// <summary>Asks plugins for containers' addresses and interfaces. For endpoints on other networks its methods do nothing.</summary>
 internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldReturns returns, AddressReplay replay)
 {
-    /// <summary>Asks for the addresses of a container's endpoints. The caller has to give them up with <see cref="GiveUpAsync"/>.</summary>
-    /// <exception cref="NetworkException">A plugin refused, or does not answer.</exception>
+    /// <summary>Asks for the addresses of a container's endpoints. The caller has to release them with <see cref="GiveUpAsync"/>.</summary>
+    /// <exception cref="NetworkException">A plugin refused, or does not respond.</exception>
     internal async Task<SandboxRequest> OpenAsync(SandboxRequest container)
     {
         if (container.Endpoints.All(endpoint => holds.Of(endpoint.NetworkId) is null))
@@ -116,7 +116,7 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
         });
     }
 
-    /// <summary>Gives up what plugins hold for the endpoints. Does not fail if a plugin is away.</summary>
+    /// <summary>Releases the plugins' holds for the endpoints. Does not fail if a plugin is unreachable.</summary>
     internal async Task GiveUpAsync(IEnumerable<EndpointRequest> endpoints)
     {
         foreach (var endpoint in endpoints)

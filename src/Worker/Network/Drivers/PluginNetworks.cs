@@ -19,7 +19,7 @@ internal sealed class PluginNetworks(
     /// <summary>Docker's name for the ranges that the engine itself gives.</summary>
     private const string OwnSpace = "LocalDefault";
 
-    /// <summary>How many ranges an address driver may offer until one is free on this host.</summary>
+    /// <summary>The maximum number of ranges that an address driver may offer until one is free on this host.</summary>
     private const int MostOffers = 64;
 
     private static readonly Dictionary<string, string> NoAddresses = [];
@@ -57,7 +57,7 @@ internal sealed class PluginNetworks(
     /// <summary>Lets the network's driver create it.</summary>
     private async Task<HostNetwork> ConnectAsync(Hold hold, HostNetwork network)
     {
-        network = await thread.RunAsync(() => networks.Choose(network)); // the driver is told the subnet
+        network = await thread.RunAsync(() => networks.Choose(network)); // the driver gets the subnet
         return await AskAsync(network.Name, network.Driver, async () =>
         {
             var driver = new NetworkDriver(await plugins.GetAsync(network.Driver, NetworkDriver.Kind, CancellationToken.None));

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Network.Drivers;
 
-/// <summary>What a network plugin learns about a container, under Docker's names.</summary>
+/// <summary>The options that describe a container to a network plugin, under Docker's names.</summary>
 internal static class PluginOptions
 {
     private const string Published = "com.docker.network.portmap";

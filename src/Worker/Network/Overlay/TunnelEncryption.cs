@@ -15,7 +15,8 @@ namespace Orchestrator.Worker.Network.Overlay;
 internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published, ILogger log) : IDisposable
 {
     /// <summary>
-    /// The most bytes that encryption adds to a packet: the ESP header, the initialisation vector, the padding and the tag (RFC 4106).
+    /// The maximum number of bytes that encryption adds to a packet: the ESP header, the initialisation vector, the padding and the tag
+    /// (RFC 4106).
     /// </summary>
     internal const int Wrapping = 38;
 
@@ -28,7 +29,7 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
     /// <summary>The table that was applied last, by this daemon or an earlier one.</summary>
     private TunnelTable applied = TunnelTable.None;
 
-    /// <summary>What was made from <see cref="applied"/> with the present key pair; null: it has not been derived.</summary>
+    /// <summary>The IPsec state derived from <see cref="applied"/> with the present key pair; null: it has not been derived.</summary>
     private IpsecState? made;
 
     /// <summary>Whether the kernel is known to have <see cref="made"/>.</summary>
@@ -44,7 +45,7 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
     internal TunnelTable Possible(TunnelTable table) =>
         table.IsEncrypted && PublicKey is null ? table with { Networks = [.. table.Networks.Where(n => !n.IsEncrypted)] } : table;
 
-    /// <summary>Why the table's encrypted networks do not reach all other hosts; null if they do.</summary>
+    /// <summary>The reason why the table's encrypted networks do not reach all other hosts; null if they do.</summary>
     internal string? Fault(TunnelTable table) => table.IsEncrypted && !table.Peers.IsEmpty && (unavailable ?? damagedKey) is { } reason
         ? $"containers on encrypted networks cannot reach other nodes: {reason}"
         : null;

@@ -6,8 +6,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Network.Plan;
 
 /// <summary>
-/// The addresses of one network. Allocation goes round, so that a released address stays unused for as long as possible: the kernel may
-/// still be removing its last owner's namespace. On the cluster's networks, the managers choose the addresses.
+/// The address pool of one network on this host. Allocation is round-robin, so that a released address stays unused for as long as
+/// possible: the kernel may still be removing its last owner's namespace. On the cluster's networks, the managers choose the addresses.
 /// </summary>
 internal sealed record AddressPool
 {

@@ -12,7 +12,7 @@ internal readonly record struct HostPort(PortProtocol Protocol, int Port) : ICom
     public override string ToString() => $"{Port}/{(Protocol == PortProtocol.Tcp ? "tcp" : "udp")}";
 }
 
-/// <summary>Where connections to a host port go. A null <paramref name="HostIp"/> means every local address.</summary>
+/// <summary>The destination of connections to a host port. A null <paramref name="HostIp"/> means every local address.</summary>
 internal sealed record PortTarget(IPAddress? HostIp, int TargetPort, ImmutableArray<IPAddress> Backends)
 {
     public bool Equals(PortTarget? other)
@@ -24,7 +24,7 @@ internal sealed record PortTarget(IPAddress? HostIp, int TargetPort, ImmutableAr
 /// <summary>A port and the backends that were removed from it.</summary>
 internal readonly record struct LostBackends(HostPort Port, ImmutableHashSet<IPAddress> Backends);
 
-/// <summary>What to change so that the kernel forwards the wanted ports.</summary>
+/// <summary>The changes that make the kernel forward the desired ports.</summary>
 /// <param name="Add">Ports that had no chain.</param>
 /// <param name="Replace">Ports whose chain is rewritten in place.</param>
 /// <param name="Remove">Ports that are no longer published.</param>

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
 
-/// <summary>What containers can look up, and where.</summary>
+/// <summary>Builds the DNS settings of containers: their resolvers, <c>/etc/resolv.conf</c>, and the names that they can look up.</summary>
 internal static class ResolverPlan
 {
     private static readonly IPAddress Resolver = new([127, 0, 0, 11]);

@@ -4,7 +4,7 @@ using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
 
-/// <summary>Which ports of a new service table this host publishes.</summary>
+/// <summary>The ports of a new service table that this host publishes, and those that it cannot.</summary>
 /// <param name="Fresh">Ports that are not published yet and do not conflict with ports that this daemon has published.</param>
 /// <param name="Conflicts">Ports that cannot be published.</param>
 internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, ImmutableArray<PortInUse> Conflicts)

@@ -75,7 +75,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
             whenLost();
     }
 
-    /// <summary>Deletes the conntrack entries of connections that a removed backend never answered.</summary>
+    /// <summary>Deletes the conntrack entries of connections that a removed backend never replied to.</summary>
     internal void ForgetUnanswered()
     {
         if (lost.Count == 0)

@@ -102,7 +102,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
         return new ServiceTableResult(table.Version, [.. conflicts]);
     }
 
-    /// <summary>Everything that the shim must hold for complete containers and for services. Only the network thread calls it.</summary>
+    /// <summary>The ports that the shim must hold for complete containers and for services. Only the network thread calls it.</summary>
     internal IEnumerable<PortHold> All() => state.Sandboxes.Values.Where(file => !file.Sandbox.Ports.IsEmpty)
         .Select(
             file => Holdable(file.Request.Id, file.Sandbox.Ports.Select(port => new HeldPort(port.Protocol, port.HostIp, port.HostPort))))

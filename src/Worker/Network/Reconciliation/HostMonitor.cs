@@ -5,7 +5,7 @@ using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Reconciliation;
 
-/// <summary>What the kernel's notifications say has changed.</summary>
+/// <summary>The kinds of change that the kernel's notifications report.</summary>
 [Flags]
 internal enum HostChanges
 {

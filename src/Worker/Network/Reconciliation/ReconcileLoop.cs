@@ -9,10 +9,10 @@ namespace Orchestrator.Worker.Network.Reconciliation;
 internal sealed class ReconcileLoop(
     HostKernel kernel, HostReconciler reconciler, Func<CancellationToken, Task> retry, TimeProvider time, ILogger log)
 {
-    /// <summary>The longest time until a failure is retried, or a change is repaired that the kernel does not report.</summary>
+    /// <summary>The maximum time until a failure is retried, or a change is repaired that the kernel does not report.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
 
-    /// <summary>The longest time between two full comparisons, whose cost grows with the containers and the remote tasks.</summary>
+    /// <summary>The maximum time between two full comparisons, whose cost grows with the containers and the remote tasks.</summary>
     private static readonly TimeSpan ResyncInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>Collects the notifications of one change, such as the reload of a firewall.</summary>

@@ -5,9 +5,8 @@ using Orchestrator.Worker.Network.State;
 namespace Orchestrator.Worker.Network.Sandboxes;
 
 /// <summary>
-/// Gives a container a way out if the plugins of its networks name no gateway: an interface on a bridge for this purpose, as with
-/// Docker. Published ports lead there too.
-/// Only the network thread uses this object.
+/// Gives a container a default gateway if the plugins of its networks name none: an interface on a bridge for this purpose, as with Docker.
+/// Published ports lead there too. Only the network thread uses this object.
 /// </summary>
 internal sealed class DefaultWayOut(HostState state, NetworkSetup networks, SandboxConnections connections)
 {

@@ -169,10 +169,10 @@ internal sealed class HostSandboxes(
     internal EndpointInfo? WayOut(SandboxRequest request, ImmutableArray<EndpointInfo> endpoints) =>
         state.WayOut(request.Endpoints, endpoints);
 
-    /// <summary>Gives a container that has just been created a way out, if its plugins leave that to orch.</summary>
+    /// <summary>Gives a container that has just been created a default gateway, if its plugins leave that to orch.</summary>
     internal SandboxFile LetOut(SandboxFile file) => DefaultWayOut.Follow(file);
 
-    /// <summary>What the shim's resolver needs to know about a container.</summary>
+    /// <summary>The settings of the shim's resolver for a container.</summary>
     internal DnsListen Listen(SandboxRequest request, int port) =>
         ResolverPlan.Listen(request, kernel.NetnsPath(request.Id), port, state.Networks);
 

@@ -5,8 +5,8 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Worker.Network.Services;
 
 /// <summary>
-/// A client whose connection attempt was sent to a host that died tries again every second, and conntrack sends each attempt to the same
-/// dead backend. When the backend is known to be gone, its conntrack entries are deleted, and the next attempt finds a living one.
+/// Deletes the conntrack entries of backends that are known to be gone. A client whose connection attempt was sent to a host that died
+/// retries every second, and conntrack sends each attempt to the same dead backend. After the deletion the next attempt finds a living one.
 /// </summary>
 /// <param name="thread">The network thread.</param>
 /// <param name="forget">Deletes the entries. Runs on the network thread and returns the work that remains for other threads.</param>
@@ -14,7 +14,7 @@ internal sealed class LostConnections(NamespaceThread thread, Func<Func<Cancella
     : IAsyncDisposable
 {
     /// <summary>
-    /// A former backend that has not answered within this time is dead, not slow. The delay also collects changes: the kernel searches all
+    /// A former backend that has not responded within this time is dead, not slow. The delay also collects changes: the kernel searches all
     /// of the machine's connections, which takes 15 ms.
     /// </summary>
     internal static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(500);
@@ -53,7 +53,7 @@ internal sealed class LostConnections(NamespaceThread thread, Func<Func<Cancella
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
         {
-            // The daemon is stopping. Clients without an answer time out by themselves.
+            // The daemon is stopping. Clients without a response time out by themselves.
         }
         catch (Exception error) when (!LoopWork.EndsProcess(error))
         {

@@ -3,7 +3,7 @@ using System.Threading.Channels;
 namespace Orchestrator.Worker.Network.Services;
 
 /// <summary>
-/// Applies service tables one after another. Takes all waiting requests, applies the newest table once, and answers all of them.
+/// Applies service tables one after another. Takes all waiting requests, applies the newest table once, and completes all of them.
 /// </summary>
 internal sealed class PublishLoop : IAsyncDisposable
 {

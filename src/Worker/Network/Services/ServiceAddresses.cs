@@ -96,7 +96,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
         return found;
     }
 
-    /// <summary>Deletes the conntrack entries of connections that one of the backends never answered.</summary>
+    /// <summary>Deletes the conntrack entries of connections that one of the backends never replied to.</summary>
     internal async Task ForgetAsync(IReadOnlyList<UnansweredContainer> unanswered)
     {
         if ((await rules.ForgetUnansweredAsync(unanswered)).OfType<LinuxException>().FirstOrDefault() is { } problem)

@@ -7,12 +7,13 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Network.Services;
 
 /// <summary>
-/// Leaves out backends that do not answer, before the managers know that their host is gone. Only the network thread uses this object.
+/// Passive health check: ejects backends that do not respond, before the managers know that their host is gone. Only the network thread
+/// uses this object.
 /// </summary>
 internal sealed class SilentBackends(HostState state, HostKernel kernel, TimeProvider time, ILogger log)
 {
     /// <summary>
-    /// The kernel of a living host answers the first packet of a connection without its program. A client asks again after a second, and
+    /// The kernel of a living host replies to the first packet of a connection without its program. A client retries after a second, and
     /// should then meet another backend.
     /// </summary>
     internal static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(500);
@@ -23,7 +24,9 @@ internal sealed class SilentBackends(HostState state, HostKernel kernel, TimePro
     internal bool HasChoice => state.Services.Ports.Any(port => port.Backends.Length > 1)
         || state.Services.VirtualAddresses.Any(address => address.Backends.Length > 1);
 
-    /// <summary>Reads what the kernel has noted. Returns whether other backends than before are left out.</summary>
+    /// <summary>
+    /// Reads the unresponsive backends that the kernel has recorded. Returns whether the set of ejected backends has changed.
+    /// </summary>
     internal bool Look()
     {
         var unanswered = kernel.Answers.Unanswered(AnswerTime);

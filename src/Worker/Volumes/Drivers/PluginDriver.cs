@@ -4,13 +4,13 @@ using Orchestrator.Worker.Plugins;
 namespace Orchestrator.Worker.Volumes.Drivers;
 
 /// <summary>
-/// Volumes that a plugin creates and mounts. The plugin counts the containers that have mounted a volume. The volume's folder has a note
-/// for each of them, so that after a crash the daemon can end the mounts of containers that no longer run.
+/// Volumes that a plugin creates and mounts. The plugin counts the containers that have mounted a volume. The volume's directory has a
+/// mount record for each of them, so that after a crash the daemon can end the mounts of containers that no longer run.
 /// </summary>
 internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDriver
 {
     /// <summary>
-    /// Reads the notes of an earlier daemon: the mounts to end, and the volume's directory for containers that still run.
+    /// Reads the mount records of an earlier daemon: the mounts to end, and the volume's directory for containers that still run.
     /// </summary>
     internal static void Recover(VolumeEntry entry)
     {

@@ -3,9 +3,10 @@ using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Volumes.Drivers;
 
-/// <summary>The methods of a volume plugin, in Docker's protocol. All throw <see cref="PluginException"/>.</summary>
-/// <param name="limit">Each method is called once, and the answer has to come within this time; null: the protocol's own times, with
-/// repetitions.</param>
+/// <summary>The client of a volume plugin, in Docker's protocol. All methods throw <see cref="PluginException"/>.</summary>
+/// <param name="limit">
+/// Each method is called once, and the response has to come within this time; null: the protocol's own timeouts, with retries.
+/// </param>
 internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
 {
     internal const string Kind = "VolumeDriver";

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Volumes.Plan;
 
-/// <summary>Which volumes a listing shows.</summary>
+/// <summary>The filters of a list of volumes.</summary>
 internal sealed record VolumeFilter
 {
     /// <summary>True: used by no container; false: used by one.</summary>

@@ -1,10 +1,10 @@
 namespace Orchestrator.Worker.Volumes.Plan;
 
-/// <summary>What a plugin says about its volumes.</summary>
-/// <param name="Volumes">Null: it did not answer.</param>
+/// <summary>The volumes that one plugin reports.</summary>
+/// <param name="Volumes">Null: it did not respond.</param>
 internal sealed record PluginVolumes(string Driver, IReadOnlyList<VolumeView>? Volumes);
 
-/// <summary>Puts this host's records and the plugins' answers together.</summary>
+/// <summary>Merges this host's volume records with the plugins' responses.</summary>
 internal static class VolumeListPlan
 {
     /// <summary>

@@ -54,8 +54,8 @@ internal static partial class VolumeRequestPlan
     }
 
     /// <summary>
-    /// Why a request conflicts with the existing volume of its name; null: it accepts the volume as it is, as every request without driver
-    /// and options does.
+    /// The reason why a request conflicts with the existing volume of its name; null: it accepts the volume as it is, as every request
+    /// without driver and options does.
     /// </summary>
     internal static string? Conflict(VolumeCreateRequest request, StoredVolume there) =>
         request.Driver.Length > 0 && request.Driver != there.Driver

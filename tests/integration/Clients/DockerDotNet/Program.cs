@@ -6,7 +6,7 @@ using static Orchestrator.Tests.Integration.Clients.DockerDotNet.Steps;
 
 namespace Orchestrator.Tests.Integration.Clients.DockerDotNet;
 
-/// <summary>What programs do daily with Docker.DotNet.</summary>
+/// <summary>Everyday use of Docker.DotNet.</summary>
 internal static class Program
 {
     private static readonly string[] Page = ["sh", "-c", "echo page > /index.html; echo ready; exec httpd -f -p 80 -h /"];

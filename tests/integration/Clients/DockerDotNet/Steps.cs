@@ -49,7 +49,7 @@ internal static class Steps
         }
     }
 
-    /// <summary>Keeps what a call reports, in the order of its coming.</summary>
+    /// <summary>Records the progress reports of a call, in order.</summary>
     internal sealed class Kept<T> : IProgress<T>
     {
         private readonly List<T> items = [];

@@ -19,7 +19,7 @@ public sealed class JsonLinesTests
     public async Task A_stream_that_ends_within_a_value_is_broken() =>
         await Assert.ThrowsAsync<InvalidDataException>(() => ReadAsync("{} {\"a\":", 4));
 
-    /// <summary>Reading it anew with every piece would take minutes.</summary>
+    /// <summary>Parsing it again with every chunk would take minutes.</summary>
     [Fact]
     public async Task A_large_value_is_read_once_however_small_its_pieces_are()
     {

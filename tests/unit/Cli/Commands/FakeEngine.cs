@@ -8,7 +8,8 @@ using Orchestrator.Cli.Commands;
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 /// <summary>
-/// An HTTP server on a unix socket that answers what a test says and keeps what it was asked; with it, runs of the command line.
+/// A fake daemon: an HTTP server on a unix socket that sends the test's responses and records the requests; with it, runs of the command
+/// line.
 /// </summary>
 public sealed class FakeEngine : IAsyncDisposable
 {
@@ -39,12 +40,12 @@ public sealed class FakeEngine : IAsyncDisposable
     {
         http.Response.StatusCode = status;
         if (json.Length == 0)
-            return; // after an answer like 204 even an empty body ends the connection
+            return; // after a status like 204 even an empty body ends the connection
         http.Response.ContentType = "application/json";
         await http.Response.WriteAsync(json);
     });
 
-    /// <summary>Answers <c>GET /orch/watch</c> with these lines, and keeps the answer open until the client leaves.</summary>
+    /// <summary>Responds to <c>GET /orch/watch</c> with these lines, and keeps the response open until the client leaves.</summary>
     internal FakeEngine OnWatch(params string[] lines) => On("GET /orch/watch", async (http, _) =>
     {
         foreach (var line in lines)

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
-/// <summary>What the flags of <c>service create</c>, <c>update</c> and <c>rollback</c> make of a spec.</summary>
+/// <summary>The specs that the flags of <c>service create</c>, <c>update</c> and <c>rollback</c> produce.</summary>
 public sealed class ServiceUpdateTests
 {
     private static readonly Service Before = new()

@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
-/// <summary>Where <c>stack deploy</c> takes images from when the file says how to build them, too.</summary>
+/// <summary>The source of images for <c>stack deploy</c> when the file also says how to build them.</summary>
 public sealed class StackImageTests
 {
     private const string Digest = "sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";

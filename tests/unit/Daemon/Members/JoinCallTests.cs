@@ -55,7 +55,7 @@ public sealed class JoinCallTests
         Assert.Single(asked);
     }
 
-    /// <param name="answers">One for each question; null admits the node.</param>
+    /// <param name="answers">One for each call; null admits the node.</param>
     private Task<JoinedNode> JoinAsync(params RpcException?[] answers)
     {
         var call = new JoinCall(

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
-/// <summary>Containers that are attached to the cluster's networks by hand, from their node's word to what other nodes know.</summary>
+/// <summary>Containers that are attached to the cluster's networks by hand, from their node's report to what other nodes know.</summary>
 public sealed class AttachmentTests
 {
     private readonly Scene scene = new(nodes: 3);
@@ -58,7 +58,7 @@ public sealed class AttachmentTests
             ],
             Tell(2, Container("w", address: "10.0.1.2"), Container("x", address: "10.0.1.4"), Container("v", address: "10.0.1.5"),
                 Container("y", address: "10.0.1.1"), Container("z", address: "10.9.9.9")));
-        Assert.Equal(["10.0.1.6"], Tell(2, Container("w"))); // and who was refused may ask again
+        Assert.Equal(["10.0.1.6"], Tell(2, Container("w"))); // and a refused container may ask again
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class AttachmentTests
     private static AttachRequest Word(int node, params AttachedContainer[] all) =>
         new() { NodeId = new($"node-{node}"), SessionId = "s", Containers = all };
 
-    /// <summary>A node says which it has; answers their addresses, or why they have none.</summary>
+    /// <summary>Reports a node's attached containers; returns their addresses, or why they have none.</summary>
     private IEnumerable<string> Tell(int node, params AttachedContainer[] all)
     {
         if (AttachedPlan.Change(scene.State, Word(node, all), scene.Now) is { } change)

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
-/// <summary>What becomes of networks that run full.</summary>
+/// <summary>Networks that run out of addresses.</summary>
 public sealed class RangeTests
 {
     private static readonly NetworkCreateRequest Front = new()

@@ -310,7 +310,7 @@ public sealed class ClusterApiTests : ShopScene
         Assert.Equal(("update", "3", "5", "swarm"),
             (update.Action, update.Actor.Attributes["replicas.old"], update.Actor.Attributes["replicas.new"], update.Scope));
         Assert.Equal("remove", Of(ChangeKind.Updated, Web, Web with { PendingDelete = true })!.Action);
-        Assert.Null(Of(ChangeKind.Removed, Web with { PendingDelete = true }, null)); // told already
+        Assert.Null(Of(ChangeKind.Removed, Web with { PendingDelete = true }, null)); // reported already
         Assert.Null(Of(ChangeKind.Updated, Web, Web with { UpdatedAt = DateTimeOffset.UnixEpoch }));
         Assert.Null(Of(ChangeKind.Created, null, Cluster.Task("t", Web, 1)));
     }

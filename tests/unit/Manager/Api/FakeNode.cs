@@ -10,7 +10,7 @@ using Orchestrator.Tests.Unit.Shared.Http;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
-/// <summary>A node, its cluster and its host's networks, all by hand; proposals are kept and answered as told.</summary>
+/// <summary>A fake node with its cluster and its host's networks; proposals are recorded and get the outcome that the test sets.</summary>
 internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHostNetworks
 {
     internal List<Command> Proposed { get; } = [];

@@ -81,10 +81,10 @@ public sealed class LogFollowerTests
         return got;
     }
 
-    /// <summary>What one question meets.</summary>
-    /// <param name="Since">Second from which it asks; null: from the beginning.</param>
-    /// <param name="Records">What it gets.</param>
-    /// <param name="End">How it breaks off; null: it goes on in silence.</param>
+    /// <summary>One scripted read of a log.</summary>
+    /// <param name="Since">The second from which it reads; null: from the beginning.</param>
+    /// <param name="Records">The records that it gets.</param>
+    /// <param name="End">The error that ends it; null: it stays open without output.</param>
     private sealed record Act(int? Since, LogRecord[] Records, Exception? End);
 
     private sealed class Script(params Act[] acts) : ITaskLogs
@@ -104,7 +104,7 @@ public sealed class LogFollowerTests
         }
     }
 
-    /// <summary>Notes from where each log is read.</summary>
+    /// <summary>Records from where each log is read.</summary>
     private sealed class Listening(ITaskLogs logs, List<(TaskId, int?)> asked) : ITaskLogs
     {
         public IAsyncEnumerable<LogRecord> ReadAsync(ServiceTask task, LogQuery query, CancellationToken stop)

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
-/// <summary>What the API shows of managers: the consensus' word, and what they hear of each other.</summary>
+/// <summary>The status of managers in the API: Raft's view, and gossip's.</summary>
 public sealed class ManagerSightTests
 {
     private static readonly DateTimeOffset Since = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -186,7 +186,7 @@ public sealed class AssignmentTests
         scene.Do(new JoinNode(Scene.NodeOf(2) with { ManagerStatus = new() { Addr = "192.0.2.2:2377" } }) { At = scene.Now });
         var first = Next()!;
         Assert.Equal(["192.0.2.2:2377"], first.Managers!.Select(m => m.Address));
-        Assert.Equal(NodeRole.Worker, first.Role); // its spec wants it to be a manager; it is none yet
+        Assert.Equal(NodeRole.Worker, first.Role); // its spec wants it to be a manager; it is no manager yet
         scene.Do(new JoinNode(Scene.NodeOf(3) with { ManagerStatus = new() { Addr = "192.0.2.3:2377" } }) { At = scene.Now });
         var second = Next()!;
         Assert.Equal([new("node-2"), new NodeId("node-3")], second.Managers!.Select(m => m.NodeId));

@@ -43,7 +43,7 @@ public sealed class SessionTableTests : IDisposable
         using var newer = Open();
         Assert.True(older.Ended.IsCancellationRequested);
         Assert.Equal(RpcStatus.FailedPrecondition, Refusal(() => sessions.Get(Node.Id, older.Id)).Status);
-        sessions.Close(Node.Id, older); // the end of the older stream is no news of the newer one
+        sessions.Close(Node.Id, older); // the end of the older stream does not affect the newer one
         Assert.Same(newer, sessions.Get(Node.Id, newer.Id));
         Assert.Equal(RpcStatus.NotFound, Refusal(() => Open("stranger")).Status);
     }

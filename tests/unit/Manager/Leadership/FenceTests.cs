@@ -15,7 +15,7 @@ public sealed class FenceTests
 
     public static TheoryData<string> RoomNames => [.. ControlTurn.Rooms.Select(r => r.Name)];
 
-    /// <summary>Every room: all other services get their tasks, addresses, ports and places.</summary>
+    /// <summary>For every reconciler: all other services get their tasks, addresses, ports and nodes.</summary>
     [Theory]
     [MemberData(nameof(RoomNames))]
     public void A_service_on_which_a_room_throws_keeps_no_other_from_running(string name)

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
-/// <summary>Updates of services that do not find room for all of their tasks.</summary>
+/// <summary>Updates of services that lack the capacity for all of their tasks.</summary>
 public sealed class UpdateRoomTests
 {
     private readonly Scene scene = new();

@@ -17,7 +17,7 @@ public sealed partial class AkkaRootsTests
 {
     private static readonly Assembly[] Parts = [.. new[] { "Akka", "Akka.Remote", "Akka.Cluster" }.Select(Assembly.Load)];
 
-    /// <summary>What orch's configuration of Akka does without.</summary>
+    /// <summary>The types that orch's configuration of Akka does not need.</summary>
     private static readonly string[] Unused =
     [
         "Akka.Actor.Dsl", "Akka.Cluster.Routing", "Akka.Cluster.SBR", "Akka.Configuration", "Akka.Delivery", "Akka.IO", "Akka.Pattern",

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Unit.Manager.Presence;
 
-/// <summary>Whom a manager may speak as.</summary>
+/// <summary>The identities that a manager may claim in a handshake.</summary>
 public sealed class ClaimTests
 {
     private static readonly ManagerLife Self = new(new("here"), 3);

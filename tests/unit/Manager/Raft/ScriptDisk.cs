@@ -2,7 +2,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Tests.Unit.Manager.Raft;
 
-/// <summary>What one voter of a script has on its disk, and what is still on its way there.</summary>
+/// <summary>The disk of one voter of a script: its durable state, and its pending writes.</summary>
 internal sealed class ScriptDisk(IReadOnlyList<PeerId> voters)
 {
     private readonly List<Entry> entries = [];

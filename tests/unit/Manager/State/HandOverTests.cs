@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 
-/// <summary>Whom a leader that goes hands leadership to.</summary>
+/// <summary>The choice of the successor when a leader leaves.</summary>
 public sealed class HandOverTests
 {
     private static readonly ImmutableArray<NodeId> Nodes = [new("a"), new("b"), new("c"), new("d")];

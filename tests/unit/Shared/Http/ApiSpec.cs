@@ -73,7 +73,7 @@ internal static class ApiSpec
 }
 
 /// <param name="Body">The schema of the request's body.</param>
-/// <param name="Answer">The schema of the answer when all went well.</param>
+/// <param name="Answer">The schema of the successful response.</param>
 internal sealed record SpecRoute(string Method, string Path, IReadOnlyList<int> Statuses, YamlMappingNode? Body, YamlMappingNode? Answer)
 {
     public override string ToString() => $"{Method} {Path}";

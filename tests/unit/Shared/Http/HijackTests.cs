@@ -69,7 +69,7 @@ public sealed class HijackTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Takes the connection with the body still in it, as who passes it on does, and answers much at once.</summary>
+    /// <summary>Hijacks the connection with the body still in it, as a proxy does, and sends a large response at once.</summary>
     private static async Task RawAsync(ApiRequest request)
     {
         var client = request.Http.Features.GetRequiredFeature<IHijackFeature>().Take();
@@ -133,7 +133,7 @@ public sealed class HijackTests : IAsyncLifetime
     {
         using var socket = await DialAsync();
         await SayAsync(socket, "POST /raw HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbody");
-        await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, None); // the answer waits in pipes by now
+        await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, None); // the response waits in pipes by now
         Assert.EndsWith("<body>", await HearAsync(socket, "<body>"), StringComparison.Ordinal);
     }
 

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
-/// <summary>Compares the members of every answer and every body with the Engine API's own description.</summary>
+/// <summary>Compares the members of every response and every body with the Engine API's own description.</summary>
 public sealed class SpecMembersTests
 {
     private static readonly Dictionary<string, Type> Answers = new()

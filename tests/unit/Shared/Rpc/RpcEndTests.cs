@@ -5,7 +5,9 @@ using RpcException = Orchestrator.Shared.Rpc.RpcException;
 
 namespace Orchestrator.Tests.Unit.Shared.Rpc;
 
-/// <summary>What a caller is told when a call did not end well; others ask the next manager by it, or give up.</summary>
+/// <summary>
+/// The errors that a caller gets from a failed call; callers decide by them whether to try the next manager or to give up.
+/// </summary>
 public sealed class RpcEndTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
-/// <summary>The manager that the tests play.</summary>
+/// <summary>A fake manager that the tests control.</summary>
 internal sealed class FakeManager : IDispatcher
 {
     private readonly Lock guard = new();
@@ -45,7 +45,7 @@ internal sealed class FakeManager : IDispatcher
         }
     }
 
-    /// <summary>What registries are to be shown, with the next message.</summary>
+    /// <summary>The registry credentials for the next message.</summary>
     internal IReadOnlyList<AssignedLogin> Logins { get; set; } = [];
 
     internal void Send(Assignments message)
@@ -78,7 +78,7 @@ internal sealed class FakeManager : IDispatcher
 
     internal TimeSpan Period { get; set; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Which message's the node says are in force.</summary>
+    /// <summary>The number of the message whose endpoints the node reports as in force.</summary>
     internal ulong Endpoints { get; private set; }
 
     public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)
@@ -106,7 +106,7 @@ internal sealed class FakeManager : IDispatcher
         return Task.FromResult(new TaskStatusReply());
     }
 
-    /// <summary>What the manager was last told of containers that are attached by hand, by container.</summary>
+    /// <summary>The last report of containers that are attached by hand, by container.</summary>
     internal IReadOnlyDictionary<string, AttachedContainer> Attached { get; private set; } =
         new Dictionary<string, AttachedContainer>();
 

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Agent;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
-/// <summary>Each kind of work that a node's agent does fails once, with an exception that nobody foresaw.</summary>
+/// <summary>Each kind of work that a node's agent does fails once, with an unexpected exception.</summary>
 public sealed partial class NodeAgentTests
 {
     /// <summary>
@@ -64,7 +64,7 @@ public sealed partial class NodeAgentTests
     {
         await using var node = new TestNode(
             wrap: executor => Faulty<ITaskExecutor>.Before(executor, nameof(ITaskExecutor.ApplyEndpointsAsync), times: 4));
-        node.Manager.Period = TimeSpan.FromHours(1); // no beat but those that are due by themselves
+        node.Manager.Period = TimeSpan.FromHours(1); // no heartbeats but those that are due by themselves
         var overlay = new OverlayTable { Address = "192.0.2.1", Port = 4789, Peers = ["192.0.2.2"] };
         node.Manager.Send(
             new Assignments

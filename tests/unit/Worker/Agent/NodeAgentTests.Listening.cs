@@ -8,7 +8,7 @@ using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
-/// <summary>Clients are led to a task when its program listens, and not before.</summary>
+/// <summary>A task gets traffic when its program listens, and not before.</summary>
 public sealed partial class NodeAgentTests
 {
     private static readonly ContainerPort Http = new(PortProtocol.Tcp, 80);

@@ -17,7 +17,7 @@ public sealed partial class NodeAgentTests
         Assert.Equal(node.Host.Networks.Obstacle, node.Manager.Last[TestNode.Id(1)].Err);
         Assert.True(node.Manager.Last[TestNode.Id(1)].RangeTaken);
         node.Host.Networks.Obstacle = null;
-        node.Manager.Send(complete: false, [TestNode.Assign(2, network: network)]); // the manager has told of the network already
+        node.Manager.Send(complete: false, [TestNode.Assign(2, network: network)]); // the manager has sent the network already
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(2)) == TaskState.Running, "the next runs");
         Assert.Contains(network.Id.Value, node.Host.Networks.Networks.Keys);
     }

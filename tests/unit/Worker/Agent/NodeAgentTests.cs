@@ -99,7 +99,7 @@ public sealed partial class NodeAgentTests
     public async Task New_endpoints_in_force_are_said_at_once_where_other_nodes_wait_for_that()
     {
         await using var node = new TestNode();
-        node.Manager.Period = TimeSpan.FromHours(1); // no beat but those that are due by themselves
+        node.Manager.Period = TimeSpan.FromHours(1); // no heartbeats but those that are due by themselves
         var overlay = new OverlayTable { Address = "192.0.2.1", Port = 4789, Peers = ["192.0.2.2"] };
         node.Manager.Send(
             new Assignments

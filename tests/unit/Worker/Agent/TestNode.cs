@@ -10,7 +10,7 @@ using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
-/// <summary>The agent of a host whose kernel and manager are played.</summary>
+/// <summary>A real agent with a fake kernel and a fake manager.</summary>
 internal sealed class TestNode : IAsyncDisposable
 {
     internal static readonly NodeId Me = new("node1");
@@ -22,9 +22,9 @@ internal sealed class TestNode : IAsyncDisposable
     private readonly TimeSpan shortestDrain;
 
     /// <param name="before">The daemon before this one ran here.</param>
-    /// <param name="wrap">Puts something before the agent's executor.</param>
-    /// <param name="shortestDrain">How long a task stays at least when nobody is led to it any more.</param>
-    /// <param name="silence">How long a program may take until it listens.</param>
+    /// <param name="wrap">Wraps the agent's executor.</param>
+    /// <param name="shortestDrain">The minimum time that a task stays after it gets no more traffic.</param>
+    /// <param name="silence">The time that a program may take until it listens.</param>
     internal TestNode(FakeHost? before = null, Func<ITaskExecutor, ITaskExecutor>? wrap = null, TimeSpan? shortestDrain = null,
         TimeSpan? silence = null)
     {
@@ -103,10 +103,10 @@ internal sealed class TestNode : IAsyncDisposable
         ends.Dispose();
     }
 
-    /// <summary>Credentials that the registry was shown.</summary>
+    /// <summary>The credentials that the registry received.</summary>
     internal ConcurrentQueue<RegistryAuth> Shown { get; } = new();
 
-    /// <summary>The registry answers when this has ended.</summary>
+    /// <summary>The registry responds when this task has completed.</summary>
     internal Task Answers { get; set; } = Task.CompletedTask;
 
     private async Task PullAsync(PullWish wish, CancellationToken stop)

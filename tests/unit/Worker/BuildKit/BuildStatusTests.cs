@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.BuildKit;
 
-/// <summary>What a build reports, in the form that BuildKit's clients show.</summary>
+/// <summary>A build's progress, in the form that BuildKit's clients show.</summary>
 public sealed class BuildStatusTests
 {
     private readonly BuildStatus status = new("b1", TimeProvider.System);

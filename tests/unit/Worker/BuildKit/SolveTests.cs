@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.BuildKit;
 
-/// <summary>What BuildKit's clients ask for, as the builder's request.</summary>
+/// <summary>The translation of BuildKit's solve requests into the builder's request.</summary>
 public sealed class SolveTests
 {
     private static readonly Dictionary<string, string> none = [];

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Worker.ClusterRegistry;
 
-/// <summary>Pushes that go wrong: the registry refuses them with a sentence, keeps nothing half, and the client can go on.</summary>
+/// <summary>Pushes that go wrong: the registry refuses them with an error, keeps nothing half, and the client can go on.</summary>
 public sealed class UploadTests
 {
     private const string Uploads = "/v2/app/blobs/uploads/";
@@ -129,7 +129,7 @@ public sealed class UploadTests
         Assert.Equal(403, (await world.CallAsync("n1", "POST", "/v2/team/app/blobs/uploads/", token: reads)).Status);
         Assert.Equal("""{"repositories":["team/app"]}""", (await world.CallAsync("n1", "GET", "/v2/_catalog", token: reads)).Text);
 
-        // Whoever knows a digest does not get the content through another repository.
+        // A client that knows a digest does not get the content through another repository.
         Assert.Equal(404, (await world.CallAsync("n1", "GET", $"/v2/team/app/blobs/{layer}", token: writes)).Status);
         Assert.Equal(
             202, (await world.CallAsync("n1", "POST", $"/v2/team/app/blobs/uploads/?mount={layer}&from=secret/app", token: writes)).Status);

@@ -7,8 +7,7 @@ using Orchestrator.Worker.Network;
 namespace Orchestrator.Tests.Unit.Worker.Containers;
 
 /// <summary>
-/// Everything that a container stands on fails once, with an exception that nobody lists: its owner's loop goes on, and every caller gets
-/// an answer.
+/// Each dependency of a container fails once, with an unexpected exception: its supervisor's loop goes on, and every caller gets a result.
 /// </summary>
 public sealed class ContainerFailureTests
 {

@@ -38,7 +38,7 @@ internal sealed class FakeExec : IExecSession
 
     internal ConcurrentQueue<ConsoleSize> Sizes { get; } = new();
 
-    /// <summary>Signals do this; unless told otherwise the program ends by them.</summary>
+    /// <summary>The reaction to signals; by default the program ends by them.</summary>
     internal Action<int>? OnSignal { get; set; }
 
     internal bool Disposed { get; private set; }

@@ -27,7 +27,7 @@ internal sealed class FakeHost : IAsyncDisposable
 
     /// <param name="root">Of an earlier host.</param>
     /// <param name="runtime">The same.</param>
-    /// <param name="wrap">Puts something between the containers and what they stand on.</param>
+    /// <param name="wrap">Wraps the services that containers depend on.</param>
     internal FakeHost(string? root = null, FakeRuntime? runtime = null, Func<ContainerServices, ContainerServices>? wrap = null)
     {
         Root = root ?? Directory.CreateTempSubdirectory("orch-unit-").FullName;
@@ -177,7 +177,7 @@ internal sealed partial class FakeRuntime : IRuntime
             yield return exit;
     }
 
-    /// <summary>What an exec in a container gives; refuses it by throwing.</summary>
+    /// <summary>Handles an exec in a container; refuses it by throwing.</summary>
     internal Func<string, ExecLaunch, IExecSession> OnExec { get; set; } = (_, launch) => new FakeExec(launch);
 
     internal Func<string, IAttachSession> OnAttach { get; set; } = _ => new FakeAttach();
@@ -280,10 +280,10 @@ internal sealed class FakeNetworks : INetworks
     internal ConcurrentDictionary<string, HostNetwork> Networks { get; } = new() { ["b"] = new HostNetwork { Id = "b", Name = "bridge" } };
     internal ConcurrentQueue<ServiceTable> Tables { get; } = new();
 
-    /// <summary>The name of a network that cannot be made, for a reason that nobody foresaw.</summary>
+    /// <summary>The name of a network that cannot be made, for an unexpected reason.</summary>
     internal string? Refused { get; set; }
 
-    /// <summary>What is in the way of every further network.</summary>
+    /// <summary>The reason with which every further network is refused.</summary>
     internal string? Obstacle { get; set; }
 
     public Task<HostNetwork> EnsureNetworkAsync(HostNetwork network, CancellationToken stop)
@@ -359,7 +359,7 @@ internal sealed class FakeNetworks : INetworks
     public Task<IReadOnlyDictionary<string, Sandbox>> ListSandboxesAsync(CancellationToken stop) =>
         Task.FromResult<IReadOnlyDictionary<string, Sandbox>>(ImmutableDictionary<string, Sandbox>.Empty);
 
-    /// <summary>What the containers' programs listen on.</summary>
+    /// <summary>The ports that the containers' programs listen on.</summary>
     internal Func<string, ImmutableHashSet<ContainerPort>> Listened { get; set; } = _ => [new(PortProtocol.Tcp, 80)];
 
     public Task<ImmutableHashSet<ContainerPort>> ListListenedAsync(string sandboxId, CancellationToken stop) =>

@@ -12,7 +12,7 @@ internal sealed partial class FakeRuntime
     /// <summary>Ids of containers that run out of memory.</summary>
     internal System.Threading.Channels.Channel<string> OutOfMemory { get; } = System.Threading.Channels.Channel.CreateUnbounded<string>();
 
-    /// <summary>What the kernel says to new limits.</summary>
+    /// <summary>The kernel's error for new limits.</summary>
     internal RuntimeException? UpdateRefusal { get; set; }
 
     public Task PauseAsync(string id, CancellationToken stop) => SetPausedAsync(id, true);

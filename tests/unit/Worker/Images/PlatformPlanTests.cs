@@ -38,7 +38,7 @@ public sealed class PlatformPlanTests
     public void A_platform_has_one_name_however_it_is_written(string written, string name) =>
         Assert.Equal(name, Platforms.Parse(written).ToString());
 
-    /// <summary>The sentences are Docker's.</summary>
+    /// <summary>The messages are Docker's.</summary>
     [Theory]
     [InlineData("linux/amd64,linux/arm64", "\"amd64,linux\" is an invalid component of \"linux/amd64,linux/arm64\": platform specifier component must match \"^[A-Za-z0-9_-]+$\": invalid argument")]
     [InlineData("", "\"\" is an invalid component of \"\": platform specifier component must match \"^[A-Za-z0-9_-]+$\": invalid argument")]

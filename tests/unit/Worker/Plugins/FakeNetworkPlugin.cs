@@ -18,7 +18,7 @@ internal sealed class FakeNetworkPlugin : FakePlugin
     /// <summary>Removes the link of an endpoint.</summary>
     internal Action<string> Unplug { get; set; } = _ => { };
 
-    /// <summary>Further members of the answer to <c>Join</c>.</summary>
+    /// <summary>Further members of the response to <c>Join</c>.</summary>
     internal Dictionary<string, string> Joined { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The range that it gives to networks.</summary>

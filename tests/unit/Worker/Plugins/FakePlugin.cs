@@ -11,7 +11,7 @@ internal abstract class FakePlugin : IAsyncDisposable
 {
     private WebApplication? app;
 
-    /// <summary>What it has done, in words; without questions that change nothing.</summary>
+    /// <summary>Its recorded actions; without queries that change nothing.</summary>
     internal List<string> Done { get; } = [];
 
     /// <summary>The error of each method that fails.</summary>
@@ -37,7 +37,7 @@ internal abstract class FakePlugin : IAsyncDisposable
         await app.DisposeAsync();
     }
 
-    /// <summary>Answers a call. Null: it does not have the method. Only one call runs at a time.</summary>
+    /// <summary>Responds to a call. Null: it does not have the method. Only one call runs at a time.</summary>
     protected abstract JsonObject? Answer(string method, JsonObject request);
 
     private async Task AnswerAsync(HttpContext http)

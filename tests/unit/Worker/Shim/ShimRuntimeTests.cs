@@ -51,7 +51,7 @@ public sealed class ShimRuntimeTests
         Assert.Equal(127, failed.ExitCode);
     }
 
-    /// <summary>A shim that gives the played answers, each to the operation that it was made for.</summary>
+    /// <summary>A shim that gives the scripted replies, each to the operation that it was made for.</summary>
     private sealed class PlayedShim : IShimCaller
     {
         internal Queue<(string Operation, Func<RuntimeReply> Answer)> Left { get; } = new();

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 
-/// <summary>How far the container is separated from its host: privileges, devices, namespaces, kernel settings.</summary>
+/// <summary>The flags that isolate the container from its host: privileges, devices, namespaces, kernel settings.</summary>
 internal sealed class IsolationFlags
 {
     private readonly Option<string[]> capAdd = Flags.List("--cap-add", "Add Linux capabilities", "list");

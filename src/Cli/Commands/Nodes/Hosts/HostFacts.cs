@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
-/// <summary>What <c>look.sh</c> found on another host.</summary>
+/// <summary>The facts that <c>look.sh</c> collected on a remote host.</summary>
 internal sealed record HostFacts
 {
     /// <summary><c>yes</c>, <c>sudo</c> (root without a password) or <c>no</c>.</summary>
@@ -11,7 +11,7 @@ internal sealed record HostFacts
 
     internal required string Kernel { get; init; }
 
-    /// <summary>The processor as uname(1) names it, such as <c>x86_64</c>.</summary>
+    /// <summary>The CPU architecture as uname(1) names it, such as <c>x86_64</c>.</summary>
     internal required string Machine { get; init; }
 
     internal bool Systemd { get; init; }
@@ -32,7 +32,7 @@ internal sealed record HostFacts
     /// <summary>Ports that another program uses and that a node needs, such as <c>2377/tcp</c>.</summary>
     internal ImmutableArray<string> Busy { get; init; } = [];
 
-    /// <summary>What must come before a command that needs root.</summary>
+    /// <summary>The prefix of a command that needs root.</summary>
     internal string Sudo => Root == "sudo" ? "sudo -n " : "";
 
     /// <exception cref="FormatException">The text is not the output of the script.</exception>

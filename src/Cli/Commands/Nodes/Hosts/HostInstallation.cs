@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
-/// <summary>Looks at a host, installs orch on it, and removes it, with the scripts that this program contains.</summary>
+/// <summary>Inspects a host, installs orch on it, and removes it, with the scripts that this program contains.</summary>
 internal static class HostInstallation
 {
     private const UnixFileMode Executable =

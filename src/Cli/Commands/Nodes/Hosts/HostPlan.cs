@@ -4,11 +4,11 @@ using Orchestrator.Daemon.Diagnosis;
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
 /// <summary>The program that <c>orch node add</c> installs.</summary>
-/// <param name="Machine">Its processor, as uname(1) names it.</param>
+/// <param name="Machine">Its CPU architecture, as uname(1) names it.</param>
 internal sealed record HostProgram(string Path, string Digest, string Machine);
 
-/// <summary>Whether a host can become a node, and whether orch has to be installed there.</summary>
-/// <param name="Problems">Sentences; empty if it can.</param>
+/// <summary>Decides whether a host can become a node, and whether orch has to be installed there.</summary>
+/// <param name="Problems">Error messages; empty if it can.</param>
 internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
 {
     private const long LeastSpace = 1L << 30;

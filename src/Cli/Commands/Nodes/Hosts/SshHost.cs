@@ -5,8 +5,8 @@ using Orchestrator.Cli.Client;
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
 /// <summary>
-/// Another host, on which the system's ssh runs commands. All calls share one login, so ssh asks for a password or a new host key once. Its
-/// questions and errors go to the user's terminal. What a command must not show to other users of the host goes through its standard input.
+/// A remote host, on which the system's ssh runs commands. All calls share one login, so ssh asks for a password or a new host key once.
+/// Its questions and errors go to the user's terminal. Data that other users of the host must not see goes through its standard input.
 /// </summary>
 internal sealed class SshHost : IDisposable
 {

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>How a service is connected: the keys <c>networks</c> and <c>network_mode</c>.</summary>
+/// <summary>Parses a service's network attachments: the keys <c>networks</c> and <c>network_mode</c>.</summary>
 internal static class AttachmentReading
 {
     internal static IReadOnlyList<ComposeAttachment> Read(MapReader body)

@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>A service's <c>build</c> (compose-spec, build.md).</summary>
+/// <summary>Parses a service's <c>build</c> (compose-spec, build.md).</summary>
 internal sealed class BuildReading(ReadingContext context)
 {
     private const string Insecure = "security.insecure";

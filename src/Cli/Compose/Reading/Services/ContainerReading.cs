@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The keys of a service that describe its container and have a field in the Engine API.</summary>
+/// <summary>Parses the keys of a service that describe its container and have a field in the Engine API.</summary>
 internal sealed class ContainerReading(ReadingContext context, HashSet<string> declaredVolumes)
 {
     internal ContainerSpec Read(MapReader body) => new()

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The key <c>depends_on</c>. <see cref="DependencyChecks"/> judges it when all services are known.</summary>
+/// <summary>Parses the key <c>depends_on</c>. <see cref="DependencyChecks"/> checks it when all services are known.</summary>
 internal static class DependencyReading
 {
     internal static IReadOnlyList<ComposeDependency> Read(MapReader body)

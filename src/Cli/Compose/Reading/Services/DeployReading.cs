@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
 /// <summary>
-/// The key <c>deploy</c>, and the older keys of the service itself that say the same, such as <c>mem_limit</c> and <c>scale</c>.
+/// Parses the key <c>deploy</c>, and the older keys of the service itself that say the same, such as <c>mem_limit</c> and <c>scale</c>.
 /// </summary>
 internal static class DeployReading
 {

@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>A service's variables and labels. Those from files come first, and the stack file's own replace them.</summary>
+/// <summary>Parses a service's variables and labels. Those from files come first, and the stack file's own replace them.</summary>
 internal sealed class EnvironmentReading(ReadingContext context, MapReader body)
 {
     /// <summary>

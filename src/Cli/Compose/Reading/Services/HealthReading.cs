@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The key <c>healthcheck</c>.</summary>
+/// <summary>Parses the key <c>healthcheck</c>.</summary>
 internal static class HealthReading
 {
     internal static HealthConfig? Read(MapReader body)

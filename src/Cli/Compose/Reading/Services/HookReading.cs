@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The keys <c>post_start</c> and <c>pre_stop</c>.</summary>
+/// <summary>Parses the keys <c>post_start</c> and <c>pre_stop</c>.</summary>
 internal static class HookReading
 {
     internal static LifecycleHooks? Read(MapReader body, ReadingContext context)

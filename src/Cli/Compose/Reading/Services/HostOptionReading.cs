@@ -5,7 +5,9 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>Keys for which Swarm has no field. Orch's containers support them through <see cref="ContainerExtension"/>.</summary>
+/// <summary>
+/// Parses the keys for which Swarm has no field. Orch's containers support them through <see cref="ContainerExtension"/>.
+/// </summary>
 internal static class HostOptionReading
 {
     /// <summary>The compose key of each field that <see cref="ContainerExtensionValidation"/> names.</summary>

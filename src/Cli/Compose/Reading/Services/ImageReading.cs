@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>Where a service's image comes from: the keys <c>image</c>, <c>build</c> and <c>pull_policy</c>.</summary>
-/// <param name="service">The place of the service in the file.</param>
+/// <summary>Parses the source of a service's image: the keys <c>image</c>, <c>build</c> and <c>pull_policy</c>.</summary>
+/// <param name="service">The location of the service in the file.</param>
 internal sealed class ImageReading(ReadingContext context, Place service)
 {
     private readonly ProblemList problems = context.Problems;

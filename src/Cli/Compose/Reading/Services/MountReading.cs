@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>A service's key <c>volumes</c>, in its short and long forms.</summary>
+/// <summary>Parses a service's key <c>volumes</c>, in its short and long forms.</summary>
 /// <param name="declared">The names in the top-level <c>volumes</c>.</param>
 internal sealed class MountReading(ReadingContext context, HashSet<string> declared, MapReader body)
 {

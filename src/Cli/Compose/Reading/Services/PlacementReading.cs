@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>Which nodes may run a service: the keys <c>platform</c> and <c>deploy.placement</c>.</summary>
+/// <summary>Parses a service's placement: the keys <c>platform</c> and <c>deploy.placement</c>.</summary>
 internal static class PlacementReading
 {
     internal static Placement? Read(MapReader body, MapReader? deploy)

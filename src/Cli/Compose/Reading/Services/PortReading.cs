@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The key <c>ports</c>, in its short and long forms.</summary>
+/// <summary>Parses the key <c>ports</c>, in its short and long forms.</summary>
 internal static class PortReading
 {
     /// <summary>A port has as many values as its long form.</summary>

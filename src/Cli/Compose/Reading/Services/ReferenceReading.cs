@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
 /// <summary>
-/// A service's <c>secrets</c> and <c>configs</c>. Each entry is a name, or a mapping with source, target, uid, gid and mode.
+/// Parses a service's <c>secrets</c> and <c>configs</c>. Each entry is a name, or a mapping with source, target, uid, gid and mode.
 /// </summary>
 internal static class ReferenceReading
 {

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>When a service's containers are started again: the keys <c>restart</c> and <c>deploy.restart_policy</c>.</summary>
+/// <summary>Parses a service's restart policy: the keys <c>restart</c> and <c>deploy.restart_policy</c>.</summary>
 internal static class RestartReading
 {
     /// <summary>The key <c>restart</c>: <c>no</c>, <c>always</c>, <c>unless-stopped</c> or <c>on-failure[:N]</c>.</summary>

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The keys <c>security_opt</c>, <c>userns_mode</c>, <c>cap_add</c> and <c>cap_drop</c>.</summary>
+/// <summary>Parses the keys <c>security_opt</c>, <c>userns_mode</c>, <c>cap_add</c> and <c>cap_drop</c>.</summary>
 internal static class SecurityReading
 {
     /// <summary>Null when the file sets neither <c>security_opt</c> nor <c>userns_mode</c>.</summary>

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The entries of <c>services</c>. Each subject of a service has a reader of its own.</summary>
+/// <summary>Parses the entries of <c>services</c>. Each subject of a service has a parser of its own.</summary>
 /// <param name="declaredVolumes">The names in the top-level <c>volumes</c>.</param>
 internal sealed class ServiceReading(ReadingContext context, HashSet<string> declaredVolumes)
 {

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Reading.Services;
 
-/// <summary>The key <c>tmpfs</c>: <c>PATH[:OPTION,…]</c>, with the options of <c>run --tmpfs</c>.</summary>
+/// <summary>Parses the key <c>tmpfs</c>: <c>PATH[:OPTION,…]</c>, with the options of <c>run --tmpfs</c>.</summary>
 internal static class TmpfsReading
 {
     internal static List<Mount> Read(MapReader body)

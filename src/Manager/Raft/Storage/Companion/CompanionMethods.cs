@@ -26,11 +26,11 @@ internal static class CompanionMethods
             MaxMessageBytes = MaxMessageBytes,
         };
 
-    /// <summary>Answered when the transaction is durable.</summary>
+    /// <summary>Returns when the transaction is durable.</summary>
     internal static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Commit =
         new(RpcKind.Unary, Service, "Commit", BytesCodec.Instance, BytesCodec.Instance) { MaxMessageBytes = MaxMessageBytes };
 
-    /// <summary>Returns a piece's bytes. <c>NotFound</c> means that there is no such piece, and does not close the journal.</summary>
+    /// <summary>Returns a chunk's bytes. <c>NotFound</c> means that there is no such chunk, and does not close the journal.</summary>
     internal static readonly RpcMethod<CompanionPiece, ReadOnlyMemory<byte>> ReadPiece =
         new(RpcKind.Unary, Service, "ReadPiece", new JsonCodec<CompanionPiece>(CompanionJson.Default.CompanionPiece), BytesCodec.Instance);
 

@@ -12,7 +12,7 @@ internal sealed class CompanionProcess : IDisposable
 {
     internal const string ProgramName = "orch-journal";
 
-    /// <summary>What it prints when it is ready for connections.</summary>
+    /// <summary>The line that it prints when it is ready for connections.</summary>
     internal const string Ready = "ready";
 
     /// <summary>The longest path a unix socket can have (unix(7), sun_path with its end).</summary>
@@ -32,7 +32,7 @@ internal sealed class CompanionProcess : IDisposable
 
     internal RpcChannel Channel { get; }
 
-    /// <summary>Why a journal on MySQL or MariaDB cannot be kept here, and what to do; or null.</summary>
+    /// <summary>The reason why a journal on MySQL or MariaDB cannot be used here, and what to do; or null.</summary>
     internal static string? Obstacle => Find() is not null ? null
         : $"a journal on MySQL or MariaDB needs the program {ProgramName}, which is neither beside {Environment.ProcessPath} nor on PATH: "
         + "install its package, or "
@@ -85,7 +85,7 @@ internal sealed class CompanionProcess : IDisposable
         process.WaitForExit();
     }
 
-    /// <summary>Deletes sockets of managers that were killed together with their companion.</summary>
+    /// <summary>Deletes sockets of managers that were killed together with their sidecar.</summary>
     private static void RemoveStale(string directory)
     {
         foreach (var socket in Directory.EnumerateFiles(directory, "journal-*.sock"))

@@ -47,7 +47,7 @@ internal sealed class CacheSpace(ImageContent content, BuildStorage storage)
         return storage.Contexts.Clear(until) + storage.CacheMounts.Clear(until) + content.Collect();
     }
 
-    /// <summary>Prunes to the daemon's limits, or to the usual ones if it has none.</summary>
+    /// <summary>Prunes to the daemon's limits, or to the default ones if it has none.</summary>
     internal long Trim(CacheLimits limits)
     {
         if (limits == default)

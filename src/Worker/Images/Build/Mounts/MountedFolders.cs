@@ -3,9 +3,7 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Images.Build.Mounts;
 
-/// <summary>
-/// Folders on top of each other as one directory of the host, for as long as a step uses it. What the step writes there is lost.
-/// </summary>
+/// <summary>An overlay mount of folders on the host, for as long as a step uses it. What the step writes there is lost.</summary>
 internal sealed class MountedFolders : IDisposable
 {
     private MountedFolders(string path) => Path = path;

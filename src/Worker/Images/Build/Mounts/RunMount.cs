@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Images.Build.Mounts;
 
-/// <summary>What a RUN step mounts.</summary>
+/// <summary>The type of a <c>RUN --mount</c>.</summary>
 internal enum RunMountKind
 {
     Bind,
@@ -13,7 +13,7 @@ internal enum RunMountKind
     Ssh,
 }
 
-/// <summary>Who else may use a cache at the same time.</summary>
+/// <summary>The sharing mode of a cache mount among concurrent steps.</summary>
 internal enum CacheSharing
 {
     Shared,

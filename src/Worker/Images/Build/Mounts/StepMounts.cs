@@ -23,8 +23,8 @@ internal sealed class StepMounts : IDisposable
     internal ImmutableArray<string> Variables => [.. variables];
 
     /// <summary>
-    /// What decides whether a cached result can be used: the settings of the mounts, and the files that the step can read. Secrets and
-    /// caches do not count.
+    /// The mounts' part of the cache key: the settings of the mounts, and the files that the step can read. Secrets and caches do not
+    /// count.
     /// </summary>
     internal static string Key(RunMount mount, BuildFiles? files, CancellationToken stop)
     {

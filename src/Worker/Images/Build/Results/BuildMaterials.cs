@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build.Results;
 
-/// <summary>Something that a build got from elsewhere, with the digest that it had.</summary>
+/// <summary>A SLSA material: an image, repository or file that a build fetched, with the digest that it had.</summary>
 /// <param name="Algorithm"><c>sha256</c>, or <see cref="Commit"/>.</param>
 internal readonly record struct Material(string Uri, string Algorithm, string Hex)
 {
@@ -21,8 +21,8 @@ internal readonly record struct Material(string Uri, string Algorithm, string He
     }
 }
 
-/// <summary>Collects what the stages of a build for one platform get from elsewhere. They run at the same time.</summary>
-/// <param name="source">Where the build's context comes from, if it was fetched.</param>
+/// <summary>Collects the materials that the stages of a build for one platform fetch. The stages run at the same time.</summary>
+/// <param name="source">The origin of the build's context, if it was fetched.</param>
 internal sealed class BuildMaterials(Material? source = null)
 {
     private readonly ConcurrentDictionary<string, Material> all = new(StringComparer.Ordinal);
@@ -33,7 +33,7 @@ internal sealed class BuildMaterials(Material? source = null)
 
     internal void Add(Material material) => all[material.Uri] = material;
 
-    /// <summary>Notes the name of a secret or an SSH agent.</summary>
+    /// <summary>Records the name of a secret or an SSH agent.</summary>
     internal void Add(RunMount mount)
     {
         if (mount.Kind is RunMountKind.Secret or RunMountKind.Ssh)

@@ -4,10 +4,10 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build.Results;
 
-/// <summary>What was built for one platform.</summary>
+/// <summary>The result of a build for one platform.</summary>
 internal readonly record struct BuiltPlatform(BuildSession Session, StageState State);
 
-/// <summary>Writes what a build has made into the store: an image, or an index with the images for several platforms.</summary>
+/// <summary>Writes the result of a build into the store: an image, or an index with the images for several platforms.</summary>
 internal sealed class ImageResult(ImageContent content, BuildRequest request, DateTimeOffset started)
 {
     private readonly string invocation = Guid.NewGuid().ToString("N");

@@ -9,7 +9,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Build.Results;
 
-/// <summary>What a statement about a build tells.</summary>
+/// <summary>The facts about a build that its provenance attestation records.</summary>
 internal sealed record BuildFacts
 {
     public required BuildRequest Request { get; init; }
@@ -112,7 +112,7 @@ internal static class Provenance
         json.WriteEndObject();
     }
 
-    /// <summary>The arguments as BuildKit's clients name them. Their values and those of labels may be nobody's business.</summary>
+    /// <summary>The arguments as BuildKit's clients name them. Their values and those of labels may be confidential.</summary>
     private static IEnumerable<(string, string)> Arguments(BuildFacts facts)
     {
         if (facts.Request.Target is { } target)

@@ -2,23 +2,23 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Worker.Images.Build.Results;
 
-/// <summary>What a client wants an image to say about its build.</summary>
+/// <summary>A client's options for the provenance attestation of an image.</summary>
 internal sealed record ProvenanceWish
 {
     private static readonly string[] known = ["mode", "inline-only", "builder-id", "reproducible", "version", "disabled", "type"];
 
-    /// <summary>Why other statements are refused.</summary>
+    /// <summary>The error message for other types of attestation.</summary>
     internal const string NoOther = "orch has no scanner that lists an image's packages: it attests the provenance only";
 
     /// <summary>Name the build's arguments, labels, secrets (not their values) and the text of the Dockerfile, too.</summary>
     public bool IsMax { get; init; }
 
     /// <summary>
-    /// The client always sends this wish, without its user having asked. It then counts for an index of several platforms.
+    /// The client always sends these options, without its user having asked. They then count for an index of several platforms.
     /// </summary>
     public bool IsUsual { get; init; }
 
-    /// <summary>A URL that names who runs the builds.</summary>
+    /// <summary>A URL that identifies the builder.</summary>
     public string BuilderId { get; init; } = "";
 
     /// <summary>The user says that the same build gives the same bytes.</summary>

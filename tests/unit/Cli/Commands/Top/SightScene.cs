@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Top;
 
-/// <summary>A cluster to look at.</summary>
+/// <summary>Builds cluster snapshots for the tests of <c>orch top</c>.</summary>
 internal static class SightScene
 {
     internal static readonly DateTimeOffset Now = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose.Reading;
 
-/// <summary>The readers of a service's subjects, each alone. The golden files hold what they do together.</summary>
+/// <summary>The parsers of a service's sections, each alone. The golden files hold what they do together.</summary>
 public sealed class ServicePartTests
 {
     private readonly ProblemList problems = new();

@@ -7,7 +7,7 @@ using Orchestrator.Worker.Api.Streams;
 
 namespace Orchestrator.Tests.Unit.Worker.Api.Streams;
 
-/// <summary>A client that reads the answer's head through a buffer, and what follows directly from the socket.</summary>
+/// <summary>A client that reads the response's head through a buffer, and what follows directly from the socket.</summary>
 public sealed class AnswerHeadTests : IDisposable
 {
     private static readonly CancellationToken None = CancellationToken.None;

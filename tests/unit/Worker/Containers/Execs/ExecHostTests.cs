@@ -48,7 +48,7 @@ public sealed class ExecHostTests
         await exec.Done;
         Assert.True(host.Containers.Execs.Find(made).Inspect() is { Running: false, ExitCode: 3, Pid: 0, CanRemove: true });
         Assert.Null(host.Containers.Inspect("web").ExecIds);
-        Assert.False(execs[0].Disposed); // whoever reads its output has not said that he is done
+        Assert.False(execs[0].Disposed); // the reader of its output has not finished
         exec.Release();
         await FakeHost.UntilAsync(() => execs[0].Disposed, "the session is closed");
 

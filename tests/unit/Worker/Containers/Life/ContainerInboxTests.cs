@@ -63,7 +63,7 @@ public sealed class ContainerInboxTests
     {
         while (inbox.TryTell("filling", () => Task.CompletedTask))
         {
-            // until there is no room
+            // until it is full
         }
 
         var came = new TaskCompletionSource();

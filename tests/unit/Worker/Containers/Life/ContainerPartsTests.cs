@@ -6,7 +6,7 @@ using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Life;
 
-/// <summary>The parts of a container's owner, each alone over a record on the disk.</summary>
+/// <summary>The parts of a container's supervisor, each alone over a record on the disk.</summary>
 public sealed class ContainerPartsTests : IAsyncDisposable
 {
     private readonly FakeHost host;

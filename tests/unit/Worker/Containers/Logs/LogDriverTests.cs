@@ -10,7 +10,7 @@ using Orchestrator.Worker.Containers.Logs;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Logs;
 
-/// <summary>What the shim writes and the daemon reads.</summary>
+/// <summary>Log files that the shim writes and the daemon reads.</summary>
 public sealed class LogDriverTests : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

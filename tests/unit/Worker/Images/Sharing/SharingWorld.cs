@@ -12,7 +12,7 @@ internal sealed class SharingWorld(int nodes, int pieces)
 
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a node needs to send one piece, if it sends no other.</summary>
+    /// <summary>The time that a node needs to send one chunk, if it sends no other.</summary>
     private static readonly TimeSpan Piece = TimeSpan.FromMilliseconds(80);
 
     private readonly Node[] all = [.. Enumerable.Range(0, nodes + 1).Select(n => new Node(n, nodes, pieces))];

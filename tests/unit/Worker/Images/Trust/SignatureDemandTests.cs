@@ -6,7 +6,7 @@ using Orchestrator.Worker.Images.Trust;
 
 namespace Orchestrator.Tests.Unit.Worker.Images.Trust;
 
-/// <summary>Which images of a host need a signature before a container or a build uses them.</summary>
+/// <summary>The images of a host that need a signature before a container or a build uses them.</summary>
 public sealed class SignatureDemandTests : IDisposable
 {
     private const string Guarded = "registry.lab/team/app";

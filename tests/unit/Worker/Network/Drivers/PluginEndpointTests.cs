@@ -8,7 +8,7 @@ using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Tests.Unit.Worker.Network.Drivers;
 
-/// <summary>What plugins hold for containers, with a plugin that is a program of its own.</summary>
+/// <summary>The endpoints that plugins hold for containers, with a plugin that is a program of its own.</summary>
 public sealed class PluginEndpointTests : IAsyncLifetime
 {
     private static readonly Hold Lan = new()
