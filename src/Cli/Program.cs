@@ -22,10 +22,10 @@ internal static class Program
             return ShimHost.RunAsync(shim, Release.Version).GetAwaiter().GetResult();
         var code = args is ["runtime", .. var runtime]
             ? RuntimeHost.Run(runtime, Release.Version)
-            : CommandLine.RunAsync(args, Shell.OfProcess(), CancellationToken.None).GetAwaiter().GetResult();
+            : CommandLine.RunAsync(args, Shell.FromProcess(), CancellationToken.None).GetAwaiter().GetResult();
         // A command has written its output and ended its work, so the process can exit at once. The daemon exits through the framework.
         if (!args.Contains("daemon"))
-            Self.End(code);
+            CurrentProcess.Exit(code);
         return code;
     }
 }

@@ -28,7 +28,7 @@ internal sealed class ApiCaller(ConnectionContext connection) : ICallerFeature
     {
         if (socket?.AddressFamily != AddressFamily.Unix)
             return null;
-        var id = PeerUser.Of(socket).ToString(CultureInfo.InvariantCulture);
+        var id = PeerUser.FromSocket(socket).ToString(CultureInfo.InvariantCulture);
         return NameOf(id, File.Exists("/etc/passwd") ? File.ReadLines("/etc/passwd") : []);
     }
 

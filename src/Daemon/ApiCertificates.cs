@@ -10,26 +10,26 @@ namespace Orchestrator.Daemon;
 /// need not restart for new certificates. While the files do not match, because only one of them has been replaced yet, the former
 /// certificates stay in use.
 /// </summary>
-internal sealed class ApiCertificates(TlsFiles files, TlsParts first, TimeProvider time, ILogger log)
+internal sealed class ApiCertificates(TlsFiles files, TlsCertificates first, TimeProvider time, ILogger log)
 {
     private readonly Lock guard = new();
-    private TlsParts parts = first;
-    private string seen = Look(files);
+    private TlsCertificates parts = first;
+    private string lastFingerprint = Fingerprint(files);
 
     /// <summary>Receives the problem of files that cannot be used.</summary>
     internal NodeConditions? Conditions { get; init; }
 
     /// <summary>Read for each connection. Looking at three files costs little compared to a handshake.</summary>
-    internal TlsParts Current
+    internal TlsCertificates Current
     {
         get
         {
             lock (guard)
             {
-                var now = Look(files);
-                if (now == seen)
+                var now = Fingerprint(files);
+                if (now == lastFingerprint)
                     return parts;
-                seen = now;
+                lastFingerprint = now;
                 var problems = new List<Problem>();
                 if (files.Read(problems, time.GetUtcNow()) is { } read)
                 {
@@ -49,11 +49,11 @@ internal sealed class ApiCertificates(TlsFiles files, TlsParts first, TimeProvid
         }
     }
 
-    private static string Look(TlsFiles files) =>
-        string.Join('|', ((string[])[files.Authority, files.Certificate, files.Key]).Select(Look));
+    private static string Fingerprint(TlsFiles files) =>
+        string.Join('|', ((string[])[files.Authority, files.Certificate, files.Key]).Select(Fingerprint));
 
     /// <summary>Examines the target of a link, because tools that renew certificates often replace the link.</summary>
-    private static string Look(string path)
+    private static string Fingerprint(string path)
     {
         try
         {
@@ -63,9 +63,9 @@ internal sealed class ApiCertificates(TlsFiles files, TlsParts first, TimeProvid
             var real = file.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? file;
             return real.Exists ? $"{real.FullName} {real.Length} {real.LastWriteTimeUtc.Ticks}" : "";
         }
-        catch (Exception obstacle) when (obstacle is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return obstacle.Message; // counts as a change: reading the file will report what is wrong
+            return error.Message; // counts as a change: reading the file will report what is wrong
         }
     }
 }

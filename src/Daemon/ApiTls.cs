@@ -27,7 +27,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
         endpoint.Use(next => async connection =>
         {
             if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket)
-                PeerSilence.OfClients.Limit(socket);
+                TcpKeepAlive.ForClients.Apply(socket);
             if (!await RefusedPlainAsync(connection))
                 await next(connection);
         });
@@ -53,11 +53,11 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
     /// </summary>
     private async Task<bool> RefusedPlainAsync(ConnectionContext connection)
     {
-        using var patience = new CancellationTokenSource(FirstByte, time);
+        using var timeout = new CancellationTokenSource(FirstByte, time);
         var input = connection.Transport.Input;
         try
         {
-            var read = await input.ReadAsync(patience.Token);
+            var read = await input.ReadAsync(timeout.Token);
             // An HTTP method; a TLS handshake begins with byte 22.
             var plain = !read.Buffer.IsEmpty && char.IsAsciiLetterUpper((char)read.Buffer.FirstSpan[0]);
             input.AdvanceTo(plain ? read.Buffer.End : read.Buffer.Start);
@@ -77,7 +77,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
 
     /// <summary>Verifies a client's certificate. Returns the reason for a refusal; null if it is accepted.</summary>
     /// <param name="own">The daemon's own certificate.</param>
-    internal static string? Judge(X509Certificate2 presented, X509Chain chain, X509Certificate2 own, DateTimeOffset now)
+    internal static string? Verify(X509Certificate2 presented, X509Chain chain, X509Certificate2 own, DateTimeOffset now)
     {
         var name = $"the client's certificate '{presented.Subject}'";
         var faults = chain.ChainStatus.Select(s => s.Status).Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one);
@@ -90,7 +90,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
             return $"{name} is valid from {presented.NotBefore.ToUniversalTime():u}, but the daemon's clock shows {now.UtcDateTime:u}: check the clocks of both hosts";
         if (NodeSubject.Read(presented) is { } node)
             return $"{name} belongs to node {node.NodeId}. Nodes may use the cluster port, but the Engine API is for operators";
-        if (IsOfDaemon(presented, own))
+        if (IsDaemonCertificate(presented, own))
             return $"{name} belongs to a daemon, not to a client: issue one with \"orch system certificates FOLDER --client NAME\"";
         return (faults & X509ChainStatusFlags.NotValidForUsage) != X509ChainStatusFlags.NoError
             ? $"{name} is not for clients: its extended key usage must include clientAuth"
@@ -101,7 +101,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
     /// <summary>
     /// The extended key usage is not enough: a certificate may have none, and releases before 0.11.0 gave daemons that of clients too.
     /// </summary>
-    private static bool IsOfDaemon(X509Certificate2 presented, X509Certificate2 own) =>
+    private static bool IsDaemonCertificate(X509Certificate2 presented, X509Certificate2 own) =>
         presented.GetPublicKey().AsSpan().SequenceEqual(own.GetPublicKey())
         || (presented.Subject == $"CN={TlsFiles.DaemonName}" && presented.Extensions.OfType<X509SubjectAlternativeNameExtension>().Any());
 
@@ -119,7 +119,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
                 ServerCertificateContext = own.Own,
                 ClientCertificateRequired = true,
                 CertificateChainPolicy = CertificateTrust.Policy(own.Authorities, time.GetUtcNow()),
-                RemoteCertificateValidationCallback = (_, certificate, chain, _) => client.Judge(certificate, chain, time.GetUtcNow()),
+                RemoteCertificateValidationCallback = (_, certificate, chain, _) => client.Verify(certificate, chain, time.GetUtcNow()),
             },
             () => client);
     }
@@ -133,10 +133,10 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
             "the Engine API over TCP requires a client certificate, and this client sent none: give it one from this daemon's CA with --tlsverify --tlscacert --tlscert --tlskey, or in DOCKER_CERT_PATH";
 
         /// <summary>Stores the result and lets the handshake go on, whatever it is.</summary>
-        internal bool Judge(X509Certificate? certificate, X509Chain? chain, DateTimeOffset now)
+        internal bool Verify(X509Certificate? certificate, X509Chain? chain, DateTimeOffset now)
         {
             if (certificate is X509Certificate2 presented && chain is not null)
-                Refusal = ApiTls.Judge(presented, chain, own, now);
+                Refusal = ApiTls.Verify(presented, chain, own, now);
             if (Refusal is not null)
                 log.ApiClientRefused(endpoint, Refusal);
             return true;

@@ -182,7 +182,7 @@ public sealed class DaemonHost
                 ShimCommand = options.Self ?? SelfCommand(),
                 EngineVersion = Release.Version,
                 Settings = options.Engine,
-                AddressPools = [.. options.LocalAddressPools.Select(AddressPools.Parse).OfType<AddressRange>()
+                AddressPools = [.. options.LocalAddressPools.Select(AddressPoolParser.Parse).OfType<AddressRange>()
                     .Select(p => new SubnetRange(IPNetwork.Parse(p.Base), (int)p.Size))],
                 Remap = Remap(),
                 DefaultLog = options.DefaultLog,
@@ -198,7 +198,7 @@ public sealed class DaemonHost
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
-        var membership = new Membership();
+        var membership = new NodeMembership();
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
         var (node, router) = Map(worker, membership, monitor, DispatcherRpc.Client(channel));
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
@@ -209,13 +209,13 @@ public sealed class DaemonHost
         StartBackups(membership);
         StartExport(new(worker, membership, router.Requests), worker.Conditions);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
-        parts.Add("leadership", node.StepAsideAsync);
+        parts.Add("leadership", node.TransferLeadershipAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
     }
 
-    private void StartBackups(Membership membership)
+    private void StartBackups(NodeMembership membership)
     {
-        if (BackupOptions.Of(options) is not { } wanted)
+        if (BackupOptions.From(options) is not { } wanted)
             return;
         var backups = new BackupLoop(wanted, () => membership.Manager, time, log);
         membership.Backups = () => backups.Report;
@@ -235,7 +235,7 @@ public sealed class DaemonHost
     private void StartLoop(string name, Func<CancellationToken, Task> run)
     {
         var loops = new LoopSupervisor(time, log, SwarmParts.Jitter);
-        loops.Start(name, run, WhenLoopFails.Restart);
+        loops.Start(name, run, LoopFailurePolicy.Restart);
         parts.Add(name, loops.DisposeAsync);
     }
 
@@ -258,14 +258,14 @@ public sealed class DaemonHost
     /// that run the tasks.
     /// </summary>
     /// <param name="local">The dispatcher of this process's own manager.</param>
-    private (SwarmNode Node, ApiRouter Router) Map(WorkerHost worker, Membership membership, ConditionMonitor monitor, IDispatcher local)
+    private (SwarmNode Node, ApiRouter Router) Map(WorkerHost worker, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
         {
             Events = worker.Events,
         };
-        EngineApi.Map(router, new EngineParts
+        EngineApi.Map(router, new EngineDependencies
         {
             Containers = worker.Containers,
             Images = worker.Images,
@@ -277,7 +277,7 @@ public sealed class DaemonHost
             BuildRunner = worker.BuildRunner,
             Swarm = membership.Info,
             Warnings = monitor.Warnings,
-            ServiceImages = () => membership.Manager is { } manager ? ServiceImages.Of(manager.Cluster.Current) : [],
+            ServiceImages = () => membership.Manager is { } manager ? ServiceImages.Collect(manager.Cluster.Current) : [],
             Id = worker.Id,
             NetworkPlugins = worker.NetworkPluginsAsync,
             DataRoot = options.DataRoot,
@@ -295,17 +295,17 @@ public sealed class DaemonHost
             {
                 Worker = worker,
                 Local = local,
-                Reach = new ReachServer(router, new SharedImages(worker.Images), time, log),
+                ProxyServer = new NodeProxyServer(router, new SharedImages(worker.Images), time, log),
                 Options = options,
                 Time = time,
                 Logs = logs,
             },
             membership);
         ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
-        new ReachApi(node, () => membership.Reach, worker.Containers, time, log).Wrap(router);
-        new StorageApi(node, () => membership.Reach, time).Map(router);
+        new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
+        new StorageApi(node, () => membership.ProxyClient, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
-        new WatchRoutes(new(worker, membership, router.Requests), membership).Map(router);
+        new MonitoringRoutes(new(worker, membership, router.Requests), membership).Map(router);
         return (node, router);
     }
 
@@ -330,7 +330,7 @@ public sealed class DaemonHost
     {
         try
         {
-            ReadyNotice.Send(state, Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
+            SystemdNotifier.Send(state, Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
         }
         catch (SocketException e)
         {

@@ -15,19 +15,19 @@ namespace Orchestrator.Daemon;
 /// The daemon's sockets for clients on this host and, with TLS, on others. The cluster port is opened by <see cref="ClusterListener"/>.
 /// </summary>
 /// <param name="parts">Receives what has to be stopped.</param>
-internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, StartedParts parts, TimeProvider time, ILoggerFactory logs)
+internal sealed class DaemonListeners(DaemonOptions options, TlsCertificates? tls, StartedParts parts, TimeProvider time, ILoggerFactory logs)
 {
     /// <summary>The time that open calls get to finish when the daemon stops. After that, streams are cut.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Bytes of a request before its body.</summary>
-    private const int LongestHead = 1 << 20;
+    private const int MaxHeadBytes = 1 << 20;
 
     /// <summary>Set by the systemd unit. A daemon that is started by hand, perhaps beside that one, creates no link.</summary>
     private const string LinkVariable = "ORCH_LINK_DOCKER_SOCKET";
 
     /// <summary>Opens the gRPC socket on which this node's agent calls this node's manager. Only root may use it.</summary>
-    internal async Task ListenClusterAsync(string path, Membership membership, CancellationToken stop)
+    internal async Task ListenClusterAsync(string path, NodeMembership membership, CancellationToken stop)
     {
         ApiSocket.Clear(path);
         var rpc = new RpcServer(time, logs.CreateLogger("Orchestrator.Shared.Rpc")) { Local = () => membership.Self };
@@ -81,8 +81,8 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
                 server.Limits.MinRequestBodyDataRate = null;
                 server.Limits.MinResponseDataRate = null;
                 // As in Docker: a build's arguments are in the query, and its credentials for every registry in a header.
-                server.Limits.MaxRequestLineSize = LongestHead;
-                server.Limits.MaxRequestHeadersTotalSize = LongestHead;
+                server.Limits.MaxRequestLineSize = MaxHeadBytes;
+                server.Limits.MaxRequestHeadersTotalSize = MaxHeadBytes;
                 foreach (var socket in sockets)
                 {
                     server.ListenHandle((ulong)socket.Listener.DangerousGetHandle(), endpoint =>
@@ -121,7 +121,7 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
         if (options.MetricsEndpoint is not { } address)
             return;
         var host = await HttpHost.StartAsync(server => server.Listen(address, endpoint => endpoint.Protocols = HttpProtocols.Http1),
-            router.Part(WatchRoutes.All).DispatchAsync, logs, stop);
+            router.Part(MonitoringRoutes.All).DispatchAsync, logs, stop);
         parts.Add("metrics", () => StopAsync(host, []));
     }
 
@@ -146,8 +146,8 @@ internal sealed class DaemonListeners(DaemonOptions options, TlsParts? tls, Star
 
     private async ValueTask StopAsync(HttpHost host, IReadOnlyList<string> paths)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        await host.StopAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(ShutdownTimeout, time);
+        await host.StopAsync(timeout.Token);
         await host.DisposeAsync();
         foreach (var path in paths)
             File.Delete(path);

@@ -35,21 +35,21 @@ internal static partial class DaemonLog
     public static partial void ManagerLocked(this ILogger log, string reason);
 
     [LoggerMessage(45, LogLevel.Error, "This node's manager rests, and starts again by itself: {Reason}")]
-    public static partial void ManagerRests(this ILogger log, string reason);
+    public static partial void ManagerSuspended(this ILogger log, string reason);
 
     [LoggerMessage(11, LogLevel.Warning,
         "The managers could not be informed that this node leaves: {Reason}. Remove the node on a manager with \"orch node rm --force\"")]
-    public static partial void FarewellUnheard(this ILogger log, string reason);
+    public static partial void LeaveNotReported(this ILogger log, string reason);
 
     [LoggerMessage(12, LogLevel.Information, "This node {Node} becomes a {Role}")]
     public static partial void RoleChanges(this ILogger log, string node, string role);
 
     [LoggerMessage(13, LogLevel.Warning, "Cluster {Cluster} has begun again with this manager {Node} as its only one")]
-    public static partial void BeganAnew(this ILogger log, string node, string cluster);
+    public static partial void NewClusterForced(this ILogger log, string node, string cluster);
 
     [LoggerMessage(
         14, LogLevel.Warning, "This manager {Node} has no journal: it starts an empty one, and joins the Raft group as a new member")]
-    public static partial void BornAgain(this ILogger log, string node);
+    public static partial void RejoinsWithEmptyJournal(this ILogger log, string node);
 
     [LoggerMessage(15, LogLevel.Warning, "Refused a client at {Endpoint}: {Reason}")]
     public static partial void ApiClientRefused(this ILogger log, string endpoint, string reason);
@@ -62,7 +62,7 @@ internal static partial class DaemonLog
 
     [LoggerMessage(
         18, LogLevel.Warning, "This node is no longer a manager, but its journal could not be removed from the database server: {Reason}")]
-    public static partial void RowsStay(this ILogger log, string reason);
+    public static partial void JournalNotRemoved(this ILogger log, string reason);
 
     [LoggerMessage(20, LogLevel.Information, "Renewed this node's certificate: {Role}, valid until {Ends}")]
     public static partial void Renewed(this ILogger log, Shared.Model.NodeRole role, DateTimeOffset ends);
@@ -71,10 +71,10 @@ internal static partial class DaemonLog
     public static partial void RenewalFailed(this ILogger log, string reason, double seconds, DateTimeOffset ends);
 
     [LoggerMessage(22, LogLevel.Warning, "Refused {Method} {Path} from another node at {Address}: {Reason}")]
-    public static partial void ReachRefused(this ILogger log, string method, string path, string address, string reason);
+    public static partial void NodeProxyRefused(this ILogger log, string method, string path, string address, string reason);
 
     [LoggerMessage(23, LogLevel.Warning, "The connection of {Method} {Path} to {What} on node {Node} broke: {Reason}")]
-    public static partial void ReachBroke(this ILogger log, string method, string path, string what, string node, string reason);
+    public static partial void NodeProxyConnectionBroke(this ILogger log, string method, string path, string what, string node, string reason);
 
     [LoggerMessage(24, LogLevel.Error, "This node's membership in its swarm cannot be read, and the daemon runs without it: {Reason}")]
     public static partial void MembershipDamaged(this ILogger log, string reason);

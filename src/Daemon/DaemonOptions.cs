@@ -111,12 +111,12 @@ public sealed record DaemonOptions
     public IReadOnlyList<string> RegistryMirrors { get; init; } = [];
 
     /// <summary>The maximum number of concurrent layer downloads; 0: Docker's default.</summary>
-    public int MostDownloads { get; init; }
+    public int MaxDownloads { get; init; }
 
     public BuildCacheOptions BuildCache { get; init; } = new();
 
     /// <summary>The maximum number of concurrent layer uploads of a push; 0: Docker's default.</summary>
-    public int MostUploads { get; init; }
+    public int MaxUploads { get; init; }
 
     /// <summary>The attempts of a transfer that makes no progress; 0: Docker's default.</summary>
     public int DownloadAttempts { get; init; }
@@ -191,8 +191,8 @@ public sealed record DaemonOptions
                 {
                     Insecure = [.. InsecureRegistries],
                     Mirrors = [.. RegistryMirrors],
-                    MostDownloads = MostDownloads > 0 ? MostDownloads : transfers.MostDownloads,
-                    MostUploads = MostUploads > 0 ? MostUploads : transfers.MostUploads,
+                    MaxDownloads = MaxDownloads > 0 ? MaxDownloads : transfers.MaxDownloads,
+                    MaxUploads = MaxUploads > 0 ? MaxUploads : transfers.MaxUploads,
                     Attempts = DownloadAttempts > 0 ? DownloadAttempts : transfers.Attempts,
                 },
             };

@@ -23,9 +23,9 @@ internal static class ServiceWatchdog
             ? TimeSpan.FromMicroseconds(limit / 2.0)
             : null;
 
-    /// <param name="answers">Checks whether the daemon responds now. Each call may take until the next one is due.</param>
+    /// <param name="probe">Checks whether the daemon responds now. Each call may take until the next one is due.</param>
     /// <param name="notify">Sends the notification.</param>
-    internal static async Task RunAsync(TimeSpan interval, Func<CancellationToken, Task<string?>> answers, Action notify, TimeProvider time,
+    internal static async Task RunAsync(TimeSpan interval, Func<CancellationToken, Task<string?>> probe, Action notify, TimeProvider time,
         ILogger log, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval, time);
@@ -35,11 +35,11 @@ internal static class ServiceWatchdog
             {
                 using var late = new CancellationTokenSource(interval, time);
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-                var silence = await answers(limit.Token);
-                if (silence is null)
+                var problem = await probe(limit.Token);
+                if (problem is null)
                     notify();
                 else if (!stop.IsCancellationRequested)
-                    log.NotAlive(silence);
+                    log.NotAlive(problem);
             }
             while (await timer.WaitForNextTickAsync(stop));
         }
@@ -66,7 +66,7 @@ internal static class ServiceWatchdog
         };
         try
         {
-            using var answer = await http.SendAsync(request, limit);
+            using var response = await http.SendAsync(request, limit);
             return null;
         }
         catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)

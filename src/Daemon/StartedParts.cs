@@ -22,7 +22,7 @@ internal sealed class StartedParts(TimeProvider time, ILogger log)
         {
             try
             {
-                await SlowEnd.WatchAsync(part.Stop().AsTask(), () => part.What, time, log);
+                await ShutdownWatchdog.WatchAsync(part.Stop().AsTask(), () => part.What, time, log);
             }
             catch (Exception failure)
             {

@@ -15,7 +15,7 @@ internal sealed class StopSignals : IDisposable
 
     internal StopSignals(CancellationTokenSource ending)
     {
-        Self.HearHangUp();
+        CurrentProcess.ResetHangUp();
         registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
             context.Cancel = true;

@@ -42,6 +42,6 @@ internal static class AllowedCalls
     ];
 
     /// <summary>The calls that are passed on to the daemon. No others are.</summary>
-    internal static IEnumerable<string> OfDaemon =>
+    internal static IEnumerable<string> Proxied =>
         ReadOnly.Concat(FullAccess).Where(call => call.Contains(" /api/", StringComparison.Ordinal));
 }

@@ -8,35 +8,35 @@ namespace Orchestrator.Dashboard;
 /// <summary>Relays between a browser's WebSocket and a stream of the daemon, until either ends.</summary>
 internal static class BrowserSocket
 {
-    private const int PieceSize = 32 << 10;
+    private const int ChunkSize = 32 << 10;
 
     /// <param name="first">A message before the output; empty: none.</param>
     /// <param name="keys">Receives what the browser sends; null: the input is discarded.</param>
-    internal static async Task JoinAsync(HijackedConnection browser, ReadOnlyMemory<byte> first, Stream output, Stream? keys)
+    internal static async Task RelayAsync(HijackedConnection browser, ReadOnlyMemory<byte> first, Stream output, Stream? keys)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(browser.Stopping);
-        var typing = TypeAsync(browser, keys, over);
-        await ShowAsync(first, output, browser, over.Token);
+        var typing = CopyInputAsync(browser, keys, over);
+        await CopyOutputAsync(first, output, browser, over.Token);
         await over.CancelAsync();
         await typing;
     }
 
     /// <summary>The same for a response that this process writes.</summary>
-    internal static async Task TellAsync(
-        HijackedConnection browser, ReadOnlyMemory<byte> first, Func<PipeWriter, CancellationToken, Task> tell)
+    internal static async Task StreamAsync(
+        HijackedConnection browser, ReadOnlyMemory<byte> first, Func<PipeWriter, CancellationToken, Task> write)
     {
         using var over = new CancellationTokenSource();
         var pipe = new Pipe();
-        var telling = WriteAsync();
-        await JoinAsync(browser, first, pipe.Reader.AsStream(), keys: null);
+        var writing = WriteAsync();
+        await RelayAsync(browser, first, pipe.Reader.AsStream(), keys: null);
         await over.CancelAsync();
-        await telling;
+        await writing;
 
         async Task WriteAsync()
         {
             try
             {
-                await tell(pipe.Writer, over.Token);
+                await write(pipe.Writer, over.Token);
             }
             catch (OperationCanceledException) when (over.IsCancellationRequested)
             {
@@ -49,15 +49,15 @@ internal static class BrowserSocket
         }
     }
 
-    private static async Task ShowAsync(ReadOnlyMemory<byte> first, Stream output, HijackedConnection browser, CancellationToken stop)
+    private static async Task CopyOutputAsync(ReadOnlyMemory<byte> first, Stream output, HijackedConnection browser, CancellationToken stop)
     {
-        var piece = ArrayPool<byte>.Shared.Rent(PieceSize);
+        var chunk = ArrayPool<byte>.Shared.Rent(ChunkSize);
         try
         {
             if (!first.IsEmpty)
                 await browser.Output.WriteAsync(first, stop);
-            while (await output.ReadAsync(piece, stop) is > 0 and var count)
-                await browser.Output.WriteAsync(piece.AsMemory(0, count), stop);
+            while (await output.ReadAsync(chunk, stop) is > 0 and var count)
+                await browser.Output.WriteAsync(chunk.AsMemory(0, count), stop);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or WebSocketException
             or NotSupportedException) // thrown by a stream whose WebSocket has been closed
@@ -66,19 +66,19 @@ internal static class BrowserSocket
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(piece);
+            ArrayPool<byte>.Shared.Return(chunk);
         }
     }
 
-    private static async Task TypeAsync(HijackedConnection browser, Stream? keys, CancellationTokenSource over)
+    private static async Task CopyInputAsync(HijackedConnection browser, Stream? keys, CancellationTokenSource over)
     {
         try
         {
             while (true)
             {
                 var read = await browser.Input.ReadAsync(over.Token);
-                foreach (var piece in read.Buffer)
-                    await (keys ?? Stream.Null).WriteAsync(piece, over.Token);
+                foreach (var chunk in read.Buffer)
+                    await (keys ?? Stream.Null).WriteAsync(chunk, over.Token);
                 await (keys ?? Stream.Null).FlushAsync(over.Token);
                 browser.Input.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted)

@@ -9,14 +9,14 @@ public sealed class DashboardRoutes
 {
     private readonly ApiRouter router;
     private readonly DashboardOptions options;
-    private readonly Admission admission;
+    private readonly DashboardAuthenticator authenticator;
     private readonly TimeProvider time;
 
-    internal DashboardRoutes(ApiRouter router, DashboardOptions options, Admission admission, TimeProvider time) =>
-        (this.router, this.options, this.admission, this.time) = (router, options, admission, time);
+    internal DashboardRoutes(ApiRouter router, DashboardOptions options, DashboardAuthenticator authenticator, TimeProvider time) =>
+        (this.router, this.options, this.authenticator, this.time) = (router, options, authenticator, time);
 
     /// <summary>Maps <c>METHOD /path</c>. A read-only dashboard refuses it, unless <see cref="AllowedCalls.ReadOnly"/> has it.</summary>
-    public void Map(string call, ApiHandler handler) => Open(call, request =>
+    public void Map(string call, ApiHandler handler) => MapPublic(call, request =>
     {
         Demand(request.Http);
         return !options.ReadOnly || AllowedCalls.ReadOnly.Contains(call, StringComparer.Ordinal)
@@ -25,32 +25,32 @@ public sealed class DashboardRoutes
     });
 
     /// <summary>Maps a route with a streaming response: lines of JSON over a WebSocket.</summary>
-    /// <param name="tell">Writes the lines, until the browser leaves. If it ends before, the page reconnects.</param>
-    public void Following(string call, Func<PipeWriter, CancellationToken, Task> tell) => Map(call, async request =>
+    /// <param name="write">Writes the lines, until the browser leaves. If it ends before, the page reconnects.</param>
+    public void MapStream(string call, Func<PipeWriter, CancellationToken, Task> write) => Map(call, async request =>
     {
         await using var browser = await WebSocketClient.TakeAsync(request, time);
-        await BrowserSocket.TellAsync(browser.Connection, "application/json"u8.ToArray(), tell);
+        await BrowserSocket.StreamAsync(browser.Connection, "application/json"u8.ToArray(), write);
     });
 
     /// <summary>Maps a route without authentication: it shows nothing of the cluster.</summary>
-    internal void Open(string call, ApiHandler handler)
+    internal void MapPublic(string call, ApiHandler handler)
     {
         var (method, path) = (call[..call.IndexOf(' ')], call[(call.IndexOf(' ') + 1)..]);
         router.Map(method, path, request =>
         {
             var headers = request.Http.Request.Headers;
             var isSecure = request.Http.Request.IsHttps || options.Certificate is not null;
-            var caller = new Caller(
+            var caller = new RequestOrigin(
                 headers.Host.ToString(), isSecure, headers.Origin is [{ } origin] ? origin : null,
                 headers["Sec-Fetch-Site"] is [{ } site] ? site : null, headers["Sec-Fetch-Dest"] is ["document"]);
-            return EntryPlan.Refusal(caller) is { } refusal ? throw new ApiException(403, refusal) : handler(request);
+            return CsrfPlan.Refusal(caller) is { } refusal ? throw new ApiException(403, refusal) : handler(request);
         });
     }
 
     private void Demand(HttpContext http)
     {
-        if (!admission.Knows(EntryCookie.Of(http)))
-            throw new ApiException(401, admission.HasPassword
+        if (!authenticator.HasSession(SessionCookie.Read(http)))
+            throw new ApiException(401, authenticator.HasPassword
                 ? "log in first: load this page again"
                 : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
     }

@@ -14,21 +14,21 @@ namespace Orchestrator.Dashboard;
 public sealed class DashboardServer : IAsyncDisposable
 {
     /// <summary>A longer password cannot be right. The limit is needed because unauthenticated clients can send one.</summary>
-    private const int LongestPassword = 1024;
+    private const int MaxPasswordLength = 1024;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
 
     private readonly DashboardOptions options;
-    private readonly DaemonDoor daemon;
-    private readonly Admission admission;
+    private readonly DaemonClient daemon;
+    private readonly DashboardAuthenticator authenticator;
     private readonly TimeProvider time;
     private HttpHost? host;
     private IPEndPoint bound;
 
-    private DashboardServer(DashboardOptions options, DaemonDoor daemon, TimeProvider time)
+    private DashboardServer(DashboardOptions options, DaemonClient daemon, TimeProvider time)
     {
         (this.options, this.daemon, this.time) = (options, daemon, time);
-        admission = new Admission(options.Password, time);
+        authenticator = new DashboardAuthenticator(options.Password, time);
         bound = options.Listen;
     }
 
@@ -36,17 +36,17 @@ public sealed class DashboardServer : IAsyncDisposable
     public string Address => $"{(options.Certificate is null ? "http" : "https")}://{bound}/";
 
     /// <summary>A new address that opens the dashboard once. The one before it no longer does.</summary>
-    public string NewEntry() => $"{Address}?key={admission.NewKey()}";
+    public string NewLoginUrl() => $"{Address}?key={authenticator.NewKey()}";
 
     /// <param name="more">Maps the calls that the command line serves itself, below <c>/own/</c>, and translates its exceptions.</param>
     /// <exception cref="IOException">The address is in use.</exception>
     public static async Task<DashboardServer> StartAsync(
-        DashboardOptions options, DaemonDoor daemon, Action<DashboardRoutes, ApiRouter> more, TimeProvider time, ILoggerFactory logs,
+        DashboardOptions options, DaemonClient daemon, Action<DashboardRoutes, ApiRouter> more, TimeProvider time, ILoggerFactory logs,
         CancellationToken stop)
     {
         var server = new DashboardServer(options, daemon, time);
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
-        server.Map(new DashboardRoutes(router, options, server.admission, time), router, more);
+        server.Map(new DashboardRoutes(router, options, server.authenticator, time), router, more);
         ListenOptions? endpoint = null;
         server.host = await HttpHost.StartAsync(
             kestrel => kestrel.Listen(options.Listen, own => server.Configure(endpoint = own, logs)),
@@ -64,26 +64,26 @@ public sealed class DashboardServer : IAsyncDisposable
     {
         if (host is null)
             return;
-        using var patience = new CancellationTokenSource(Patience, time);
-        await host.StopAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(ShutdownTimeout, time);
+        await host.StopAsync(timeout.Token);
         await host.DisposeAsync();
     }
 
     private void Map(DashboardRoutes routes, ApiRouter router, Action<DashboardRoutes, ApiRouter> more)
     {
-        var passage = new Passage(daemon, time);
-        foreach (var call in AllowedCalls.OfDaemon)
-            routes.Map(call, passage.PassAsync);
-        routes.Map("GET /terminal/{exec}", new TerminalCall(daemon, time).ServeAsync);
+        var proxy = new ApiProxy(daemon, time);
+        foreach (var call in AllowedCalls.Proxied)
+            routes.Map(call, proxy.ForwardAsync);
+        routes.Map("GET /terminal/{exec}", new TerminalRoute(daemon, time).ServeAsync);
         routes.Map("GET /own/session", SessionAsync);
         more(routes, router);
-        routes.Open("GET /web/{file*}", request => PageFiles.SendAsync(request.Http, request.Argument("file")));
-        routes.Open("POST /login", LogInAsync);
-        routes.Open("GET /", PageAsync);
+        routes.MapPublic("GET /web/{file*}", request => PageFiles.SendAsync(request.Http, request.Argument("file")));
+        routes.MapPublic("POST /login", LogInAsync);
+        routes.MapPublic("GET /", PageAsync);
         foreach (var unknown in (string[])["api", "own", "terminal"])
-            routes.Open($"GET /{unknown}/{{path*}}",
+            routes.MapPublic($"GET /{unknown}/{{path*}}",
                 request => throw new ApiException(404, $"the dashboard does not pass on GET {request.Http.Request.Path}"));
-        routes.Open("GET /{page*}", PageAsync);
+        routes.MapPublic("GET /{page*}", PageAsync);
     }
 
     private void Configure(ListenOptions endpoint, ILoggerFactory logs)
@@ -107,12 +107,12 @@ public sealed class DashboardServer : IAsyncDisposable
     /// <summary>Every page is the same file, whose modules read the address. A browser without a cookie gets another one.</summary>
     private Task PageAsync(ApiRequest request)
     {
-        if (request.Query("key") is { } key && admission.Redeem(key) is { } cookie)
-            EntryCookie.Give(request.Http, cookie, options.Certificate is not null);
-        else if (!admission.Knows(EntryCookie.Of(request.Http)))
+        if (request.Query("key") is { } key && authenticator.Redeem(key) is { } cookie)
+            SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
+        else if (!authenticator.HasSession(SessionCookie.Read(request.Http)))
         {
             request.Http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-            return PageFiles.SendAsync(request.Http, admission.HasPassword ? "login.html" : "closed.html");
+            return PageFiles.SendAsync(request.Http, authenticator.HasPassword ? "login.html" : "closed.html");
         }
 
         return PageFiles.SendAsync(request.Http, PageFiles.Index);
@@ -121,10 +121,10 @@ public sealed class DashboardServer : IAsyncDisposable
     private async Task LogInAsync(ApiRequest request)
     {
         using var body = new StreamReader(request.Http.Request.Body);
-        var typed = new char[LongestPassword];
-        var cookie = admission.LogIn(
+        var typed = new char[MaxPasswordLength];
+        var cookie = authenticator.LogIn(
             new(typed, 0, await body.ReadBlockAsync(typed, request.Stop)), request.Http.Connection.RemoteIpAddress);
-        EntryCookie.Give(request.Http, cookie, options.Certificate is not null);
+        SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 

@@ -16,7 +16,7 @@ public sealed record ExtractOptions
     public (uint Uid, uint Gid)? Owner { get; init; }
 
     /// <summary>Converts the owners that the container sees to ids on the host.</summary>
-    public SeenIds Ids { get; init; } = new(null);
+    public OwnerMapper Ids { get; init; } = new(null);
 
     /// <summary>
     /// Owners are converted only on this device, because the volumes of a stopped container are not ID-mapped. Null: on all devices.
@@ -92,7 +92,7 @@ public sealed class ArchiveReader(RootedPaths paths, string into, ExtractOptions
                 break;
         }
 
-        Describe(parent, leaf, entry);
+        ApplyMetadata(parent, leaf, entry);
     }
 
     private static FileKind Kind(TarKind kind) => kind switch
@@ -122,13 +122,13 @@ public sealed class ArchiveReader(RootedPaths paths, string into, ExtractOptions
     }
 
     /// <summary>The owner comes first, because chown clears set-id bits and capabilities.</summary>
-    private void Describe(SafeFileHandle parent, string leaf, TarEntry entry)
+    private void ApplyMetadata(SafeFileHandle parent, string leaf, TarEntry entry)
     {
         var (uid, gid) = options.Owner ?? (entry.Uid, entry.Gid);
         if (!options.OwnerIsCaller)
         {
             if (options.MappedDevice is not { } mapped || FileOps.Status(parent, ".")?.Device == mapped)
-                (uid, gid) = options.Ids.OnHost(uid, gid);
+                (uid, gid) = options.Ids.ToHost(uid, gid);
             FileOps.ChangeOwner(parent, leaf, uid, gid);
         }
 
@@ -138,7 +138,7 @@ public sealed class ArchiveReader(RootedPaths paths, string into, ExtractOptions
             x => options.OwnerIsCaller
                 ? x.Key.StartsWith("user.", StringComparison.Ordinal)
                 : !x.Key.StartsWith("trusted.", StringComparison.Ordinal)))
-            ExtendedAttributes.SetIfKept(parent, leaf, name, value.AsSpan());
+            ExtendedAttributes.SetIfSupported(parent, leaf, name, value.AsSpan());
         FileOps.ChangeTime(parent, leaf, entry.ModifiedSeconds, entry.ModifiedNanoseconds);
     }
 

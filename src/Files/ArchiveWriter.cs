@@ -5,7 +5,7 @@ using Orchestrator.Linux;
 namespace Orchestrator.Files;
 
 /// <summary>Writes a file or a directory of a container as a tar, with the content of volumes that are mounted there.</summary>
-public sealed class ArchiveWriter(Stream to, SeenIds ids, CancellationToken stop)
+public sealed class ArchiveWriter(Stream to, OwnerMapper ids, CancellationToken stop)
 {
     private readonly TarComposer tar = new(to);
     private readonly Dictionary<(ulong, ulong), string> inodes = [];
@@ -22,13 +22,13 @@ public sealed class ArchiveWriter(Stream to, SeenIds ids, CancellationToken stop
     private void Add(SafeFileHandle parent, string leaf, string name)
     {
         stop.ThrowIfCancellationRequested();
-        FileTree.DemandDepth(name);
+        FileTree.EnsureStackSpace(name);
         if (FileOps.Status(parent, leaf) is not { } status)
             return; // deleted since its directory was read
         var path = $"{FileOps.PathOf(parent)}/{leaf}";
         if (HostEntries.Describe(path, name, status) is not { } described)
             return;
-        var entry = ids.Seen(described);
+        var entry = ids.ToContainer(described);
         if (status.Kind != FileKind.Directory && status.Links > 1 && !inodes.TryAdd((status.Device, status.Inode), name))
         {
             tar.Write(entry with

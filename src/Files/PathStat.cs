@@ -20,7 +20,7 @@ public sealed record PathStat
     /// <summary>The final target of a symbolic link; empty for all other files.</summary>
     [JsonPropertyName("linkTarget")] public required string LinkTarget { get; init; }
 
-    public static PathStat Of(string name, FileStatus status, string linkTarget) => new()
+    public static PathStat From(string name, FileStatus status, string linkTarget) => new()
     {
         Name = name,
         Size = status.Size,

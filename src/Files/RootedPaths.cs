@@ -6,7 +6,7 @@ namespace Orchestrator.Files;
 /// <summary>Resolves paths in a container. Links never lead out of the container's root.</summary>
 public sealed class RootedPaths(SafeFileHandle root)
 {
-    private const int MostLinks = 40; // as the kernel's MAXSYMLINKS
+    private const int MaxSymlinks = 40; // as the kernel's MAXSYMLINKS
 
     public SafeFileHandle Root => root;
 
@@ -14,7 +14,7 @@ public sealed class RootedPaths(SafeFileHandle root)
     /// The path without links, dots and double slashes, relative to the root; components that do not exist stay as written.
     /// </summary>
     /// <exception cref="IOException">The path has too many symbolic links, such as a loop.</exception>
-    public string Resolve(string path, LastLink last)
+    public string Resolve(string path, FinalSymlink last)
     {
         var left = new Stack<string>(path.Split('/', StringSplitOptions.RemoveEmptyEntries).Reverse());
         var done = new List<string>();
@@ -31,9 +31,9 @@ public sealed class RootedPaths(SafeFileHandle root)
             }
 
             done.Add(part);
-            if ((left.Count == 0 && last == LastLink.Kept) || Status(string.Join('/', done)) is not { Kind: FileKind.Symlink })
+            if ((left.Count == 0 && last == FinalSymlink.Kept) || Status(string.Join('/', done)) is not { Kind: FileKind.Symlink })
                 continue;
-            if (++links > MostLinks)
+            if (++links > MaxSymlinks)
                 throw new IOException($"too many levels of symbolic links at {path}");
             var target = LinkAt(string.Join('/', done));
             done.RemoveAt(done.Count - 1);
@@ -66,7 +66,7 @@ public sealed class RootedPaths(SafeFileHandle root)
     /// <summary>Opens a directory; null when it does not exist or is not a directory.</summary>
     public SafeFileHandle? Directory(string path)
     {
-        var found = FileOps.FindInRoot(root, path, LastLink.Followed);
+        var found = FileOps.FindInRoot(root, path, FinalSymlink.Followed);
         if (found is null || FileOps.Status(found, ".") is { Kind: FileKind.Directory })
             return found;
         found.Dispose();

@@ -16,7 +16,7 @@ namespace Orchestrator.Journal;
 internal sealed class EventLog : IAsyncDisposable
 {
     // Longer than the package's own limits. Without a limit, a message that was lost when an actor restarted would never be answered.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(60);
 
     private readonly TimeProvider time;
     private readonly ActorSystem system;
@@ -54,8 +54,8 @@ internal sealed class EventLog : IAsyncDisposable
 
     /// <summary>Returns when the event is durable.</summary>
     internal Task AppendAsync(string id, long number, byte[] payload) => AskAsync(
-        asker => new WriteMessages([new AtomicWrite(new Persistent(payload, number, id, "", false, ActorRefs.NoSender, ""))], asker, 1),
-        answer => answer switch
+        replyTo => new WriteMessages([new AtomicWrite(new Persistent(payload, number, id, "", false, ActorRefs.NoSender, ""))], replyTo, 1),
+        reply => reply switch
         {
             WriteMessageSuccess => true,
             WriteMessagesFailed failed => throw failed.Cause,
@@ -69,12 +69,12 @@ internal sealed class EventLog : IAsyncDisposable
     {
         var read = Channel.CreateUnbounded<(long, byte[])>();
         var asked = AskAsync(
-            asker => new ReplayMessages(from, to, long.MaxValue, id, asker),
-            answer =>
+            replyTo => new ReplayMessages(from, to, long.MaxValue, id, replyTo),
+            reply =>
             {
-                if (answer is ReplayedMessage { Persistent: var one })
+                if (reply is ReplayedMessage { Persistent: var one })
                     read.Writer.TryWrite((one.SequenceNr, (byte[])one.Payload));
-                return answer switch
+                return reply switch
                 {
                     RecoverySuccess => true,
                     ReplayMessagesFailure failed => throw failed.Cause,
@@ -89,9 +89,9 @@ internal sealed class EventLog : IAsyncDisposable
     /// <summary>
     /// Deletes events through a number. The package keeps the last of them, marked as deleted, to remember how far it went.
     /// </summary>
-    internal Task ForgetAsync(string id, long through) => AskAsync(
-        asker => new DeleteMessagesTo(id, through, asker),
-        answer => answer switch
+    internal Task DeleteThroughAsync(string id, long through) => AskAsync(
+        replyTo => new DeleteMessagesTo(id, through, replyTo),
+        reply => reply switch
         {
             DeleteMessagesSuccess => true,
             DeleteMessagesFailure failed => throw failed.Cause,
@@ -105,20 +105,20 @@ internal sealed class EventLog : IAsyncDisposable
     private async Task AskAsync(Func<IActorRef, object> question, Func<object, bool> isLast)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var asker = system.ActorOf(Props.CreateBy(new Maker(() => new Asker(isLast, done))));
-        journal.Tell(question(asker), asker);
+        var replyTo = system.ActorOf(Props.CreateBy(new ActorProducer(() => new ReplyActor(isLast, done))));
+        journal.Tell(question(replyTo), replyTo);
         try
         {
-            await done.Task.WaitAsync(Patience, time);
+            await done.Task.WaitAsync(AskTimeout, time);
         }
         finally
         {
-            system.Stop(asker);
+            system.Stop(replyTo);
         }
     }
 
     /// <summary>Temporary actor that receives the replies to one request.</summary>
-    private sealed class Asker(Func<object, bool> isLast, TaskCompletionSource done) : UntypedActor
+    private sealed class ReplyActor(Func<object, bool> isLast, TaskCompletionSource done) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
@@ -134,11 +134,11 @@ internal sealed class EventLog : IAsyncDisposable
         }
     }
 
-    private sealed class Maker(Func<ActorBase> make) : IIndirectActorProducer
+    private sealed class ActorProducer(Func<ActorBase> make) : IIndirectActorProducer
     {
         public ActorBase Produce() => make();
 
-        public Type ActorType => typeof(Asker);
+        public Type ActorType => typeof(ReplyActor);
 
         public void Release(ActorBase actor)
         {

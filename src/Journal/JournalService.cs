@@ -17,15 +17,15 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
     private StoredJournal? journal;
 
     internal RpcServer Map(RpcServer rpc) => rpc
-        .MapServerStreaming(CompanionMethods.Open, RpcAccess.Anyone, (which, _) => OpenAsync(which))
-        .MapUnary(CompanionMethods.Commit, RpcAccess.Anyone, (rows, _) => InTurnAsync(async () =>
+        .MapServerStreaming(SidecarMethods.Open, RpcAccess.Anyone, (which, _) => OpenAsync(which))
+        .MapUnary(SidecarMethods.Commit, RpcAccess.Anyone, (rows, _) => InTurnAsync(async () =>
         {
             await Opened.CommitAsync(rows);
             return ReadOnlyMemory<byte>.Empty;
         }))
-        .MapUnary(CompanionMethods.ReadPiece, RpcAccess.Anyone,
-            (piece, _) => InTurnAsync(async () => (ReadOnlyMemory<byte>)await Opened.ReadPieceAsync(piece.Series, piece.Number)))
-        .MapUnary(CompanionMethods.Erase, RpcAccess.Anyone, (which, _) => InTurnAsync(async () =>
+        .MapUnary(SidecarMethods.ReadChunk, RpcAccess.Anyone,
+            (chunk, _) => InTurnAsync(async () => (ReadOnlyMemory<byte>)await Opened.ReadChunkAsync(chunk.Series, chunk.Number)))
+        .MapUnary(SidecarMethods.Erase, RpcAccess.Anyone, (which, _) => InTurnAsync(async () =>
         {
             await Server(which).EraseAsync(which.PersistenceId);
             return ReadOnlyMemory<byte>.Empty;
@@ -41,7 +41,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
 
     private StoredJournal Opened => journal ?? throw new RpcException(RpcStatus.Aborted, "the journal is not open");
 
-    private async IAsyncEnumerable<ReadOnlyMemory<byte>> OpenAsync(CompanionJournal which)
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> OpenAsync(SidecarJournalRequest which)
     {
         var rows = await InTurnAsync(async () =>
         {
@@ -62,7 +62,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
         yield return RowsFormat.Write(rows with { Entries = [.. rows.Entries.Skip(from)] });
     }
 
-    private MySqlServer Server(CompanionJournal which) => server ??= new(MySqlUri.Read(which.Server), time);
+    private MySqlServer Server(SidecarJournalRequest which) => server ??= new(MySqlUri.Read(which.Server), time);
 
     private async Task<T> InTurnAsync<T>(Func<Task<T>> work)
     {
@@ -74,7 +74,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
         catch (Exception e) when (e is not RpcException { Status: RpcStatus.NotFound })
         {
             await CloseAsync();
-            throw e as RpcException ?? ServerFailure.Of(e);
+            throw e as RpcException ?? ServerFailure.ToRpcException(e);
         }
         finally
         {

@@ -54,7 +54,7 @@ internal sealed class MySqlServer(MySqlUri uri, TimeProvider time) : IAsyncDispo
         {
             await OpenAsync(session);
             await ExecuteAsync(session, "SET SESSION wait_timeout = 31536000"); // it is idle for as long as nothing changes in the swarm
-            await DemandDurabilityAsync(session);
+            await RequireDurabilityAsync(session);
             await using var take = new MySqlCommand(
                 "SELECT GET_LOCK(CONCAT('orch ', LEFT(SHA2(CONCAT(DATABASE(), '/', @id), 256), 40)), 0)", session);
             take.Parameters.AddWithValue("@id", persistenceId);
@@ -94,11 +94,11 @@ internal sealed class MySqlServer(MySqlUri uri, TimeProvider time) : IAsyncDispo
         }
         catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.UnknownDatabase)
         {
-            await using (var maker = new MySqlConnection(
+            await using (var setup = new MySqlConnection(
                 new MySqlConnectionStringBuilder(ConnectionString()) { Database = "", Pooling = false }.ConnectionString))
             {
-                await maker.OpenAsync();
-                await ExecuteAsync(maker, $"CREATE DATABASE IF NOT EXISTS `{uri.Database.Replace("`", "``", StringComparison.Ordinal)}`");
+                await setup.OpenAsync();
+                await ExecuteAsync(setup, $"CREATE DATABASE IF NOT EXISTS `{uri.Database.Replace("`", "``", StringComparison.Ordinal)}`");
             }
 
             await session.OpenAsync();
@@ -141,7 +141,7 @@ internal sealed class MySqlServer(MySqlUri uri, TimeProvider time) : IAsyncDispo
     /// Checks that a write is acknowledged only when InnoDB's log is on the disk, and the binary log, too, if there is one: recovery undoes
     /// what that lacks.
     /// </summary>
-    private static async Task DemandDurabilityAsync(MySqlConnection session)
+    private static async Task RequireDurabilityAsync(MySqlConnection session)
     {
         await using var read = new MySqlCommand(
             "SELECT @@GLOBAL.innodb_flush_log_at_trx_commit, @@GLOBAL.log_bin, @@GLOBAL.sync_binlog", session);

@@ -7,13 +7,13 @@ namespace Orchestrator.Journal;
 /// <summary>Turns a failure into the error that the manager gets: whether it is temporary, and the server's own message.</summary>
 internal static class ServerFailure
 {
-    internal static RpcException Of(Exception failure)
+    internal static RpcException ToRpcException(Exception failure)
     {
         var error = Chain(failure).OfType<MySqlException>().FirstOrDefault();
         return failure switch
         {
             _ when error is not null =>
-                new(IsTemporary(error) ? RpcStatus.Aborted : RpcStatus.FailedPrecondition, Sentence(error), failure),
+                new(IsTemporary(error) ? RpcStatus.Aborted : RpcStatus.FailedPrecondition, Describe(error), failure),
             TimeoutException or IOException or OperationCanceledException => new(RpcStatus.Aborted, failure.Message, failure),
             JournalException or FormatException => new(RpcStatus.FailedPrecondition, failure.Message, failure),
             // A failure of the package itself says nothing about the rows: the manager tries again until its timeout.
@@ -31,7 +31,7 @@ internal static class ServerFailure
         or MySqlErrorCode.UnknownDatabase or MySqlErrorCode.NoSuchTable or MySqlErrorCode.BadFieldError or MySqlErrorCode.ParseError
         or MySqlErrorCode.PacketTooLarge or MySqlErrorCode.DataTooLong or MySqlErrorCode.DuplicateKeyEntry);
 
-    private static string Sentence(MySqlException e) => e.ErrorCode switch
+    private static string Describe(MySqlException e) => e.ErrorCode switch
     {
         MySqlErrorCode.PacketTooLarge => $"{e.Message.TrimEnd('.')}: set max_allowed_packet to 16M at least on the server",
         _ => e.InnerException is { } inner && !e.Message.Contains(inner.Message, StringComparison.Ordinal)

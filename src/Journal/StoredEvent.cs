@@ -19,14 +19,14 @@ internal enum EventKind : byte
 internal static class StoredEvent
 {
     /// <summary>Below the smallest default limit of servers for one statement, 4 MiB.</summary>
-    internal const int MostBytes = 1 << 20;
+    internal const int MaxBytes = 1 << 20;
 
     internal static IEnumerable<byte[]> Split(ReadOnlyMemory<byte> rows)
     {
-        for (var at = 0; at == 0 || at < rows.Length; at += MostBytes)
+        for (var at = 0; at == 0 || at < rows.Length; at += MaxBytes)
         {
-            var part = rows.Slice(at, Math.Min(MostBytes, rows.Length - at));
-            yield return [(byte)(at + MostBytes < rows.Length ? EventKind.Part : EventKind.Transaction), .. part.Span];
+            var part = rows.Slice(at, Math.Min(MaxBytes, rows.Length - at));
+            yield return [(byte)(at + MaxBytes < rows.Length ? EventKind.Part : EventKind.Transaction), .. part.Span];
         }
     }
 }

@@ -11,15 +11,15 @@ namespace Orchestrator.Journal;
 internal sealed class StoredJournal : IAsyncDisposable
 {
     /// <summary>The number of events between two searches for unneeded ones: each search costs as much as some transactions.</summary>
-    private const int ForgetEvery = 256;
+    private const int CompactEvery = 256;
 
     private readonly EventLog events;
     private readonly string id;
     private readonly MySqlConnection session;
-    private readonly Fold fold = new();
-    private Task forgetting = Task.CompletedTask;
-    private long forgotten;
-    private long lookedAt;
+    private readonly JournalProjection fold = new();
+    private Task compacting = Task.CompletedTask;
+    private long compacted;
+    private long checkedAt;
     private (long Event, JournalRows? Rows) read;
 
     private StoredJournal(EventLog events, string id, MySqlConnection session) =>
@@ -32,7 +32,7 @@ internal sealed class StoredJournal : IAsyncDisposable
         {
             await foreach (var (number, payload) in journal.events.ReadAsync(id, 1))
                 journal.fold.Add(number, payload);
-            journal.forgotten = journal.fold.Needed - 1;
+            journal.compacted = journal.fold.Needed - 1;
             await journal.AppendAsync([(byte)EventKind.Claim, .. Guid.NewGuid().ToByteArray()]);
             return journal;
         }
@@ -65,26 +65,26 @@ internal sealed class StoredJournal : IAsyncDisposable
                 $"another daemon has taken it over: this manager stops. Two daemons must not run for node {id}", e);
         }
 
-        if (fold.Last - lookedAt < ForgetEvery || !forgetting.IsCompleted)
+        if (fold.Last - checkedAt < CompactEvery || !compacting.IsCompleted)
             return;
-        lookedAt = fold.Last;
-        if (fold.Needed - 1 is var through && through > forgotten)
-            forgetting = ForgetAsync(through);
+        checkedAt = fold.Last;
+        if (fold.Needed - 1 is var through && through > compacted)
+            compacting = CompactAsync(through);
     }
 
     /// <exception cref="RpcException"><c>NotFound</c>: there is no such chunk.</exception>
-    internal async Task<byte[]> ReadPieceAsync(long series, int number)
+    internal async Task<byte[]> ReadChunkAsync(long series, int number)
     {
         if (fold.Find(series, number) is not { } at)
             throw new RpcException(RpcStatus.NotFound, $"there is no piece {number}");
         if (read.Event != at)
             read = (at, await ReadTransactionAsync(at));
-        return read.Rows!.Pieces.First(p => p.Series == series && p.Number == number).Payload;
+        return read.Rows!.Chunks.First(p => p.Series == series && p.Number == number).Payload;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await forgetting;
+        await compacting;
         await session.DisposeAsync();
     }
 
@@ -112,12 +112,12 @@ internal sealed class StoredJournal : IAsyncDisposable
     }
 
     /// <summary>Runs beside the writes. If it fails, it is tried again when more events can be deleted.</summary>
-    private async Task ForgetAsync(long through)
+    private async Task CompactAsync(long through)
     {
         try
         {
-            await events.ForgetAsync(id, through);
-            forgotten = through;
+            await events.DeleteThroughAsync(id, through);
+            compacted = through;
         }
         catch (Exception e)
         {

@@ -23,11 +23,11 @@ public static class LabEnterPlan
     private const string Inside = "inside";
     private const int NotAllowed = 13;
 
-    public static ImmutableArray<LaunchStep> For(LabEntry entry, IEnumerable<string> groups) =>
+    public static ImmutableArray<LaunchStep> For(LabProcessSpec entry, IEnumerable<string> groups) =>
     [
-        .. groups.Select(g => new LaunchStep($"join cgroup {g}", SystemCall.write, Operand.File(g), "0", 1)),
-        new LaunchStep("enter the host's namespaces", SystemCall.setns, Operand.File(Host), (long)AllNamespaces),
-        new LaunchStep("fork inside the host", SystemCall.clone3, Operand.InnerClone(0), Operand.CloneSize) { JumpWhenZero = Inside },
+        .. groups.Select(g => new LaunchStep($"join cgroup {g}", SystemCall.write, SyscallArgument.File(g), "0", 1)),
+        new LaunchStep("enter the host's namespaces", SystemCall.setns, SyscallArgument.File(Host), (long)AllNamespaces),
+        new LaunchStep("fork inside the host", SystemCall.clone3, SyscallArgument.InnerClone(0), SyscallArgument.CloneSize) { JumpWhenZero = Inside },
         new LaunchStep("leave", SystemCall.exit_group, 0),
         new LaunchStep("chdir /", SystemCall.chdir, "/") { Label = Inside },
         new LaunchStep($"chdir {entry.Folder}", SystemCall.chdir, entry.Folder) { Tolerate = [Errno.ENOENT, Errno.ENOTDIR, NotAllowed] },
@@ -44,7 +44,7 @@ public static class LabEnterPlan
     ];
 
     /// <summary>The same message and exit code (126, 127) as when a container's program cannot be started.</summary>
-    public static RuntimeException Explain(LabEntry entry, LaunchFailedException failure) => ExecPlan.Explain(Process(entry), failure);
+    public static RuntimeException Explain(LabProcessSpec entry, LaunchFailedException failure) => ExecPlan.Explain(Process(entry), failure);
 
-    private static OciProcess Process(LabEntry entry) => new() { Args = entry.Arguments, Env = entry.Environment };
+    private static OciProcess Process(LabProcessSpec entry) => new() { Args = entry.Arguments, Env = entry.Environment };
 }

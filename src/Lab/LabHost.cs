@@ -8,17 +8,17 @@ namespace Orchestrator.Lab;
 /// <summary>Makes hosts and runs programs in them.</summary>
 public static class LabHost
 {
-    private static readonly Version FirstThatForgets = new(6, 12);
+    private static readonly Version MinKernelForDestroy = new(6, 12);
 
     /// <summary>Creates a host. Its cgroups must exist. If a step fails, nothing is left.</summary>
     /// <exception cref="LabException">The kernel refused a step, which the message names.</exception>
-    public static ProcessMark Make(LabHostSpec spec, LabGroups groups)
+    public static ProcessIdentity Make(LabHostSpec spec, LabCgroups groups)
     {
         using var files = new OpenFiles();
         var (own, system) = (groups.OpenOwn().ToList(), groups.OpenSystem(unified: true).ToList());
         foreach (var (name, file) in own.Concat(system))
             files.Own(name, file);
-        files.Own(LabHostPlan.Holder, Self.SealedFile("orch-lab-host", HolderProgram.Image()));
+        files.Own(LabHostPlan.Holder, CurrentProcess.SealedFile("orch-lab-host", HolderProgram.Image()));
         files.Own(LabHostPlan.Nothing, KernelFile.Open("/dev/null", KernelFile.ReadWrite));
         var steps = LabHostPlan.For(spec with
         {
@@ -28,7 +28,7 @@ public static class LabHost
             Hidden = [.. Mounts.Below("/run").Concat(Mounts.Below("/sys")).Concat(Mounts.Below("/proc")).Concat(ForeignMounts())],
         });
         using var unified = groups.OpenUnified(system: false);
-        return Leave(Run(steps, files, LabHostPlan.Namespaces, unified, $"make host {spec.Hostname}"));
+        return ReapInBackground(Run(steps, files, LabHostPlan.Namespaces, unified, $"make host {spec.Hostname}"));
     }
 
     /// <summary>
@@ -44,9 +44,9 @@ public static class LabHost
     /// Leaves a program running in the background. A thread reaps it when it ends, because a host is only gone when all of its processes
     /// have been reaped, also those with a parent outside. If this process ends first, the machine's first process does it.
     /// </summary>
-    public static ProcessMark Leave(LaunchedProcess process)
+    public static ProcessIdentity ReapInBackground(LaunchedProcess process)
     {
-        var mark = ProcessMark.Of(process.Pid);
+        var mark = ProcessIdentity.FromPid(process.Pid);
         new Thread(() =>
         {
             using (process.PidFd)
@@ -57,7 +57,7 @@ public static class LabHost
 
     /// <summary>Runs a program in a host; the caller waits for it and closes its descriptor.</summary>
     /// <exception cref="LabException">The host is not running, or the program cannot be started in it.</exception>
-    public static LaunchedProcess Enter(ProcessMark host, LabGroups groups, LabEntry entry)
+    public static LaunchedProcess Enter(ProcessIdentity host, LabCgroups groups, LabProcessSpec entry)
     {
         using var held = host.Find() ?? throw new LabException("the host is not running");
         using var files = new OpenFiles();
@@ -89,9 +89,9 @@ public static class LabHost
     /// connections have sent their data, which takes minutes if the other end does not answer. Older kernels cannot close them (see
     /// <see cref="SocketDiagnostics.DestroyConnections"/>).
     /// </summary>
-    public static async Task ForgetConnectionsAsync(SafeFileHandle ns)
+    public static async Task DestroyConnectionsAsync(SafeFileHandle ns)
     {
-        if (Environment.OSVersion.Version < FirstThatForgets)
+        if (Environment.OSVersion.Version < MinKernelForDestroy)
             return;
         using var thread = new NamespaceThread("lab network");
         await thread.RunAsync(() =>
@@ -103,14 +103,14 @@ public static class LabHost
     }
 
     /// <summary>Calls <paramref name="act"/> with the host's network namespace, which is closed afterwards.</summary>
-    public static async Task InNetworkAsync(ProcessMark host, Func<SafeFileHandle, Task> act)
+    public static async Task InNetworkAsync(ProcessIdentity host, Func<SafeFileHandle, Task> act)
     {
         using var ns = OpenNetwork(host);
         await act(ns);
     }
 
     /// <summary>Opens the host's network namespace.</summary>
-    public static SafeFileHandle OpenNetwork(ProcessMark host)
+    public static SafeFileHandle OpenNetwork(ProcessIdentity host)
     {
         using var held = host.Find() ?? throw new LabException("the host is not running");
         var ns = Namespaces.Open($"/proc/{host.Pid}/ns/net");

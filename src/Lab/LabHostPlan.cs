@@ -56,13 +56,13 @@ public static class LabHostPlan
         Step.Duplicate("close stderr", Nothing, 2),
         new LaunchStep("chdir /", SystemCall.chdir, "/"),
         // struct kernel_sigaction with SIG_IGN: the kernel reaps processes whose parent has ended.
-        new LaunchStep("ignore SIGCHLD", SystemCall.rt_sigaction, ChildSignal, Operand.Bytes([1, .. new byte[31]]), 0, MaskSize),
+        new LaunchStep("ignore SIGCHLD", SystemCall.rt_sigaction, ChildSignal, SyscallArgument.Bytes([1, .. new byte[31]]), 0, MaskSize),
         new LaunchStep("close descriptors", SystemCall.close_range, 3, uint.MaxValue, CloseOnExec),
         new LaunchStep(
-            "execute the holder", SystemCall.execveat, Operand.File(Holder), "", Operand.Texts([spec.Title]), Operand.Texts([]), EmptyPath),
+            "execute the holder", SystemCall.execveat, SyscallArgument.File(Holder), "", SyscallArgument.Texts([spec.Title]), SyscallArgument.Texts([]), EmptyPath),
     ];
 
-    private static LaunchStep Join(string group) => new($"join cgroup {group}", SystemCall.write, Operand.File(group), "0", 1);
+    private static LaunchStep Join(string group) => new($"join cgroup {group}", SystemCall.write, SyscallArgument.File(group), "0", 1);
 
     private static IEnumerable<LaunchStep> Cgroups(ImmutableArray<CgroupMount> mounts)
     {

@@ -51,7 +51,7 @@ public static unsafe partial class ConsoleMode
     }
 
     /// <summary>Makes another process group of this session the terminal's foreground group, even if ours is in the background.</summary>
-    public static void GiveForeground(int descriptor, int group)
+    public static void SetForeground(int descriptor, int group)
     {
         // SIGTTOU stops a process that does this from the background, unless it blocks the signal.
         var set = stackalloc ulong[SetWords];

@@ -10,7 +10,7 @@ namespace Orchestrator.Linux;
 public static unsafe partial class DescriptorSocket
 {
     /// <summary>The most files that one message can carry.</summary>
-    public const int MostFiles = 15;
+    public const int MaxFiles = 15;
 
     private const int SocketLevel = 1;
     private const int Rights = 1;
@@ -26,8 +26,8 @@ public static unsafe partial class DescriptorSocket
     /// </summary>
     public static int Send(SafeHandle socket, ReadOnlySpan<byte> bytes, ReadOnlySpan<SafeFileHandle> files)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(files.Length, MostFiles);
-        var control = stackalloc byte[ControlHeader + (MostFiles * sizeof(int)) + sizeof(int)];
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(files.Length, MaxFiles);
+        var control = stackalloc byte[ControlHeader + (MaxFiles * sizeof(int)) + sizeof(int)];
         *(nint*)control = ControlHeader + (files.Length * sizeof(int));
         ((int*)control)[2] = SocketLevel;
         ((int*)control)[3] = Rights;
@@ -63,7 +63,7 @@ public static unsafe partial class DescriptorSocket
     /// </summary>
     public static int Receive(SafeHandle socket, Span<byte> buffer, Queue<SafeFileHandle> files)
     {
-        var control = stackalloc byte[ControlHeader + (MostFiles * sizeof(int)) + sizeof(int)];
+        var control = stackalloc byte[ControlHeader + (MaxFiles * sizeof(int)) + sizeof(int)];
         fixed (byte* data = buffer)
         {
             var part = new Part { Base = data, Length = buffer.Length };
@@ -71,7 +71,7 @@ public static unsafe partial class DescriptorSocket
             {
                 var message = new Message
                 {
-                    Parts = &part, PartCount = 1, Control = control, ControlLength = Align(ControlHeader + (MostFiles * sizeof(int))),
+                    Parts = &part, PartCount = 1, Control = control, ControlLength = Align(ControlHeader + (MaxFiles * sizeof(int))),
                 };
                 var count = recvmsg(socket, &message, DontWait | CloseOnExec);
                 if (count < 0)

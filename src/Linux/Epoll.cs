@@ -56,10 +56,10 @@ public sealed unsafe partial class Epoll : IDisposable
     /// </summary>
     public int Wait(Span<ulong> tokens)
     {
-        var room = Math.Min(tokens.Length, 64);
+        var maxEvents = Math.Min(tokens.Length, 64);
         var events = stackalloc byte[64 * LargestEvent];
         int count;
-        while ((count = epoll_wait(epoll, events, room, -1)) == -1)
+        while ((count = epoll_wait(epoll, events, maxEvents, -1)) == -1)
         {
             if (Marshal.GetLastPInvokeError() != Errno.EINTR)
                 throw LinuxException.Last("epoll_wait");
@@ -91,5 +91,5 @@ public sealed unsafe partial class Epoll : IDisposable
     private static partial int epoll_ctl(SafeFileHandle epoll, int operation, SafeFileHandle fd, byte* item);
 
     [LibraryImport("libc", SetLastError = true)]
-    private static partial int epoll_wait(SafeFileHandle epoll, byte* events, int room, int timeout);
+    private static partial int epoll_wait(SafeFileHandle epoll, byte* events, int maxEvents, int timeout);
 }

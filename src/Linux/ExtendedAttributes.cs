@@ -14,7 +14,7 @@ public static partial class ExtendedAttributes
     /// The same, but skips an attribute that the file system does not support (user.* on a link, ACLs on tmpfs), as tar and Docker do when
     /// they unpack.
     /// </summary>
-    public static void SetIfKept(SafeFileHandle parent, string name, string attribute, ReadOnlySpan<byte> value)
+    public static void SetIfSupported(SafeFileHandle parent, string name, string attribute, ReadOnlySpan<byte> value)
     {
         try
         {
@@ -28,7 +28,7 @@ public static partial class ExtendedAttributes
 
     public static void Set(string path, string attribute, ReadOnlySpan<byte> value)
     {
-        using var near = NearPath.To(path);
+        using var near = ShortenedPath.For(path);
         if (lsetxattr(near.Text, attribute, value, value.Length, 0) == -1)
             throw LinuxException.Last($"setxattr {attribute} on {path}");
     }
@@ -36,7 +36,7 @@ public static partial class ExtendedAttributes
     /// <summary>The value, or null when the file does not have the attribute or the file system does not support it.</summary>
     public static byte[]? Get(string path, string attribute)
     {
-        using var near = NearPath.To(path);
+        using var near = ShortenedPath.For(path);
         Span<byte> buffer = stackalloc byte[256];
         var size = lgetxattr(near.Text, attribute, buffer, buffer.Length);
         if (size >= 0)
@@ -54,7 +54,7 @@ public static partial class ExtendedAttributes
     /// <summary>The names of all attributes, in ordinal order.</summary>
     public static string[] List(string path)
     {
-        using var near = NearPath.To(path);
+        using var near = ShortenedPath.For(path);
         Span<byte> buffer = stackalloc byte[1024];
         var size = llistxattr(near.Text, buffer, buffer.Length);
         if (size == 0)
@@ -80,12 +80,12 @@ public static partial class ExtendedAttributes
     // not followed.
     private static string PathOf(SafeFileHandle parent, string name) => $"/proc/self/fd/{parent.DangerousGetHandle()}/{name}";
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int lsetxattr(string path, string name, ReadOnlySpan<byte> value, nint size, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial nint lgetxattr(string path, string name, Span<byte> value, nint size);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial nint llistxattr(string path, Span<byte> list, nint size);
 }

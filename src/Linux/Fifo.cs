@@ -9,7 +9,7 @@ namespace Orchestrator.Linux;
 public static unsafe partial class Fifo
 {
     /// <summary>Result of <see cref="Write"/> when no process reads the pipe.</summary>
-    public const int NobodyReads = -2;
+    public const int NoReader = -2;
 
     private const int SetStatusFlags = 4;
     private const int DuplicateCloseOnExec = 1030;
@@ -23,7 +23,7 @@ public static unsafe partial class Fifo
     }
 
     /// <summary>Makes a container's user the owner of an open FIFO, so that its programs may reopen <c>/dev/stdout</c>.</summary>
-    public static void Give(SafeFileHandle fifo, uint uid, uint gid)
+    public static void ChangeOwner(SafeFileHandle fifo, uint uid, uint gid)
     {
         if (fchown(fifo, uid, gid) == -1)
             throw LinuxException.Last($"fchown FIFO to {uid}:{gid}");
@@ -33,14 +33,14 @@ public static unsafe partial class Fifo
     /// Makes operations on this end non-blocking. This is a setting of the open file, so it also applies to all duplicates of the
     /// descriptor.
     /// </summary>
-    public static void DoNotBlock(SafeFileHandle end, int access)
+    public static void SetNonBlocking(SafeFileHandle end, int access)
     {
         if (fcntl(end, SetStatusFlags, access | KernelFile.NonBlocking) == -1)
             throw LinuxException.Last("fcntl O_NONBLOCK");
     }
 
     /// <summary>Makes operations on this end wait, also those on duplicates of the descriptor.</summary>
-    public static void MayBlock(SafeFileHandle end, int access)
+    public static void SetBlocking(SafeFileHandle end, int access)
     {
         if (fcntl(end, SetStatusFlags, access) == -1)
             throw LinuxException.Last("fcntl without O_NONBLOCK");
@@ -54,9 +54,9 @@ public static unsafe partial class Fifo
     }
 
     /// <summary>Enlarges the pipe if the user's limit of pipe memory allows it. Nothing depends on the new size.</summary>
-    public static void Widen(SafeFileHandle end, int bytes) => _ = fcntl(end, SetPipeSize, bytes);
+    public static void Enlarge(SafeFileHandle end, int bytes) => _ = fcntl(end, SetPipeSize, bytes);
 
-    /// <summary>Returns the number of bytes written, -1 when the pipe is full, or <see cref="NobodyReads"/>.</summary>
+    /// <summary>Returns the number of bytes written, -1 when the pipe is full, or <see cref="NoReader"/>.</summary>
     public static int Write(SafeFileHandle end, ReadOnlySpan<byte> bytes)
     {
         fixed (byte* from = bytes)
@@ -73,7 +73,7 @@ public static unsafe partial class Fifo
                     case Errno.EAGAIN:
                         return -1;
                     case Errno.EPIPE or Errno.EIO:
-                        return NobodyReads;
+                        return NoReader;
                     default:
                         throw LinuxException.Last("write FIFO");
                 }

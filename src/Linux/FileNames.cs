@@ -39,14 +39,14 @@ public static class FileNames
 
     public static byte[] Bytes(string name)
     {
-        var bytes = new byte[MostBytes(name)];
+        var bytes = new byte[GetMaxByteCount(name)];
         return bytes[..Write(name, bytes)];
     }
 
-    internal static int MostBytes(string name) => name.Length * 3;
+    internal static int GetMaxByteCount(string name) => name.Length * 3;
 
     /// <summary>Returns the number of bytes.</summary>
-    /// <param name="into">As long as <see cref="MostBytes"/> says.</param>
+    /// <param name="into">As long as <see cref="GetMaxByteCount"/> says.</param>
     internal static int Write(ReadOnlySpan<char> name, Span<byte> into)
     {
         for (var length = 0; ;)
@@ -68,7 +68,7 @@ public static class FileNames
 
 /// <summary>Marshals file names to the kernel in the encoding of <see cref="FileNames"/>.</summary>
 [CustomMarshaller(typeof(string), MarshalMode.ManagedToUnmanagedIn, typeof(ToKernel))]
-public static unsafe class RawName
+public static unsafe class FileNameMarshaller
 {
     /// <summary>An encoded name that is valid during one call.</summary>
     public ref struct ToKernel
@@ -83,11 +83,11 @@ public static unsafe class RawName
             ArgumentNullException.ThrowIfNull(managed);
             if (managed.Contains('\0', StringComparison.Ordinal))
                 throw new ArgumentException("a file name has no zero byte", nameof(managed));
-            var most = FileNames.MostBytes(managed) + 1;
-            if (most > buffer.Length)
+            var max = FileNames.GetMaxByteCount(managed) + 1;
+            if (max > buffer.Length)
             {
-                allocated = (byte*)NativeMemory.Alloc((nuint)most);
-                buffer = new(allocated, most);
+                allocated = (byte*)NativeMemory.Alloc((nuint)max);
+                buffer = new(allocated, max);
             }
             buffer[FileNames.Write(managed, buffer)] = 0;
             bytes = buffer;

@@ -13,9 +13,9 @@ public static partial class FileOps
     /// and <c>..</c> stay inside the root, mounts are crossed, and links of /proc are refused. Null when nothing exists there.
     /// </summary>
     /// <param name="path">With or without a leading slash; empty is the root itself.</param>
-    public static SafeFileHandle? FindInRoot(SafeFileHandle root, string path, LastLink last)
+    public static SafeFileHandle? FindInRoot(SafeFileHandle root, string path, FinalSymlink last)
     {
-        var (found, errno) = OpenInRoot(root, path, O_PATH | O_CLOEXEC | (last == LastLink.Kept ? O_NOFOLLOW : 0), 0);
+        var (found, errno) = OpenInRoot(root, path, O_PATH | O_CLOEXEC | (last == FinalSymlink.Kept ? O_NOFOLLOW : 0), 0);
         return found is not null || errno is Errno.ENOENT or Errno.ENOTDIR ? found : throw new LinuxException($"open {path}", errno);
     }
 
@@ -30,7 +30,7 @@ public static partial class FileOps
     /// <summary>Opens a file for reading. Does not follow a link at the end, and does not block on a FIFO.</summary>
     public static FileStream OpenForReading(string path)
     {
-        using var near = NearPath.To(path);
+        using var near = ShortenedPath.For(path);
         return new(Opened(open(near.Text, O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0), "open", path), FileAccess.Read);
     }
 
@@ -49,7 +49,7 @@ public static partial class FileOps
         SafeFileHandle? above = null;
         try
         {
-            while (NearPath.Cut(path) is > 0 and var cut)
+            while (ShortenedPath.FindSplit(path) is > 0 and var cut)
             {
                 var (next, errno) = Open(path[..cut], O_PATH | O_DIRECTORY | O_CLOEXEC);
                 if (next is null)
@@ -79,12 +79,12 @@ public static partial class FileOps
         }
     }
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int rename(string from, string to);
 }
 
 /// <summary>The handling of a symbolic link in the last component of a path.</summary>
-public enum LastLink
+public enum FinalSymlink
 {
     Followed,
     Kept,

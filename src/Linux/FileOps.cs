@@ -22,7 +22,7 @@ public static partial class FileOps
     /// <summary>Opens a directory to work in.</summary>
     public static SafeFileHandle OpenDirectory(string path)
     {
-        using var near = NearPath.To(path);
+        using var near = ShortenedPath.For(path);
         return Opened(open(near.Text, O_PATH | O_DIRECTORY | O_CLOEXEC, 0), "open", path);
     }
 
@@ -91,7 +91,7 @@ public static partial class FileOps
     /// <summary>The status of a file, or null when it does not exist. Does not follow links.</summary>
     public static FileStatus? Status(string path)
     {
-        using var near = NearPath.To(path);
+        using var near = ShortenedPath.For(path);
         if (statx(AT_FDCWD, near.Text, AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, out var x) == 0)
             return FileStatus.From(in x);
         var errno = Marshal.GetLastPInvokeError();
@@ -101,10 +101,10 @@ public static partial class FileOps
     /// <summary>The target of a symbolic link, unresolved.</summary>
     public static unsafe string ReadLink(string path)
     {
-        const int longest = 4096; // PATH_MAX
-        var buffer = stackalloc byte[longest];
-        using var near = NearPath.To(path);
-        var length = readlink(near.Text, buffer, longest);
+        const int maxLength = 4096; // PATH_MAX
+        var buffer = stackalloc byte[maxLength];
+        using var near = ShortenedPath.For(path);
+        var length = readlink(near.Text, buffer, maxLength);
         return length < 0 ? throw LinuxException.Last($"readlink {path}") : FileNames.Read(new(buffer, (int)length));
     }
 
@@ -146,46 +146,46 @@ public static partial class FileOps
         public ulong Flags, Mode, Resolve;
     }
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int open(string path, int flags, uint mode);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int openat(SafeFileHandle dir, string path, int flags, uint mode);
 
     [LibraryImport("libc", SetLastError = true)]
     private static unsafe partial long syscall(long number, int dir, byte* path, OpenHow* how, nint size);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int mkdirat(SafeFileHandle dir, string path, uint mode);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int symlinkat(string target, SafeFileHandle dir, string path);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int link(string from, string to);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int linkat(SafeFileHandle fromDir, string from, SafeFileHandle toDir, string to, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int mknodat(SafeFileHandle dir, string path, uint mode, ulong device);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int unlinkat(SafeFileHandle dir, string path, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int fchownat(SafeFileHandle dir, string path, uint uid, uint gid, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int fchmodat(SafeFileHandle dir, string path, uint mode, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static unsafe partial int utimensat(SafeFileHandle dir, string path, long* times, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int statx(int dir, string path, int flags, uint mask, out Statx status);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static unsafe partial nint readlink(string path, byte* buffer, nint size);
 
     [LibraryImport("libc", SetLastError = true)]

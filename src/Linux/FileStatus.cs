@@ -44,8 +44,8 @@ public struct Statx
     public ulong Inode, Size, Blocks, AttributesMask;
     public long AccessedSeconds;
     public uint AccessedNanoseconds, Spare1;
-    public long BornSeconds;
-    public uint BornNanoseconds, Spare2;
+    public long CreatedSeconds;
+    public uint CreatedNanoseconds, Spare2;
     public long ChangedSeconds;
     public uint ChangedNanoseconds, Spare3;
     public long ModifiedSeconds;

@@ -49,7 +49,7 @@ public static partial class FileTree
     /// the process because nothing can catch it.
     /// </summary>
     /// <exception cref="IOException">The stack is nearly exhausted.</exception>
-    public static void DemandDepth(string path)
+    public static void EnsureStackSpace(string path)
     {
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
             throw new IOException($"the directories are nested too deeply: {path.Count('/')} levels");
@@ -81,7 +81,7 @@ public static partial class FileTree
 
         void Below(SafeFileHandle directory, string prefix)
         {
-            DemandDepth(prefix);
+            EnsureStackSpace(prefix);
             foreach (var name in Names(directory))
             {
                 if (FileOps.Status(directory, name) is { Kind: FileKind.Directory })
@@ -147,10 +147,10 @@ public static partial class FileTree
         }
     }
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int unlinkat(SafeFileHandle folder, string name, int flags);
 
-    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(RawName))]
+    [LibraryImport("libc", SetLastError = true, StringMarshallingCustomType = typeof(FileNameMarshaller))]
     private static partial int renameat(SafeFileHandle fromFolder, string from, SafeFileHandle toFolder, string to);
 
     [LibraryImport("libc", SetLastError = true)]

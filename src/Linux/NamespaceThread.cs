@@ -15,7 +15,7 @@ public sealed class NamespaceThread : IDisposable
 
     public NamespaceThread(string name)
     {
-        thread = new Thread(Obey, StackBytes) { Name = name, IsBackground = true };
+        thread = new Thread(RunQueue, StackBytes) { Name = name, IsBackground = true };
         thread.Start();
     }
 
@@ -65,7 +65,7 @@ public sealed class NamespaceThread : IDisposable
         }
     }
 
-    private void Obey()
+    private void RunQueue()
     {
         foreach (var item in work.GetConsumingEnumerable())
             item();

@@ -12,7 +12,7 @@ namespace Orchestrator.Linux;
 public sealed record OverlayMount(ImmutableArray<string> Lowers, string Upper, string Work)
 {
     /// <summary>OVL_MAX_STACK.</summary>
-    private const int MostLayers = 500;
+    private const int MaxLayers = 500;
 
     private const int MountDataLimit = 4095;
 
@@ -39,8 +39,8 @@ public sealed record OverlayMount(ImmutableArray<string> Lowers, string Upper, s
     /// <exception cref="IOException">There are too many layers.</exception>
     public SafeFileHandle Detached(string scratch, Action<string>? cover = null)
     {
-        if (Lowers.Length > MostLayers)
-            throw new IOException($"the image has {Lowers.Length} different layers, but Linux mounts at most {MostLayers}");
+        if (Lowers.Length > MaxLayers)
+            throw new IOException($"the image has {Lowers.Length} different layers, but Linux mounts at most {MaxLayers}");
         return PrivateMounts.Run(() =>
         {
             foreach (var lower in Lowers)

@@ -10,7 +10,7 @@ public static class PeerUser
     private const int PeerCredentials = 17;
 
     /// <summary>The id of the user that connected, as it was at that moment.</summary>
-    public static uint Of(Socket socket)
+    public static uint FromSocket(Socket socket)
     {
         Span<byte> credentials = stackalloc byte[3 * sizeof(int)]; // pid, uid, gid
         socket.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);

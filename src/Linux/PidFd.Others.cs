@@ -11,7 +11,7 @@ public static unsafe partial class PidFd
 {
     private const nint PidFdOpenNumber = 434;
     private const nuint GetInfo = 0xc040ff0b; // _IOWR(0xff, 11, 64 bytes)
-    private const ulong WantExit = 8;
+    private const ulong InfoExit = 8;
     private const short PollIn = 1;
 
     /// <summary>
@@ -28,10 +28,10 @@ public static unsafe partial class PidFd
     }
 
     /// <summary>Whether the process has ended, even if its parent has not collected it yet.</summary>
-    public static bool HasEnded(SafeFileHandle pidFd) => Ends(pidFd, TimeSpan.Zero);
+    public static bool HasEnded(SafeFileHandle pidFd) => WaitForExit(pidFd, TimeSpan.Zero);
 
     /// <summary>Waits for the end of any process, not longer than the limit (null: for ever). False when it is still running.</summary>
-    public static bool Ends(SafeFileHandle pidFd, TimeSpan? limit)
+    public static bool WaitForExit(SafeFileHandle pidFd, TimeSpan? limit)
     {
         var one = new PollFd { Descriptor = (int)pidFd.DangerousGetHandle(), Events = PollIn };
         int ready;
@@ -67,9 +67,9 @@ public static unsafe partial class PidFd
 
     private static int? Collected(SafeFileHandle pidFd)
     {
-        var info = new ProcessInfo { Mask = WantExit };
+        var info = new ProcessInfo { Mask = InfoExit };
         var failed = ioctl(pidFd, GetInfo, &info) == -1;
-        return failed || (info.Mask & WantExit) == 0 ? null : info.ExitCode; // older kernels refuse the call or do not know the bit
+        return failed || (info.Mask & InfoExit) == 0 ? null : info.ExitCode; // older kernels refuse the call or do not know the bit
     }
 
     /// <summary>struct pidfd_info in its first size.</summary>

@@ -16,7 +16,7 @@ public static partial class ProgramPages
     /// Releases all of them. Pages that are used again come back from the file cache, at the cost of a page fault. Does nothing in a build
     /// that loads its assemblies from its file while it runs: a page whose addresses the loader has just adjusted would be lost.
     /// </summary>
-    public static void Forget()
+    public static void Release()
     {
         if (RuntimeFeature.IsDynamicCodeSupported)
             return;

@@ -23,12 +23,12 @@ public static unsafe partial class SpoolFile
     /// Returns the number of bytes moved to <paramref name="offset"/>; 0 when every writer has closed the pipe; -1 when there is no data
     /// now.
     /// </summary>
-    public static int Move(SafeFileHandle pipe, SafeFileHandle file, long offset, int most)
+    public static int Move(SafeFileHandle pipe, SafeFileHandle file, long offset, int maxBytes)
     {
         while (true)
         {
             var at = offset;
-            var count = splice(pipe, null, file, &at, (nuint)most, NonBlocking);
+            var count = splice(pipe, null, file, &at, (nuint)maxBytes, NonBlocking);
             if (count >= 0)
                 return (int)count;
             switch (Marshal.GetLastPInvokeError())

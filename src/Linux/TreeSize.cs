@@ -7,7 +7,7 @@ public static class TreeSize
     /// The bytes below a directory; 0 when it does not exist. Files that disappear during the count are left out, and links are not
     /// followed.
     /// </summary>
-    public static long Of(string root, CancellationToken stop)
+    public static long Measure(string root, CancellationToken stop)
     {
         if (FileOps.Status(root) is not { Kind: FileKind.Directory })
             return 0;

@@ -25,8 +25,8 @@ public sealed unsafe partial class ZstdDecoder : IDisposable
     {
         fixed (byte* source = input, target = output)
         {
-            var from = new Piece { Start = source, Size = (nuint)input.Length };
-            var to = new Piece { Start = target, Size = (nuint)output.Length };
+            var from = new ZstdBuffer { Start = source, Size = (nuint)input.Length };
+            var to = new ZstdBuffer { Start = target, Size = (nuint)output.Length };
             var result = ZSTD_decompressStream(context, ref to, ref from);
             if (ZSTD_isError(result) != 0)
                 throw new InvalidDataException($"its zstd stream cannot be read: {Marshal.PtrToStringUTF8(ZSTD_getErrorName(result))}");
@@ -46,7 +46,7 @@ public sealed unsafe partial class ZstdDecoder : IDisposable
     private static partial nuint ZSTD_freeDStream(nint context);
 
     [LibraryImport(Library)]
-    private static partial nuint ZSTD_decompressStream(Context context, ref Piece output, ref Piece input);
+    private static partial nuint ZSTD_decompressStream(Context context, ref ZstdBuffer output, ref ZstdBuffer input);
 
     [LibraryImport(Library)]
     private static partial uint ZSTD_isError(nuint result);
@@ -56,7 +56,7 @@ public sealed unsafe partial class ZstdDecoder : IDisposable
 
     /// <summary>ZSTD_inBuffer and ZSTD_outBuffer.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    private struct Piece
+    private struct ZstdBuffer
     {
         public byte* Start;
         public nuint Size;

@@ -33,14 +33,14 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly Cluster cluster;
     private readonly LoopWork work;
     private readonly Dispatcher dispatcher;
-    private readonly LeaderRooms rooms;
+    private readonly LeaderLoops leaderLoops;
     private readonly RpcPeerNetwork? rpc;
-    private readonly PeerBook peers;
+    private readonly PeerDirectory peers;
     private readonly RaftManagers managers;
-    private readonly PresenceLoop? presence;
-    private readonly Forwarding forwarding;
+    private readonly GossipLoop? gossip;
+    private readonly LeaderForwarder forwarding;
     private readonly Admission admission;
-    private readonly JournalKeys keys;
+    private readonly JournalKeyRotation keys;
     private readonly PeerId self;
     private readonly CancellationTokenSource stopping = new();
     private readonly TaskCompletionSource failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -63,18 +63,18 @@ public sealed class ManagerHost : IAsyncDisposable
         voter ??= new()
         {
             Self = NumberOf(options),
-            Voters = options.Birth == ManagerBirth.Joining ? [] : [NumberOf(options)],
-            BeginAnew = options.Birth == ManagerBirth.Anew,
+            Voters = options.Bootstrap == BootstrapMode.Joining ? [] : [NumberOf(options)],
+            ForceNewCluster = options.Bootstrap == BootstrapMode.ForceNewCluster,
         };
         self = voter.Self;
         log = options.Logs.CreateLogger("Orchestrator.Manager.Roles");
         cluster = new(Number(options.Random), options.Logs.CreateLogger<Cluster>(), options.Step);
         work = new("manager", options.Time, log);
-        Calls = new(node => peers!.Reach(node));
-        peers = new(() => cluster.Current, options.Told, options.Connect, options.Time);
+        GossipCalls = new(node => peers!.ChannelOptions(node));
+        peers = new(() => cluster.Current, options.StoredManagers, options.Connect, options.Time);
         this.network = network
             ?? (rpc = new RpcPeerNetwork(
-                peers.Reach, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => Fraction(options.Random))
+                peers.ChannelOptions, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => Fraction(options.Random))
         {
             Address = options.Address,
             Heard = Heard,
@@ -83,35 +83,35 @@ public sealed class ManagerHost : IAsyncDisposable
             voter, new(journal, this.network, cluster, options.Time, options.Logs.CreateLogger<RaftNode>()),
             bound => (int)(Number(options.Random) % (ulong)Math.Max(1, bound)));
         keys = new(journal, raft, cluster, options.UnlockKey, options.Time);
-        if (options.Presence is not null || options.Connect is not null)
-            presence = new(options.NodeId, cluster, () => managers!.View, options.Presence ?? BeginPresence,
-                new(options.Time, options.Logs.CreateLogger<PresenceLoop>()) { Jitter = () => Fraction(options.Random) });
-        managers = new(options.NodeId, new(self.Value), cluster, raft) { Sights = Sights };
-        cluster.HeedReleases(Sights);
+        if (options.Gossip is not null || options.Connect is not null)
+            gossip = new(options.NodeId, cluster, () => managers!.View, options.Gossip ?? StartGossip,
+                new(options.Time, options.Logs.CreateLogger<GossipLoop>()) { Jitter = () => Fraction(options.Random) });
+        managers = new(options.NodeId, new(self.Value), cluster, raft) { Statuses = MemberStatuses };
+        cluster.SetReleaseSource(MemberStatuses);
         forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time);
         var leader = new ControlCaller(() => [.. peers.All.OrderBy(IsAway)], peers.Control, options.Time);
         admission = new(new() { NodeId = options.NodeId, Member = self.Value, Address = options.Address }, cluster, managers, leader,
             new(options.Time, log)) { Renew = RenewAsync };
-        Departure = new(options.NodeId, managers, leader, options.Time, log) { Announce = () => presence?.Leave() };
+        LeadershipTransfer = new(options.NodeId, managers, leader, options.Time, log) { Announce = () => gossip?.Leave() };
         Certificates = new CertificateService(cluster, options.Time, options.Logs.CreateLogger<CertificateService>());
-        Registry = new RegistryBook(cluster, options.Time);
+        Registry = new RegistryCatalog(cluster, options.Time);
         Stopping = stopping.Token;
         cluster.ProposeThrough(raft);
         cluster.ForwardThrough(forwarding);
         cluster.GuardBy((state, command) => command is UpdateNode or LeaveNode ? RolePlan.Refuse(state, managers.View, command) : null);
         dispatcher = new(
             cluster, new(LeaderAddress, ids, () => Fraction(options.Random)), options.Time, options.Logs.CreateLogger<Dispatcher>());
-        rooms = new(
+        leaderLoops = new(
             raft,
             [
                 ("control plane",
-                    new ControlLoop(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>(), options.Rooms).RunAsync),
+                    new ControlLoop(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>(), options.Reconcilers).RunAsync),
                 ("dispatcher", dispatcher.RunAsync),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
                 ("rotation of the CA",
                     new RotationLoop(cluster, options.Random, options.Time, options.Logs.CreateLogger<RotationLoop>()).RunAsync),
             ],
-            options.Time, options.Logs.CreateLogger<LeaderRooms>());
+            options.Time, options.Logs.CreateLogger<LeaderLoops>());
     }
 
     public ICluster Cluster => cluster;
@@ -125,16 +125,16 @@ public sealed class ManagerHost : IAsyncDisposable
     public RpcPeerNetwork? Peers => rpc;
 
     /// <summary>Receives the other managers' gossip calls.</summary>
-    public PresenceCalls Calls { get; }
+    public GossipCalls GossipCalls { get; }
 
     /// <summary>The cluster's CA, which every manager serves.</summary>
     public ICertificates Certificates { get; }
 
     /// <summary>The names in the cluster's registry, which every manager serves.</summary>
-    public IRegistryBook Registry { get; }
+    public IRegistryCatalog Registry { get; }
 
     /// <summary>Hands over this manager's work before it leaves or stops.</summary>
-    public Departure Departure { get; }
+    public LeadershipTransfer LeadershipTransfer { get; }
 
     /// <summary>The unlock key that is needed to start this manager again; null if its journal is not locked.</summary>
     public byte[]? UnlockKey => cluster.Current.Security?.UnlockKey ?? options.UnlockKey;
@@ -143,7 +143,7 @@ public sealed class ManagerHost : IAsyncDisposable
     public CancellationToken Stopping { get; }
 
     /// <summary>Returns the reason why a caller with a valid certificate is refused; null if it is not.</summary>
-    public string? Refuse(PeerIdentity peer, RpcAccess access) => PeerGate.Refuse(cluster.Current, peer, access);
+    public string? Refuse(PeerIdentity peer, RpcAccess access) => RevocationCheck.Refuse(cluster.Current, peer, access);
 
     /// <summary>The control service for one caller.</summary>
     public IControl ControlFor(NodeId caller) =>
@@ -156,7 +156,7 @@ public sealed class ManagerHost : IAsyncDisposable
     {
         if (cluster.Faults is > 0 and var faults)
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
-        if (presence?.Failure is { } reason)
+        if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");
         if (JournalProblem is { } outage)
             yield return ("journal", outage);
@@ -171,13 +171,13 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>Writes the metrics of this manager and of the cluster's state.</summary>
     public void WriteMetrics(MetricList to)
     {
-        ManagerReport.Cluster(to, cluster.Current, Failures);
-        ManagerReport.Raft(to, raft, options.Commits, cluster);
-        ManagerReport.Dispatcher(to, dispatcher.Sessions);
+        ManagerMetrics.Cluster(to, cluster.Current, Failures);
+        ManagerMetrics.Raft(to, raft, options.Commits, cluster);
+        ManagerMetrics.Dispatcher(to, dispatcher.Sessions);
     }
 
     /// <summary>The addresses of the other managers.</summary>
-    internal PeerBook Book => peers;
+    internal PeerDirectory PeerDirectory => peers;
 
     /// <summary>Fails when the manager cannot go on. Otherwise it never completes.</summary>
     public Task Failed => failed.Task;
@@ -185,7 +185,7 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>
     /// The reason why the manager has failed, if its journal's server is the cause. A new manager can start when the server is back.
     /// </summary>
-    public string? LostServer => JournalAwayException.In(failed.Task.Exception)?.Message;
+    public string? LostServer => JournalUnavailableException.In(failed.Task.Exception)?.Message;
 
     /// <summary>Whether there is a manager's data under this data root, so that the daemon starts the manager again.</summary>
     public static bool Exists(string dataRoot) => Directory.Exists(JournalDirectory(dataRoot));
@@ -236,7 +236,7 @@ public sealed class ManagerHost : IAsyncDisposable
     {
         await foreach (var _ in raft.WatchMembersAsync(stop))
         {
-            if (managers.View.Of(options.NodeId) is { Votes: true })
+            if (managers.View.Find(options.NodeId) is { Votes: true })
                 break;
         }
 
@@ -245,7 +245,7 @@ public sealed class ManagerHost : IAsyncDisposable
     }
 
     /// <summary>After <c>--force-new-cluster</c>: records that the other managers are no longer managers.</summary>
-    public Task<Outcome> BeginAnewAsync(BeginAnew command, CancellationToken stop) => cluster.ProposeAsync(command, stop);
+    public Task<Outcome> ForceNewClusterAsync(ForceNewCluster command, CancellationToken stop) => cluster.ProposeAsync(command, stop);
 
     /// <summary>Creates the cluster: writes its first entry, with this node as the first.</summary>
     public Task<Outcome> InitAsync(InitSwarm command, CancellationToken stop) => cluster.ProposeAsync(command, stop);
@@ -278,7 +278,7 @@ public sealed class ManagerHost : IAsyncDisposable
         {
             var state = cluster.Current;
             var now = state.Nodes.Values.Where(n => n.ManagerStatus is not null)
-                .ToImmutableDictionary(n => new PeerId(MemberNumber.Of(n.Id, n.ManagerStatus!.Member).Value), n => n.ManagerStatus!.Addr);
+                .ToImmutableDictionary(n => new PeerId(MemberNumber.For(n.Id, n.ManagerStatus!.Member).Value), n => n.ManagerStatus!.Addr);
             foreach (var (peer, address) in now)
             {
                 if (before.TryGetValue(peer, out var former) && former != address)
@@ -310,9 +310,9 @@ public sealed class ManagerHost : IAsyncDisposable
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
         (string Name, Task Run)[] loops =
         [
-            ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's rooms", rooms.RunAsync), Again("forwarding", forwarding.RunAsync),
+            ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's rooms", leaderLoops.RunAsync), Again("forwarding", forwarding.RunAsync),
             Again("peers", WatchPeersAsync), Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
-            Again("admission", AdmitAsync), Again("presence", SeeOthersAsync),
+            Again("admission", AdmitAsync), Again("presence", RunGossipAsync),
         ];
         (string Name, Task Run) Again(string name, Func<CancellationToken, Task> run) =>
             (name, work.UntilDoneAsync(name, () => run(ending.Token), ending.Token));
@@ -321,22 +321,22 @@ public sealed class ManagerHost : IAsyncDisposable
         if (!stopping.IsCancellationRequested && loops.FirstOrDefault(l => l.Run.IsFaulted).Run?.Exception is { } failure)
             failed.TrySetException(failure.InnerExceptions);
         ending.Cancel(); // no loop goes on without the others
-        await SlowEnd.WatchAsync(
+        await ShutdownWatchdog.WatchAsync(
                 Task.WhenAll(loops.Select(l => l.Run)),
                 () => $"manager: {string.Join(", ", loops.Where(l => !l.Run.IsCompleted).Select(l => l.Name))}", options.Time, log)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
-    private Task SeeOthersAsync(CancellationToken stop) =>
-        presence?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop);
+    private Task RunGossipAsync(CancellationToken stop) =>
+        gossip?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop);
 
-    private AkkaPresence BeginPresence(ManagerLife life) =>
-        new(life, options.Release, Calls, options.Time, options.Logs.CreateLogger<PresenceLoop>());
+    private AkkaGossip StartGossip(Incarnation incarnation) =>
+        new(incarnation, options.Release, GossipCalls, options.Time, options.Logs.CreateLogger<GossipLoop>());
 
-    private ImmutableArray<ManagerSight> Sights() => presence?.Seen ?? ManagerSight.None;
+    private ImmutableArray<MemberStatus> MemberStatuses() => gossip?.MemberStatuses ?? MemberStatus.None;
 
     /// <summary>Managers that are unreachable or leaving are asked last.</summary>
-    private bool IsAway(ManagerPeer peer) => Sights().Any(s => s.Node == peer.NodeId && s.State != SightState.Reachable);
+    private bool IsAway(ManagerPeer peer) => MemberStatuses().Any(s => s.Node == peer.NodeId && s.State != MemberState.Reachable);
 
     /// <summary>The leader's address; null if it is not known here.</summary>
     private string? LeaderAddress() => raft.Current.Leader is { } leads ? peers.Find(leads)?.Address : null;
@@ -351,7 +351,7 @@ public sealed class ManagerHost : IAsyncDisposable
             peers.Heard(peer, new() { NodeId = by.NodeId, Address = address });
     }
 
-    private static PeerId NumberOf(ManagerOptions options) => new(MemberNumber.Of(options.NodeId, options.Member).Value);
+    private static PeerId NumberOf(ManagerOptions options) => new(MemberNumber.For(options.NodeId, options.Member).Value);
 
     private static ulong Number(RandomFill random)
     {

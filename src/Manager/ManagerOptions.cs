@@ -13,7 +13,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager;
 
 /// <summary>The way in which a manager's log is bootstrapped.</summary>
-public enum ManagerBirth
+public enum BootstrapMode
 {
     /// <summary>The cluster's first manager: it is the only voter.</summary>
     First,
@@ -22,7 +22,7 @@ public enum ManagerBirth
     Joining,
 
     /// <summary>The log has what the journal holds, and this manager is the only member.</summary>
-    Anew,
+    ForceNewCluster,
 }
 
 /// <summary>The settings of a manager.</summary>
@@ -54,7 +54,7 @@ public sealed record ManagerOptions
     /// <summary>
     /// The bootstrap mode: how this manager's log begins if there is none yet, or that it starts again with this manager alone.
     /// </summary>
-    public ManagerBirth Birth { get; init; }
+    public BootstrapMode Bootstrap { get; init; }
 
     /// <summary>The address at which other nodes reach this one, <c>host:port</c>.</summary>
     public string Address { get; init; } = "";
@@ -66,7 +66,7 @@ public sealed record ManagerOptions
     public Func<CancellationToken, Task> Renew { get; init; } = static _ => Task.CompletedTask;
 
     /// <summary>The managers that this node has stored, in addition to those in the state.</summary>
-    public Func<IReadOnlyList<ManagerPeer>> Told { get; init; } = () => [];
+    public Func<IReadOnlyList<ManagerPeer>> StoredManagers { get; init; } = () => [];
 
     /// <summary>The release that runs here, which is shown to other managers.</summary>
     public string Release { get; init; } = "";
@@ -74,24 +74,24 @@ public sealed record ManagerOptions
     /// <summary>
     /// Starts the gossip between managers. By default this is Akka.Cluster if <see cref="Connect"/> is set, else nothing.
     /// </summary>
-    internal Func<ManagerLife, IManagerPresence>? Presence { get; init; }
+    internal Func<Incarnation, IManagerGossip>? Gossip { get; init; }
 
     public required ILoggerFactory Logs { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Receives how long the journal's transactions take.</summary>
-    internal Durations Commits { get; init; } = new(Durations.OfDisk);
+    internal Histogram Commits { get; init; } = new(Histogram.DiskBuckets);
 
     internal JournalOutage Outage { get; } = new();
 
     internal RandomFill Random { get; init; } = RandomNumberGenerator.Fill;
 
-    /// <summary>Applies one command; by default as <see cref="Applying.Step"/>.</summary>
+    /// <summary>Applies one command; by default as <see cref="CommandApplier.Step"/>.</summary>
     internal ApplyStep? Step { get; init; }
 
     /// <summary>The control plane's reconcilers; by default all of them.</summary>
-    internal IReadOnlyList<Room>? Rooms { get; init; }
+    internal IReadOnlyList<Reconciler>? Reconcilers { get; init; }
 
     public override string ToString() => $"manager {NodeId} in {DataRoot}";
 }

@@ -17,9 +17,9 @@ public static class RestoredJournal
     {
         await using var journal = Journals.Open(ManagerHost.JournalOf(options));
         await journal.OpenAsync(stop);
-        var self = new PeerId(MemberNumber.Of(options.NodeId, options.Member).Value);
-        await using var writer = journal.BeginSnapshot(new(state.Index, FirstTerm, Membership.Of([self])));
-        await using var stream = new SnapshotWriting(writer, StoredSnapshot.PieceBytes);
+        var self = new PeerId(MemberNumber.For(options.NodeId, options.Member).Value);
+        await using var writer = journal.BeginSnapshot(new(state.Index, FirstTerm, Membership.FromVoters([self])));
+        await using var stream = new SnapshotWriteStream(writer, StoredSnapshot.ChunkBytes);
         foreach (var line in StateSnapshot.Lines(state))
             await stream.WriteAsync(line, stop);
         await stream.FlushAsync(stop);

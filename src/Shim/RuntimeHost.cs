@@ -17,15 +17,15 @@ public static class RuntimeHost
     {
         using var output = new StreamWriter(new StandardStream(1), new UTF8Encoding(false), 4096);
         using var stderr = new StreamWriter(new StandardStream(2), new UTF8Encoding(false), 1024) { AutoFlush = true };
-        var report = new RuntimeReport(TimeProvider.System, stderr);
+        var report = new RuncLogWriter(TimeProvider.System, stderr);
         try
         {
-            var call = RuntimeCall.Parse(arguments);
+            var call = RuntimeArguments.Parse(arguments);
             report.Configure(call);
             if (call.Version)
-                output.Write(FeatureText.Version(version));
+                output.Write(RuntimeFeatures.Version(version));
             else if (call.Help)
-                output.Write(RuntimeCall.Usage(call.Verb));
+                output.Write(RuntimeArguments.Usage(call.Verb));
             else
                 return Do(call, report, output, version);
             return 0;
@@ -38,11 +38,11 @@ public static class RuntimeHost
         }
     }
 
-    private static int Do(RuntimeCall call, RuntimeReport report, StreamWriter output, string version)
+    private static int Do(RuntimeArguments call, RuncLogWriter report, StreamWriter output, string version)
     {
         if (call.Verb!.Name == "features")
         {
-            output.WriteLine(FeatureText.Features(version));
+            output.WriteLine(RuntimeFeatures.Features(version));
             return 0;
         }
         if (call.Verb.Name == "spec")
@@ -52,25 +52,25 @@ public static class RuntimeHost
         }
         if (Environment.UserName != "root" || call.Get("rootless") is not (null or "auto" or "false"))
             throw new RuntimeException("orch runtime needs root: containers of other users are not supported");
-        Self.Hide();
+        CurrentProcess.SetNonDumpable();
         var root = Path.GetFullPath(call.Get("root") ?? DefaultRoot);
-        LifeCommands Life() => new(call, root, report, TimeProvider.System);
-        LookCommands Look() => new(call, root, report, output);
+        LifecycleCommands Lifecycle() => new(call, root, report, TimeProvider.System);
+        InspectCommands Inspect() => new(call, root, report, output);
         return call.Verb.Name switch
         {
-            "create" => Life().Create(),
-            "run" => Life().Run(),
-            "start" => Life().Start(),
-            "kill" => Life().Kill(),
-            "delete" => Life().Delete(),
-            "exec" => new ExecCommand(call, root, report).Run(),
-            "state" => Look().State(),
-            "list" => Look().List(),
-            "ps" => Look().Processes(),
-            "pause" => Look().Pause(),
-            "resume" => Look().Resume(),
-            "update" => Look().Update(),
-            "events" => Look().Events(),
+            "create" => Lifecycle().Create(),
+            "run" => Lifecycle().Run(),
+            "start" => Lifecycle().Start(),
+            "kill" => Lifecycle().Kill(),
+            "delete" => Lifecycle().Delete(),
+            "exec" => new RuntimeExecCommand(call, root, report).Run(),
+            "state" => Inspect().State(),
+            "list" => Inspect().List(),
+            "ps" => Inspect().Processes(),
+            "pause" => Inspect().Pause(),
+            "resume" => Inspect().Resume(),
+            "update" => Inspect().Update(),
+            "events" => Inspect().Events(),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
     }

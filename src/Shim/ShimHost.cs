@@ -12,7 +12,7 @@ namespace Orchestrator.Shim;
 public static class ShimHost
 {
     /// <summary>The size limit of the log in bytes. Together with the rotated file it takes twice as much.</summary>
-    private const long LongestLog = 1 << 20;
+    private const long MaxLogBytes = 1 << 20;
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, string version)
     {
@@ -23,7 +23,7 @@ public static class ShimHost
             return 1;
         }
 
-        await using var file = new LimitedLog(Console.Error, ShimPlace.LogPath(execRoot), LongestLog);
+        await using var file = new SizeLimitedLog(Console.Error, ShimPaths.LogPath(execRoot), MaxLogBytes);
         using var logs = new ConsoleLog(file, TimeProvider.System).Factory(new LogFilter(LogLevel.Information));
         await using var names = new DnsShimService(
             hostNetnsPath: null, "/etc/resolv.conf", TimeProvider.System, logs.CreateLogger<DnsShimService>());

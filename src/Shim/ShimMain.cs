@@ -13,8 +13,8 @@ namespace Orchestrator.Shim;
 internal static class ShimMain
 {
     private const int AnotherRuns = 75; // EX_TEMPFAIL
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LockLook = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Runs until a shutdown is requested. Returns the exit code of the process.</summary>
     /// <param name="execRoot">The directory with the socket and the FIFOs.</param>
@@ -23,9 +23,9 @@ internal static class ShimMain
     internal static async Task<int> RunAsync(
         string execRoot, IReadOnlyList<IShimService> services, string version, TimeProvider time, ILoggerFactory logs)
     {
-        Self.Hide();
-        Self.LeaveSession();
-        Self.AdoptOrphans();
+        CurrentProcess.SetNonDumpable();
+        CurrentProcess.LeaveSession();
+        CurrentProcess.BecomeSubreaper();
         Directory.CreateDirectory(execRoot);
         var log = logs.CreateLogger("Orchestrator.Shim");
         using var held = await LockAsync(execRoot, time);
@@ -35,8 +35,8 @@ internal static class ShimMain
             return AnotherRuns;
         }
         using var stop = new CancellationTokenSource();
-        using var runtime = new LocalRuntime(ShimPlace.ContainersPath(execRoot), time, log);
-        await runtime.TakeOverAsync(Environment.GetEnvironmentVariable(ShimPlace.GroupVariable));
+        using var runtime = new LocalRuntime(ShimPaths.ContainersPath(execRoot), time, log);
+        await runtime.TakeOverAsync(Environment.GetEnvironmentVariable(ShimPaths.GroupVariable));
         using var orphans = OperatingSystem.IsWindows()
             ? null
             : PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => runtime.ReapOrphans());
@@ -51,17 +51,17 @@ internal static class ShimMain
                 stop.Cancel();
         });
         runtime.ReapOrphans(); // orphans that ended before the handler was registered
-        var path = ShimPlace.SocketPath(execRoot);
+        var path = ShimPaths.SocketPath(execRoot);
         var server = new ShimServer(
-            path, [.. services, new RuntimeService(runtime), new ControlService(version, runtime, stop)], time, log);
+            path, [.. services, new RuntimeService(runtime), new ShimControlService(version, runtime, stop)], time, log);
         var serving = server.RunAsync(
             () =>
             {
                 log.Listening(version, path, Environment.ProcessId);
-                TellReady();
+                NotifyReady();
             },
             stop.Token);
-        var idleMemory = IdleMemory.RunAsync(IdleMemory.ShimBurst, time, stop.Token);
+        var idleMemory = IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.ShimBurst, time, stop.Token);
         var ended = await Task.WhenAny(serving, runtime.Broken);
         await stop.CancelAsync();
         await EndAsync(idleMemory, log);
@@ -101,10 +101,10 @@ internal static class ShimMain
             {
                 return FileLock.Take(Path.Combine(execRoot, "shim.lock"));
             }
-            catch (IOException) when (time.GetElapsedTime(began) < LockPatience)
+            catch (IOException) when (time.GetElapsedTime(began) < LockTimeout)
             {
                 // A process that a dead shim was launching keeps the shim's lock until it executes its program.
-                await Task.Delay(LockLook, time);
+                await Task.Delay(LockPollInterval, time);
             }
             catch (IOException)
             {
@@ -114,9 +114,9 @@ internal static class ShimMain
     }
 
     /// <summary>Notifies the process that started this one, which waits at a pipe, that the shim is ready.</summary>
-    private static void TellReady()
+    private static void NotifyReady()
     {
-        if (!int.TryParse(Environment.GetEnvironmentVariable(ShimPlace.ReadyVariable), out var fd))
+        if (!int.TryParse(Environment.GetEnvironmentVariable(ShimPaths.ReadyVariable), out var fd))
             return;
         using var pipe = new Microsoft.Win32.SafeHandles.SafeFileHandle(fd, ownsHandle: true);
         using var stream = new FileStream(pipe, FileAccess.Write, bufferSize: 0);

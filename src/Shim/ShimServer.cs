@@ -47,7 +47,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
         var requests = new Dictionary<uint, Request>();
         try
         {
-            await using var cut = stop.Register(stream.Cut);
+            await using var cut = stop.Register(stream.ShutdownRead);
             await FrameReader.RunAsync(stream, Take);
         }
         catch (Exception error) when (!LoopWork.EndsProcess(error))
@@ -56,7 +56,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
                 log.BadFrame(error);
         }
         await gone.CancelAsync();
-        await Task.WhenAll(requests.Values.Select(r => r.Answer));
+        await Task.WhenAll(requests.Values.Select(r => r.Handling));
         writer.Complete();
         try
         {
@@ -71,7 +71,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
 
         void Take(FrameKind kind, uint id, ShimMessage message)
         {
-            foreach (var (done, request) in requests.Where(r => r.Value.Answer.IsCompleted && r.Value.Cancelling.IsCompleted).ToList())
+            foreach (var (done, request) in requests.Where(r => r.Value.Handling.IsCompleted && r.Value.Cancelling.IsCompleted).ToList())
             {
                 requests.Remove(done);
                 request.Cancel.Dispose();
@@ -79,7 +79,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
             if (kind == FrameKind.Call)
             {
                 var cancel = CancellationTokenSource.CreateLinkedTokenSource(gone.Token);
-                requests.Add(id, new Request(AnswerAsync(id, message, writer, cancel.Token), cancel, Task.CompletedTask));
+                requests.Add(id, new Request(RespondAsync(id, message, writer, cancel.Token), cancel, Task.CompletedTask));
             }
             else if (kind == FrameKind.Cancel && requests.TryGetValue(id, out var cancelled))
             {
@@ -90,9 +90,9 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
     }
 
     /// <summary>A request in progress.</summary>
-    private readonly record struct Request(Task Answer, CancellationTokenSource Cancel, Task Cancelling);
+    private readonly record struct Request(Task Handling, CancellationTokenSource Cancel, Task Cancelling);
 
-    private async Task AnswerAsync(uint id, ShimMessage message, FrameWriter writer, CancellationToken stop)
+    private async Task RespondAsync(uint id, ShimMessage message, FrameWriter writer, CancellationToken stop)
     {
         try
         {

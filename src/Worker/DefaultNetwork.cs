@@ -12,8 +12,8 @@ internal static class DefaultNetwork
     /// <exception cref="NetworkException">Its settings have changed while containers use it.</exception>
     internal static async Task EnsureAsync(INetworks networks, WorkerHostOptions options, CancellationToken stop)
     {
-        const string name = EndpointPlan.DefaultNetwork;
-        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{InstanceId.Of(options.DataRoot)}/{name}")));
+        const string name = ContainerNetworkPlan.DefaultNetwork;
+        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{InstanceId.FromDataRoot(options.DataRoot)}/{name}")));
         var bridge = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Name == name) ?? new() { Id = id, Name = name };
         try
         {

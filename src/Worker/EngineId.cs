@@ -8,13 +8,13 @@ namespace Orchestrator.Worker;
 /// </summary>
 internal static class EngineId
 {
-    internal static string Of(string dataRoot)
+    internal static string LoadOrCreate(string dataRoot)
     {
         var path = Path.Combine(dataRoot, "engine-id");
         if (File.Exists(path) && Guid.TryParse(File.ReadAllText(path), out var known))
             return known.ToString();
         var drawn = Guid.NewGuid().ToString();
-        WholeFile.Replace(path, Encoding.ASCII.GetBytes(drawn));
+        AtomicFile.Replace(path, Encoding.ASCII.GetBytes(drawn));
         return drawn;
     }
 }

@@ -22,7 +22,7 @@ internal static class HostReader
         {
             Cpus = Environment.ProcessorCount,
             Hostname = Environment.MachineName,
-            Limits = LimitFacts.Of(layout, MemoryNodes()),
+            Limits = CgroupSupport.From(layout, MemoryNodes()),
             CgroupParent = cgroupRoot,
             Kernel = Environment.OSVersion.Version,
             AppArmor = SecurityModules.IsAppArmorEnabled(),

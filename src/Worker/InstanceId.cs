@@ -8,7 +8,7 @@ namespace Orchestrator.Worker;
 /// </summary>
 internal static class InstanceId
 {
-    internal static string Of(string dataRoot)
+    internal static string FromDataRoot(string dataRoot)
     {
         var canonical = Path.TrimEndingDirectorySeparator(Path.GetFullPath(dataRoot));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonical)))[..6];

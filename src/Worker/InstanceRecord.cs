@@ -16,8 +16,8 @@ internal static class InstanceRecord
         var path = Path.Combine(dataRoot, Name);
         var written = File.Exists(path) ? File.ReadAllText(path) : "";
         // A truncated record must not point at a parent cgroup or the root: the teardown kills everything below this path.
-        return written.EndsWith("/orch-" + InstanceId.Of(dataRoot), StringComparison.Ordinal)
+        return written.EndsWith("/orch-" + InstanceId.FromDataRoot(dataRoot), StringComparison.Ordinal)
             ? written
-            : HostReader.CgroupRoot(null, InstanceId.Of(dataRoot));
+            : HostReader.CgroupRoot(null, InstanceId.FromDataRoot(dataRoot));
     }
 }

@@ -12,7 +12,7 @@ public static class RemapReader
     /// <exception cref="RuntimeException">The flag is invalid or the machine does not support it; the message says which.</exception>
     public static UserRemap Read(string flag, string dataRoot, string execRoot)
     {
-        var (remap, problem) = RemapPlan.Of(flag, Text("/etc/subuid"), Text("/etc/subgid"), Text("/etc/passwd"), Text("/etc/group"));
+        var (remap, problem) = RemapPlan.Build(flag, Text("/etc/subuid"), Text("/etc/subgid"), Text("/etc/passwd"), Text("/etc/group"));
         if (remap is null)
             throw new RuntimeException($"--userns-remap: {problem}");
         if (Environment.OSVersion.Version < NeededKernel)

@@ -30,10 +30,10 @@ internal static class UserNamespaces
     internal static string Ensure(string directory, ImmutableArray<OciIdMapping> uids, ImmutableArray<OciIdMapping> gids)
     {
         lock (Gate)
-            return EnsureAlone(directory, uids, gids);
+            return EnsureLocked(directory, uids, gids);
     }
 
-    private static string EnsureAlone(string directory, ImmutableArray<OciIdMapping> uids, ImmutableArray<OciIdMapping> gids)
+    private static string EnsureLocked(string directory, ImmutableArray<OciIdMapping> uids, ImmutableArray<OciIdMapping> gids)
     {
         var name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{IdMap.Text(uids)}/{IdMap.Text(gids)}")).AsSpan(0, 8));
         var path = Path.Combine(directory, name);
@@ -51,7 +51,7 @@ internal static class UserNamespaces
         using var user = KernelFile.Open(userPath, KernelFile.ReadOnly);
         ImmutableArray<LaunchStep> steps =
         [
-            new($"enter user namespace {userPath}", SystemCall.setns, Operand.File("user"), (long)NewUser),
+            new($"enter user namespace {userPath}", SystemCall.setns, SyscallArgument.File("user"), (long)NewUser),
             new("make a network namespace", SystemCall.unshare, (long)NewNetwork),
             // CLONE_FILES shares the descriptor table, so the descriptor that the child opens is also ours.
             new("open the network namespace", SystemCall.openat, AtCwd, "/proc/self/ns/net", KernelFile.ReadOnly

@@ -10,7 +10,7 @@ public sealed partial class WorkerHost
     public async Task WriteMetricsAsync(MetricList to, CancellationToken stop)
     {
         var facts = MachineFacts.Read();
-        to.Facts("engine_daemon_engine_info", "The information related to the engine and the OS it is running on",
+        to.Info("engine_daemon_engine_info", "The information related to the engine and the OS it is running on",
             ("version", options.EngineVersion), ("architecture", facts.Architecture), ("graphdriver", "overlay2"),
             ("kernel", facts.KernelVersion),
             ("os", facts.OperatingSystem), ("os_type", "linux"), ("os_version", facts.OsVersion), ("daemon_id", Id));
@@ -23,11 +23,11 @@ public sealed partial class WorkerHost
         to.Gauges("orch_node_conditions", "The conditions of this node", "type",
             ConditionTypes.All.Union(raised.Select(c => c.Type), StringComparer.Ordinal)
                 .Select(type => (type, (double)raised.Count(c => c.Type == type))));
-        EngineReport.Containers(to, [.. Containers.Snapshots()]);
-        EngineReport.Actions(to, Containers.Metrics, Images.Metrics);
+        EngineMetricsWriter.Containers(to, [.. Containers.Snapshots()]);
+        EngineMetricsWriter.Actions(to, Containers.Metrics, Images.Metrics);
         to.Gauge("orch_images", "Images of this host", Images.Count);
         to.Counter("engine_daemon_events_total", "The number of events logged", Events.Published);
         to.Gauge("engine_daemon_events_subscribers_total", "The number of current subscribers to events", Events.Watchers);
-        EngineReport.Network(to, await networks.CountAsync().WaitAsync(stop));
+        EngineMetricsWriter.Network(to, await networks.CountAsync().WaitAsync(stop));
     }
 }

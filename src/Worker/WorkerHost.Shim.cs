@@ -9,17 +9,17 @@ public sealed partial class WorkerHost
     /// <summary>Connects to the shim, or starts one, takes over the running containers and removes what a crash left behind.</summary>
     public static async Task<WorkerHost> StartAsync(WorkerHostOptions options, ILoggerFactory logs, CancellationToken stop)
     {
-        var group = HostReader.CgroupRoot(options.CgroupParent, InstanceId.Of(options.DataRoot));
+        var group = HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
         var shim = new ShimProcess(
             new ShimCommand
             {
                 Arguments = [.. options.ShimCommand, "shim", "--exec-root", options.ExecRoot],
                 ExecRoot = options.ExecRoot,
-                CgroupPath = Path.Combine(group, ShimPlace.GroupName),
+                CgroupPath = Path.Combine(group, ShimPaths.GroupName),
                 InstanceGroup = group,
             },
             logs.CreateLogger<ShimProcess>());
-        var keep = new Safekeeping(options.ExecRoot, logs.CreateLogger<Safekeeping>());
+        var keep = new FdStore(options.ExecRoot, logs.CreateLogger<FdStore>());
         shim.Inputs = keep.Inputs;
         var runtime = new ShimRuntime(shim, keep, logs.CreateLogger<ShimRuntime>());
         var link = new ShimLink(runtime, keep);
@@ -35,7 +35,7 @@ public sealed partial class WorkerHost
         }
     }
 
-    private sealed class ShimLink(ShimRuntime runtime, Safekeeping keep) : IAsyncDisposable
+    private sealed class ShimLink(ShimRuntime runtime, FdStore keep) : IAsyncDisposable
     {
         private int disposed;
 

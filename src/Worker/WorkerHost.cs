@@ -38,7 +38,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private volatile EngineSettings settings;
     private bool watched; // used by the exit loop only
 
-    private WorkerHost(WorkerHostOptions options, ILoggerFactory logs, Opened opened)
+    private WorkerHost(WorkerHostOptions options, ILoggerFactory logs, OpenedResources opened)
     {
         var (networks, plugins, images, builds, pulls, events, runtime, shimLink, conditions) = opened;
         this.options = options;
@@ -52,7 +52,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         Images = images;
         Builds = builds;
         Events = events;
-        Unreadable = new SetAside(SetAside.FolderOf(options.DataRoot), logs.CreateLogger<SetAside>());
+        Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), logs.CreateLogger<CorruptRecordStore>());
         agentRoot = Path.Combine(options.DataRoot, "agent");
         epoch = new EndpointEpoch(agentRoot);
         Volumes = new VolumeStore(new VolumeStoreOptions
@@ -74,7 +74,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Cluster = attached,
             Images = images,
             Events = events,
-            Facts = HostReader.Read(HostReader.CgroupRoot(options.CgroupParent, InstanceId.Of(options.DataRoot))) with
+            Facts = HostReader.Read(HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot))) with
             {
                 Remap = options.Remap, DefaultLog = options.DefaultLog, DefaultUlimits = options.DefaultUlimits,
                 Defaults = options.Defaults,
@@ -91,14 +91,14 @@ public sealed partial class WorkerHost : IAsyncDisposable
         });
         Containers = new ContainerHost(services);
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
-        plugins.Managed = Plugins.PlaceOf;
+        plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = () => Plugins.List().Where(plugin => plugin.Enabled).Select(plugin => plugin.Name);
-        Id = EngineId.Of(options.DataRoot);
+        Id = EngineId.LoadOrCreate(options.DataRoot);
         BuildRunner = new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build"));
         TaskLogs = new HostTaskLogs(Containers, events);
         loops = new LoopSupervisor(options.Time, logs.CreateLogger<LoopSupervisor>(), Jitter)
         {
-            Backoff = new Backoff { First = TimeSpan.FromMilliseconds(20), Most = TimeSpan.FromSeconds(2) },
+            Backoff = new Backoff { First = TimeSpan.FromMilliseconds(20), Max = TimeSpan.FromSeconds(2) },
         };
     }
 
@@ -116,7 +116,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public NodeConditions Conditions { get; }
 
     /// <summary>Receives records of this data root that cannot be read.</summary>
-    public SetAside Unreadable { get; }
+    public CorruptRecordStore Unreadable { get; }
 
     /// <summary>Logs of tasks whose containers are on this host.</summary>
     public ITaskLogs TaskLogs { get; }
@@ -138,7 +138,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         WorkerHostOptions options, IRuntime runtime, IShimCaller shim, IAsyncDisposable? shimLink, ILoggerFactory logs,
         CancellationToken stop)
     {
-        InstanceRecord.Write(options.DataRoot, HostReader.CgroupRoot(options.CgroupParent, InstanceId.Of(options.DataRoot)));
+        InstanceRecord.Write(options.DataRoot, HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)));
         var events = new EngineEvents(options.Time);
         var backoff = new PullBackoff(options.Time, Jitter);
         var buildStorage = new BuildStorage(options.DataRoot, options.Time);
@@ -150,7 +150,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 backoff.Forget(e.Name);
                 Publish(events, e);
             },
-            Unreadable = new SetAside(SetAside.FolderOf(options.DataRoot), logs.CreateLogger<SetAside>()),
+            Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), logs.CreateLogger<CorruptRecordStore>()),
             Registries = new()
             {
                 Options = options.Settings.Registries, Time = options.Time, Jitter = Jitter,
@@ -165,7 +165,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var opened = await HostNetworks.OpenAsync(
             new NetworkOptions
             {
-                InstanceId = InstanceId.Of(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
+                InstanceId = InstanceId.FromDataRoot(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
                 HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
                 MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
                 HostAddress = options.Defaults.HostAddress,
@@ -187,7 +187,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>The names of the plugins that are drivers of networks and answer now.</summary>
     public async Task<IReadOnlyList<string>> NetworkPluginsAsync(CancellationToken stop) =>
-        [.. (await plugins.ListAsync(Network.Drivers.NetworkDriver.Kind, stop)).Select(plugin => plugin.Name)];
+        [.. (await plugins.ListAsync(Network.Drivers.NetworkPluginClient.Kind, stop)).Select(plugin => plugin.Name)];
 
     /// <summary>Sets the address and port at which other nodes connect to this one, which the host's firewall has to let pass.</summary>
     public void UseClusterPort(string address, int port) => networks.Firewall.UseClusterPort(address, port);
@@ -242,7 +242,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var log = logs.CreateLogger<NodeAgent>();
         var executor = Executor(log, () => []);
         var work = new LoopWork("leaving the cluster", options.Time, log);
-        (string Piece, Func<Task> Do)[] steps =
+        (string Operation, Func<Task> Do)[] steps =
         [
             ("removing published ports and service names", async () =>
             {
@@ -263,8 +263,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 return Task.CompletedTask;
             }),
         ];
-        foreach (var (piece, step) in steps)
-            await work.TryAsync(piece, step, stop);
+        foreach (var (operation, step) in steps)
+            await work.TryAsync(operation, step, stop);
     }
 
     /// <summary>Stops the loops. Containers and the shim keep running.</summary>
@@ -296,7 +296,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The user of a managed plugin, which keeps it from being disabled.</summary>
     private async Task<string?> PluginUserAsync(string plugin)
     {
-        bool Is(string driver) => Plugins.PlaceOf(driver) is not null && Plugins.Find(driver).Name == plugin;
+        bool Is(string driver) => Plugins.FindLocation(driver) is not null && Plugins.Find(driver).Name == plugin;
 
         if (Volumes.List().FirstOrDefault(volume => Is(volume.Volume.Driver)) is { } used)
             return $"volume {used.Volume.Name}";
@@ -311,7 +311,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private ContainerTaskExecutor Executor(ILogger log, Func<ImmutableArray<RegistryEndpoint>> managers) => new(
         Containers, networks,
-        new TaskImages(new(Images.Has, (wish, stop) => Images.Registries.PullForTaskAsync(wish.Image, managers(), wish.Credentials, stop)),
+        new TaskImages(new(Images.Has, (pullRequest, stop) => Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
             pulls, log),
         epoch, log) { NodeHostname = Environment.MachineName };
 
@@ -324,7 +324,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var running = await Containers.RecoverAsync(stop);
         var sockets = new SocketMounts(Containers, options.ApiSockets, Conditions, logs.CreateLogger<WorkerHost>());
         if (sockets.ReplaceAll() is { IsEmpty: false } lost)
-            loops.Start("lost sockets", token => sockets.ClearConditionsAsync(lost, options.Time, token), WhenLoopFails.Restart);
+            loops.Start("lost sockets", token => sockets.ClearConditionsAsync(lost, options.Time, token), LoopFailurePolicy.Restart);
         await Images.ReleaseAllButAsync(Containers.Snapshots().Select(c => c.Id).ToHashSet(StringComparer.Ordinal), stop);
         if (Directory.Exists(scratch))
             FileTree.Delete(scratch);
@@ -335,13 +335,13 @@ public sealed partial class WorkerHost : IAsyncDisposable
             epoch.MoveTo(await VersionInForceAsync(stop) + 1);
         await DefaultNetwork.EnsureAsync(networks, options, stop);
         await Plugins.RecoverAsync(); // before the containers, which may need their volumes
-        loops.Start("container exits", WatchAsync, WhenLoopFails.Restart);
-        loops.Start("managed plugins", Plugins.WatchAsync, WhenLoopFails.Restart);
-        loops.Start("host network", networks.WatchAsync, WhenLoopFails.Restart);
-        loops.Start("host firewall", networks.Firewall.RunAsync, WhenLoopFails.Restart);
-        loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, WhenLoopFails.Restart);
-        loops.Start("build cache", TrimBuildCacheAsync, WhenLoopFails.Restart);
-        loops.Start("idle memory", token => IdleMemory.RunAsync(IdleMemory.DaemonBurst, options.Time, token), WhenLoopFails.Restart);
+        loops.Start("container exits", WatchAsync, LoopFailurePolicy.Restart);
+        loops.Start("managed plugins", Plugins.WatchAsync, LoopFailurePolicy.Restart);
+        loops.Start("host network", networks.WatchAsync, LoopFailurePolicy.Restart);
+        loops.Start("host firewall", networks.Firewall.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, LoopFailurePolicy.Restart);
+        loops.Start("build cache", TrimBuildCacheAsync, LoopFailurePolicy.Restart);
+        loops.Start("idle memory", token => IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);
         await Containers.ResumeAsync();
     }
 
@@ -384,7 +384,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
 
     /// <summary>The resources that are opened before a host is constructed.</summary>
-    private sealed record Opened(
+    private sealed record OpenedResources(
         HostNetworks Networks, PluginHost Plugins, ImageStore Images, BuildService Builds, PullBackoff Pulls, EngineEvents Events,
         IRuntime Runtime, IAsyncDisposable? ShimLink, NodeConditions Conditions);
 }

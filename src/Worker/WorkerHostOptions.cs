@@ -41,7 +41,7 @@ public sealed record WorkerHostOptions
     internal Func<ContainerServices, ContainerServices> Wrap { get; init; } = services => services;
 
     /// <summary>The directories in which plugins are found.</summary>
-    internal PluginFolders Plugins { get; init; } = PluginFolders.OfDocker;
+    internal PluginDiscovery Plugins { get; init; } = PluginDiscovery.DockerDefaults;
 
     /// <summary>The id ranges of containers (<c>--userns-remap</c>); null: containers use the host's ids.</summary>
     public UserRemap? Remap { get; init; }

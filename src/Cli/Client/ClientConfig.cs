@@ -13,7 +13,7 @@ internal sealed class ClientConfig(string folder)
     private const string CurrentContextKey = "currentContext";
 
     /// <summary>The folder of <c>--config</c>, of DOCKER_CONFIG, or <c>~/.docker</c>.</summary>
-    internal static ClientConfig Of(IReadOnlyDictionary<string, string> environment, string? flag = null) => new(
+    internal static ClientConfig Create(IReadOnlyDictionary<string, string> environment, string? flag = null) => new(
         !string.IsNullOrEmpty(flag) ? flag
         : environment.GetValueOrDefault("DOCKER_CONFIG") is { Length: > 0 } folder ? folder
         : Path.Combine(environment.GetValueOrDefault("HOME") ?? "/", ".docker"))
@@ -33,7 +33,7 @@ internal sealed class ClientConfig(string folder)
 
     /// <summary>A setting that is a text; null: it is not set, or empty.</summary>
     /// <exception cref="InvalidDataException">The file is not valid JSON, or the setting is not a text.</exception>
-    internal string? Text(string setting) => ReadIf(setting)?[setting] switch
+    internal string? Text(string setting) => ReadIfContains(setting)?[setting] switch
     {
         null => null,
         JsonValue value when value.TryGetValue<string>(out var text) => text.Length > 0 ? text : null,
@@ -53,7 +53,7 @@ internal sealed class ClientConfig(string folder)
     }
 
     /// <exception cref="InvalidDataException">The file is not valid JSON.</exception>
-    internal JsonObject Read() => ReadIf("") ?? [];
+    internal JsonObject Read() => ReadIfContains("") ?? [];
 
     /// <summary>
     /// Replaces the file atomically, with all its settings. Only its owner can read it, because it may contain passwords.
@@ -72,13 +72,13 @@ internal sealed class ClientConfig(string folder)
                 Indented = true, IndentCharacter = '\t', IndentSize = 1, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             }))
             config.WriteTo(json);
-        WholeFile.Replace(target, text.WrittenSpan, WholeFile.OwnerOnly, $".{Environment.ProcessId}.new");
+        AtomicFile.Replace(target, text.WrittenSpan, AtomicFile.OwnerOnly, $".{Environment.ProcessId}.new");
     }
 
     /// <summary>
     /// Null if there is no file, or if it does not contain the word: most commands then need no JSON reader here, which takes time to load.
     /// </summary>
-    private JsonObject? ReadIf(string word)
+    private JsonObject? ReadIfContains(string word)
     {
         if (!File.Exists(FilePath))
             return null;

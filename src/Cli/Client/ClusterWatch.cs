@@ -16,13 +16,13 @@ internal sealed class ClusterWatch(
     IReadOnlyDictionary<string, IReadOnlyList<string>>? tasks) : IAsyncDisposable
 {
     /// <summary>The interval at which a daemon without the watch API is polled.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, Service> knownServices = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ServiceTask> knownTasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Node> knownNodes = new(StringComparer.Ordinal);
-    private Answer? answer;
-    private bool isOld;
+    private WatchStream? stream;
+    private bool isPolling;
 
     /// <summary>Whether to watch all nodes too.</summary>
     internal bool WithNodes { get; init; }
@@ -40,68 +40,68 @@ internal sealed class ClusterWatch(
     internal IReadOnlyCollection<Node> Nodes => knownNodes.Values;
 
     /// <summary>
-    /// Returns after a change, and at the latest after <paramref name="patience"/>. The first call returns when everything is known.
+    /// Returns after a change, and at the latest after <paramref name="timeout"/>. The first call returns when everything is known.
     /// </summary>
     /// <exception cref="EngineException">The daemon refuses the request.</exception>
     /// <exception cref="EngineUnreachableException">The daemon does not answer.</exception>
-    internal async Task ChangeAsync(TimeSpan patience, TimeProvider time, CancellationToken stop)
+    internal async Task WaitForChangeAsync(TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
-        if (isOld)
+        if (isPolling)
         {
-            await Task.Delay(patience == Timeout.InfiniteTimeSpan || patience > Pause ? Pause : patience, time, stop);
-            await AskAsync(stop);
+            await Task.Delay(timeout == Timeout.InfiniteTimeSpan || timeout > PollInterval ? PollInterval : timeout, time, stop);
+            await PollAsync(stop);
             return;
         }
 
-        if (answer is null)
+        if (stream is null)
         {
-            await BeginAsync(stop);
+            await ConnectAsync(stop);
             return;
         }
 
-        await Task.WhenAny(answer.Next, Task.Delay(patience, time, stop));
+        await Task.WhenAny(stream.Next, Task.Delay(timeout, time, stop));
         stop.ThrowIfCancellationRequested();
-        while (answer?.Next.IsCompleted == true)
+        while (stream?.Next.IsCompleted == true)
         {
-            if (await answer.TakeAsync() is { } changes)
+            if (await stream.TakeAsync() is { } changes)
                 Apply(changes);
             else
-                await BeginAsync(stop); // the daemon was restarted, or its manager was demoted: a new request finds out
+                await ConnectAsync(stop); // the daemon was restarted, or its manager was demoted: a new request finds out
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (answer is not null)
-            await answer.DisposeAsync();
+        if (stream is not null)
+            await stream.DisposeAsync();
     }
 
-    private async Task BeginAsync(CancellationToken stop)
+    private async Task ConnectAsync(CancellationToken stop)
     {
         await DisposeAsync();
-        answer = null;
+        stream = null;
         var path = EngineClient.Query(
             "/orch/watch", ("services", Text(services)), ("tasks", Text(tasks)), ("nodes", WithNodes ? "{}" : null),
             ("brief", IsBrief ? "1" : null));
-        Answer begun;
+        WatchStream begun;
         try
         {
             begun = new(await client.OpenAsync(HttpMethod.Get, path, null, stop));
         }
         catch (EngineException e) when (e.Status == 404)
         {
-            isOld = true;
-            await AskAsync(stop);
+            isPolling = true;
+            await PollAsync(stop);
             return;
         }
 
-        answer = begun;
+        stream = begun;
         var everything = await begun.TakeAsync() ?? throw new EngineUnreachableException(
             $"the daemon at {client.Address.Url} ended its answer to {path} before it began");
         Replace(everything);
     }
 
-    private async Task AskAsync(CancellationToken stop) => Replace(new()
+    private async Task PollAsync(CancellationToken stop) => Replace(new()
     {
         Services = services is null ? []
             : await client.GetAsync<IReadOnlyList<Service>>(
@@ -139,16 +139,16 @@ internal sealed class ClusterWatch(
     }
 
     /// <summary>The response stream of one watch request. A read of its next line is always pending.</summary>
-    private sealed class Answer : IAsyncDisposable
+    private sealed class WatchStream : IAsyncDisposable
     {
         private readonly HttpResponseMessage response;
-        private readonly CancellationTokenSource leaving = new();
+        private readonly CancellationTokenSource cancellation = new();
         private readonly IAsyncEnumerator<JsonElement> lines;
 
-        internal Answer(HttpResponseMessage response)
+        internal WatchStream(HttpResponseMessage response)
         {
             this.response = response;
-            lines = JsonLines.ReadAsync(response.Content.ReadAsStream(), leaving.Token).GetAsyncEnumerator(leaving.Token);
+            lines = JsonStreamReader.ReadAsync(response.Content.ReadAsStream(), cancellation.Token).GetAsyncEnumerator(cancellation.Token);
             Next = lines.MoveNextAsync().AsTask();
         }
 
@@ -167,18 +167,18 @@ internal sealed class ClusterWatch(
                 return null;
             }
 
-            var changes = lines.Current.Deserialize(ModelJson.Of<WatchedChanges>());
+            var changes = lines.Current.Deserialize(ModelJson.TypeInfo<WatchedChanges>());
             Next = lines.MoveNextAsync().AsTask();
             return changes;
         }
 
         public async ValueTask DisposeAsync()
         {
-            await leaving.CancelAsync();
+            await cancellation.CancelAsync();
             await ((Task)Next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // an enumerator cannot be disposed while it reads
             await lines.DisposeAsync();
             response.Dispose();
-            leaving.Dispose();
+            cancellation.Dispose();
         }
     }
 }

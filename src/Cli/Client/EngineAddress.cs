@@ -16,7 +16,7 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     internal EngineTcp? Tcp { get; init; }
 
     /// <summary>The other host, which ssh connects to; null for the other two.</summary>
-    internal SshPlace? Ssh { get; init; }
+    internal SshAddress? Ssh { get; init; }
 
     internal static string[] HostVariables { get; } = ["ORCH_HOST", "DOCKER_HOST"];
 
@@ -32,9 +32,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     /// context.</exception>
     internal static EngineAddress Find(EngineFlags flags, IReadOnlyDictionary<string, string> environment)
     {
-        var choice = ContextChoice.Of(flags, environment);
+        var choice = SelectedContext.Resolve(flags, environment);
         if (!choice.IsDefault)
-            return OfContext(choice, flags, environment);
+            return FromContext(choice, flags, environment);
         if (!string.IsNullOrEmpty(flags.Host))
             return Parse(flags.Host, "-H", flags, environment);
         foreach (var variable in HostVariables)
@@ -46,9 +46,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         return Socket(DefaultPath, "default", flags);
     }
 
-    private static EngineAddress OfContext(ContextChoice choice, EngineFlags flags, IReadOnlyDictionary<string, string> environment)
+    private static EngineAddress FromContext(SelectedContext choice, EngineFlags flags, IReadOnlyDictionary<string, string> environment)
     {
-        var store = new ContextStore(ClientConfig.Of(environment, flags.Config).Folder);
+        var store = new ContextStore(ClientConfig.Create(environment, flags.Config).Folder);
         var chosenBy = $"context \"{choice.Name}\"";
         if (store.Find(choice.Name) is not { } context)
             throw new EngineUnreachableException($"{chosenBy}, chosen by {choice.ChosenBy}, does not exist: \"orch context ls\" lists the contexts, and \"orch context use default\" returns to the default");
@@ -74,27 +74,27 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
             return Socket(text["unix://".Length..], chosenBy, flags);
         if (text.StartsWith('/'))
             return Socket(text, chosenBy, flags);
-        if (text.StartsWith(SshPlace.Scheme, StringComparison.Ordinal))
+        if (text.StartsWith(SshAddress.Scheme, StringComparison.Ordinal))
             return new EngineAddress("", chosenBy)
             {
-                Ssh = SshPlace.Parse(text)
+                Ssh = SshAddress.Parse(text)
                     ?? throw new EngineUnreachableException(
                         $"{chosenBy} is '{text}', which is not an address: write ssh://[USER@]HOST[:PORT][/PATH-OF-THE-SOCKET]"),
             };
         if (!ApiAddress.IsTcp(text))
             throw new EngineUnreachableException(
                 $"{chosenBy} is '{text}', which is not an address: write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST");
-        if (ApiAddress.Parse(text, out var misread) is not { } place)
+        if (ApiAddress.Parse(text, out var misread) is not { } parsed)
             throw new EngineUnreachableException($"{chosenBy} is '{text}', which {misread}");
         if (flags.Verify == false)
             throw new EngineUnreachableException("--tlsverify=false is refused: without a check of the daemon's certificate, another host could pose as the daemon and read every secret");
-        return new EngineAddress("", chosenBy) { Tcp = new EngineTcp(place.Host, place.Port, Files(flags, environment)) };
+        return new EngineAddress("", chosenBy) { Tcp = new EngineTcp(parsed.Host, parsed.Port, Files(flags, environment)) };
     }
 
     /// <summary>Finds the files like docker: each by its flag, otherwise by its usual name in one folder.</summary>
     private static TlsFiles Files(EngineFlags flags, IReadOnlyDictionary<string, string> environment)
     {
-        var folder = Set("ORCH_CERT_PATH") ?? Set("DOCKER_CERT_PATH") ?? ClientConfig.Of(environment, flags.Config).Folder;
+        var folder = Set("ORCH_CERT_PATH") ?? Set("DOCKER_CERT_PATH") ?? ClientConfig.Create(environment, flags.Config).Folder;
         return new TlsFiles(
             flags.Authority ?? System.IO.Path.Combine(folder, "ca.pem"),
             flags.Certificate ?? System.IO.Path.Combine(folder, "cert.pem"),

@@ -7,11 +7,11 @@ namespace Orchestrator.Cli.Client;
 
 /// <summary>
 /// Calls the daemon's Engine API with the types of the shared model. Calls with short responses block the caller's thread
-/// (<see cref="EngineWire"/>). Streams and parallel calls use the framework's HTTP client, which is created when it is first needed.
+/// (<see cref="BlockingHttpClient"/>). Streams and parallel calls use the framework's HTTP client, which is created when it is first needed.
 /// </summary>
 internal sealed class EngineClient : IDisposable
 {
-    private readonly EngineWire wire;
+    private readonly BlockingHttpClient wire;
     private readonly EngineTls? tls;
     private readonly EngineSsh? ssh;
     private readonly Lock guard = new();
@@ -22,9 +22,9 @@ internal sealed class EngineClient : IDisposable
     internal EngineClient(EngineAddress address, TimeProvider? time = null, string sshProgram = "ssh")
     {
         Address = address;
-        ssh = address.Ssh is { } place ? new EngineSsh(place, sshProgram) : null;
+        ssh = address.Ssh is { } sshAddress ? new EngineSsh(sshAddress, sshProgram) : null;
         tls = address.Tcp is { } tcp ? new EngineTls(tcp, address.Url, time ?? TimeProvider.System) : null;
-        wire = new EngineWire(Dial);
+        wire = new BlockingHttpClient(Dial);
     }
 
     internal EngineAddress Address { get; }
@@ -40,21 +40,21 @@ internal sealed class EngineClient : IDisposable
     }
 
     /// <summary>A connection on which nothing has been sent, for a program that speaks HTTP itself.</summary>
-    internal DaemonConnection Connect(CancellationToken stop) => Guarded(() => Dial(stop));
+    internal DaemonConnection Connect(CancellationToken stop) => TranslateErrors(() => Dial(stop));
 
     /// <param name="credentials">Credentials for a registry, if the daemon has to ask one.</param>
     internal Task<T> GetAsync<T>(string path, CancellationToken stop, RegistryHeader? credentials = null) =>
-        Answered(() => Read<T>(Ask(HttpMethod.Get, path, null, stop, credentials), path));
+        AsTask(() => Read<T>(Send(HttpMethod.Get, path, null, stop, credentials), path));
 
     /// <summary>The unchanged JSON of the response, for <c>inspect</c>. It includes fields that the model does not know.</summary>
-    internal Task<JsonElement> GetJsonAsync(string path, CancellationToken stop) => Answered(() =>
+    internal Task<JsonElement> GetJsonAsync(string path, CancellationToken stop) => AsTask(() =>
     {
-        using var json = JsonDocument.Parse(Ask(HttpMethod.Get, path, null, stop));
+        using var json = JsonDocument.Parse(Send(HttpMethod.Get, path, null, stop));
         return json.RootElement.Clone();
     });
 
     /// <summary>Like <see cref="GetAsync"/>, but does not block, so that several slow calls can run in parallel.</summary>
-    internal async Task<T> GetWithOthersAsync<T>(string path, CancellationToken stop)
+    internal async Task<T> GetConcurrentlyAsync<T>(string path, CancellationToken stop)
     {
         using var response = await SendAsync(HttpMethod.Get, path, null, stop);
         return Read<T>(await response.Content.ReadAsByteArrayAsync(stop), path);
@@ -62,17 +62,17 @@ internal sealed class EngineClient : IDisposable
 
     internal Task<TReply> SendAsync<TBody, TReply>(
         HttpMethod method, string path, TBody body, CancellationToken stop, RegistryHeader? credentials = null) =>
-        Answered(() => Read<TReply>(Ask(method, path, ModelJson.Write(body), stop, credentials), path));
+        AsTask(() => Read<TReply>(Send(method, path, ModelJson.Write(body), stop, credentials), path));
 
     /// <summary>A call for which the caller writes and reads the JSON.</summary>
-    internal Task<T> AskAsync<T>(HttpMethod method, string path, byte[]? body, Func<byte[], T> read, CancellationToken stop) =>
-        Answered(() => Read(read, Ask(method, path, body, stop), path));
+    internal Task<T> SendRawAsync<T>(HttpMethod method, string path, byte[]? body, Func<byte[], T> read, CancellationToken stop) =>
+        AsTask(() => Read(read, Send(method, path, body, stop), path));
 
     /// <summary>A call without a body, whose response is ignored.</summary>
-    internal Task SendAsync(HttpMethod method, string path, CancellationToken stop) => Answered(() => Ask(method, path, null, stop));
+    internal Task SendAsync(HttpMethod method, string path, CancellationToken stop) => AsTask(() => Send(method, path, null, stop));
 
     internal Task SendAsync<TBody>(HttpMethod method, string path, TBody body, CancellationToken stop) =>
-        Answered(() => Ask(method, path, ModelJson.Write(body), stop));
+        AsTask(() => Send(method, path, ModelJson.Write(body), stop));
 
     /// <summary>A call whose response is read as a stream. The caller disposes the response.</summary>
     internal Task<HttpResponseMessage> OpenAsync(
@@ -81,18 +81,18 @@ internal sealed class EngineClient : IDisposable
 
     /// <summary>Posts a short archive and reads the response as a stream, without the framework's HTTP client.</summary>
     internal Task<Stream> PostAsync(string path, byte[] archive, RegistryHeader credentials, CancellationToken stop) =>
-        Answered<Stream>(() => Guarded(() =>
+        AsTask<Stream>(() => TranslateErrors(() =>
         {
-            var request = EngineWire.Request(HttpMethod.Post, path, archive, credentials.Line, "application/x-tar");
-            var (answer, refusal) = LiveAnswer.Open(Dial(stop), request, stop);
-            Trace?.Invoke($"POST {path}: {(answer is null ? refusal.Status : 200)}");
-            return answer ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
+            var request = BlockingHttpClient.Request(HttpMethod.Post, path, archive, credentials.Line, "application/x-tar");
+            var (wireResponse, refusal) = StreamingResponse.Open(Dial(stop), request, stop);
+            Trace?.Invoke($"POST {path}: {(wireResponse is null ? refusal.Status : 200)}");
+            return wireResponse ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
         }));
 
     /// <summary>A call after which the connection carries a program's stdio instead of HTTP.</summary>
-    internal Task<TakenConnection> TakeAsync(string path, byte[] body, CancellationToken stop) => Answered(() => Guarded(() =>
+    internal Task<UpgradedConnection> HijackAsync(string path, byte[] body, CancellationToken stop) => AsTask(() => TranslateErrors(() =>
     {
-        var (connection, refusal) = TakenConnection.Open(Dial(stop), path, body, stop);
+        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop);
         Trace?.Invoke($"POST {path}: {refusal.Status}");
         return connection ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
     }));
@@ -148,7 +148,7 @@ internal sealed class EngineClient : IDisposable
     }
 
     /// <summary>Puts an exception into the task, because callers expect errors when they await.</summary>
-    private static Task<T> Answered<T>(Func<T> call)
+    private static Task<T> AsTask<T>(Func<T> call)
     {
         try
         {
@@ -164,15 +164,15 @@ internal sealed class EngineClient : IDisposable
         }
     }
 
-    private byte[] Ask(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
+    private byte[] Send(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
-        var answer = Guarded(
-            () => wire.Ask(method, path, body, stop, credentials?.Line ?? ""));
-        Trace?.Invoke($"{method} {path}: {answer.Status}");
-        return answer.Status is (>= 200 and < 300) or 304 ? answer.Body : throw Error(answer.Status, answer.Reason, answer.Body);
+        var wireResponse = TranslateErrors(
+            () => wire.Send(method, path, body, stop, credentials?.Line ?? ""));
+        Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
+        return wireResponse.Status is (>= 200 and < 300) or 304 ? wireResponse.Body : throw Error(wireResponse.Status, wireResponse.Reason, wireResponse.Body);
     }
 
-    private T Guarded<T>(Func<T> call)
+    private T TranslateErrors<T>(Func<T> call)
     {
         try
         {

@@ -7,12 +7,12 @@ namespace Orchestrator.Cli.Client;
 
 /// <summary>Connects to a daemon through ssh, one ssh program for each connection. Its own errors go to our stderr.</summary>
 /// <param name="program">The ssh program.</param>
-internal sealed class EngineSsh(SshPlace to, string program) : IDisposable
+internal sealed class EngineSsh(SshAddress to, string program) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock guard = new();
-    private readonly List<Task> passing = [];
+    private readonly List<Task> relays = [];
 
     /// <exception cref="EngineUnreachableException">There is no ssh program.</exception>
     internal DaemonConnection Dial()
@@ -34,7 +34,7 @@ internal sealed class EngineSsh(SshPlace to, string program) : IDisposable
         // A connection is a socket, whose ends can be closed singly and tested for their end.
         var (ours, theirs) = SocketPair.Create();
         lock (guard)
-            passing.Add(PassAsync(ssh, new NetworkStream(theirs, ownsSocket: true)));
+            relays.Add(RelayAsync(ssh, new NetworkStream(theirs, ownsSocket: true)));
         return new DaemonConnection(ours, new NetworkStream(ours, ownsSocket: true));
     }
 
@@ -42,10 +42,10 @@ internal sealed class EngineSsh(SshPlace to, string program) : IDisposable
     public void Dispose()
     {
         lock (guard)
-            Task.WaitAll([.. passing], Patience);
+            Task.WaitAll([.. relays], ExitTimeout);
     }
 
-    private static async Task PassAsync(Process ssh, NetworkStream connection)
+    private static async Task RelayAsync(Process ssh, NetworkStream connection)
     {
         using (ssh)
         await using (connection)

@@ -16,10 +16,10 @@ namespace Orchestrator.Cli.Client;
 internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
 {
     /// <summary>The timeout for connecting, including the TLS handshake. After it the daemon counts as unreachable.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Lock guard = new();
-    private TlsParts? own;
+    private TlsCertificates? own;
 
     /// <exception cref="EngineUnreachableException">The certificate files are not valid, or the server is not the expected
     /// daemon.</exception>
@@ -27,14 +27,14 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     internal async Task<DaemonConnection> DialAsync(CancellationToken stop)
     {
         var ownCertificate = Own();
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, patience.Token);
+        using var timeout = new CancellationTokenSource(ConnectTimeout, time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         SslStream? tls = null;
         try
         {
             await socket.ConnectAsync(to.Host, to.Port, both.Token);
-            PeerSilence.OfClients.Limit(socket);
+            TcpKeepAlive.ForClients.Apply(socket);
             tls = new SslStream(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false);
             await tls.AuthenticateAsClientAsync(Options(ownCertificate), both.Token);
             return new DaemonConnection(socket, new HalfCloseTlsStream(tls));
@@ -46,7 +46,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
             socket.Dispose();
             if (failure is OperationCanceledException && !stop.IsCancellationRequested)
                 throw new EngineUnreachableException(
-                    $"the daemon at {url} did not answer within {Patience.TotalSeconds:0} seconds", failure);
+                    $"the daemon at {url} did not answer within {ConnectTimeout.TotalSeconds:0} seconds", failure);
             if (failure is AuthenticationException or IOException)
                 throw new EngineUnreachableException($"no TLS 1.3 connection to {url}; is it a daemon started with --tlsverify? {(failure.InnerException ?? failure).Message}", failure);
             throw;
@@ -54,7 +54,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     }
 
     /// <summary>The reason why the daemon's certificate is not accepted; null if it is.</summary>
-    internal static string? Judge(X509Certificate2 presented, X509Chain chain, string host, string authorityFile, DateTimeOffset now)
+    internal static string? CertificateError(X509Certificate2 presented, X509Chain chain, string host, string authorityFile, DateTimeOffset now)
     {
         var faults = chain.ChainStatus.Select(s => s.Status).Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one);
         const X509ChainStatusFlags explained = X509ChainStatusFlags.NotTimeValid | X509ChainStatusFlags.NotValidForUsage;
@@ -80,7 +80,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
         [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(e => e.EnumerateDnsNames().Concat(e.EnumerateIPAddresses().Select(a => a.ToString())))];
 
-    private SslClientAuthenticationOptions Options(TlsParts own) => new()
+    private SslClientAuthenticationOptions Options(TlsCertificates own) => new()
     {
         EnabledSslProtocols = SslProtocols.Tls13,
         AllowTlsResume = false,
@@ -96,12 +96,12 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     {
         if (certificate is not X509Certificate2 presented || chain is null)
             return false;
-        return Judge(presented, chain, to.Host, to.Files.Authority, time.GetUtcNow()) is not { } refusal
+        return CertificateError(presented, chain, to.Host, to.Files.Authority, time.GetUtcNow()) is not { } refusal
             ? true
             : throw new EngineUnreachableException($"the daemon at {url} cannot be verified: {refusal}");
     }
 
-    private TlsParts Own()
+    private TlsCertificates Own()
     {
         lock (guard)
         {

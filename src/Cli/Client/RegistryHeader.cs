@@ -6,10 +6,10 @@ namespace Orchestrator.Cli.Client;
 internal sealed record RegistryHeader(string Name, string Value)
 {
     /// <summary>Credentials for one registry.</summary>
-    internal static RegistryHeader Of(RegistryAuth credentials) => new(RegistryAuth.Header, credentials.ToHeader());
+    internal static RegistryHeader From(RegistryAuth credentials) => new(RegistryAuth.Header, credentials.ToHeader());
 
     /// <summary>Credentials for several registries, by name.</summary>
-    internal static RegistryHeader Of(IReadOnlyDictionary<string, RegistryAuth> all) =>
+    internal static RegistryHeader From(IReadOnlyDictionary<string, RegistryAuth> all) =>
         new(RegistryAuth.HeaderOfAll, RegistryAuth.ToHeader(all));
 
     /// <summary>The header as a line of HTTP.</summary>

@@ -106,7 +106,7 @@ internal static class CommandLine
         var root = CommandTable.Root(args, shell);
         if (args.Length == 0)
             args = ["--help"];
-        var words = CommandWords.Guard(root, args);
+        var words = ArgumentNormalizer.Normalize(root, args);
         if (words.Unknown is { } unknown)
             return await RefuseWordAsync(words, unknown, shell);
         var parsed = root.Parse(words.Tokens, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = true });
@@ -182,9 +182,9 @@ internal static class CommandLine
         return unknownFlag is null ? 1 : BadFlag;
     }
 
-    private static async Task<int> RefuseWordAsync(GuardedWords words, string unknown, Shell shell)
+    private static async Task<int> RefuseWordAsync(NormalizedArguments words, string unknown, Shell shell)
     {
-        if (CommandTable.IsRoot(words.Command) && AbsentCommands.Why(unknown) is { } reason)
+        if (CommandTable.IsRoot(words.Command) && UnsupportedCommands.Reason(unknown) is { } reason)
         {
             await shell.Error.WriteLineAsync($"orch has no command '{unknown}': {reason}");
             return 1;
@@ -198,13 +198,13 @@ internal static class CommandLine
 
     private static string Arguments(ParseResult parsed, string path, Command current)
     {
-        var least = current.Arguments.Sum(a => a.Arity.MinimumNumberOfValues);
-        var most = current.Arguments.Sum(a => a.Arity.MaximumNumberOfValues);
+        var min = current.Arguments.Sum(a => a.Arity.MinimumNumberOfValues);
+        var max = current.Arguments.Sum(a => a.Arity.MaximumNumberOfValues);
         if (parsed.UnmatchedTokens.Count > 0)
-            return most == 0 ? $"orch: '{path}' accepts no arguments" : $"orch: '{path}' accepts at most {Count(most)}";
+            return max == 0 ? $"orch: '{path}' accepts no arguments" : $"orch: '{path}' accepts at most {Count(max)}";
         var given = current.Arguments.Sum(a => parsed.GetResult(a)?.Tokens.Count ?? 0);
-        return given < least
-            ? $"orch: '{path}' requires {(most > least ? "at least " : "")}{Count(least)}"
+        return given < min
+            ? $"orch: '{path}' requires {(max > min ? "at least " : "")}{Count(min)}"
             : string.Join('\n', parsed.Errors.Select(e => e.Message));
     }
 

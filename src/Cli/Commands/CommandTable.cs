@@ -55,7 +55,7 @@ internal static class CommandTable
             {
                 Description = "Show help and usage information", Arity = ArgumentArity.Zero, Recursive = true, Action = new HelpAction(),
             });
-        var first = CommandWords.First(root, args);
+        var first = ArgumentNormalizer.First(root, args);
         if (first < args.Count && Make(args[first], shell) is { } named)
         {
             root.Subcommands.Add(named);
@@ -94,12 +94,12 @@ internal static class CommandTable
         "inspect" => InspectCommand.Any(shell),
         "run" => RunCommand.Run(shell),
         "create" => RunCommand.Create(shell),
-        "exec" => ExecCommand.Create(shell),
+        "exec" => ContainerExecCommand.Create(shell),
         "attach" => AttachCommand.Create(shell),
         "start" => AttachCommand.Start(shell),
-        "restart" => UpkeepCommands.Restart(shell),
-        "rename" => UpkeepCommands.Rename(shell),
-        "port" => UpkeepCommands.Port(shell),
+        "restart" => MaintenanceCommands.Restart(shell),
+        "rename" => MaintenanceCommands.Rename(shell),
+        "port" => MaintenanceCommands.Port(shell),
         "stop" => ContainerCommands.Stop(shell),
         "kill" => ContainerCommands.Kill(shell),
         "wait" => ContainerCommands.Wait(shell),
@@ -123,7 +123,7 @@ internal static class CommandTable
         "login" => LoginCommands.LogIn(shell),
         "logout" => LoginCommands.LogOut(shell),
         "manifest" => ManifestCommands.Create(shell),
-        "registry" => HostedCommands.Create(shell),
+        "registry" => HostedRegistryCommands.Create(shell),
         "search" => SearchCommand.Create(shell),
         "version" => SystemCommands.Version(shell),
         "info" => SystemCommands.Info(shell),

@@ -53,7 +53,7 @@ internal static class FlagValues
         : ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count
         : throw new CommandException($"invalid value '{text}' for {option.Name}: it must be a whole number from 0");
 
-    internal static long? Whole(Invocation call, Option<string?> option) => call.Get(option) is not { } text ? null
+    internal static long? Integer(Invocation call, Option<string?> option) => call.Get(option) is not { } text ? null
         : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var count) ? count
         : throw new CommandException($"invalid value '{text}' for {option.Name}: it must be a whole number");
 

@@ -30,7 +30,7 @@ internal static class Flags
     internal static Option<bool> Switch(string name, string what, params string[] aliases) => new(name, aliases) { Description = what };
 
     /// <summary>An option whose value must be an integer.</summary>
-    internal static Option<int?> Whole(string name, string what, string helpName = "int", params string[] aliases) => new(name, aliases)
+    internal static Option<int?> Integer(string name, string what, string helpName = "int", params string[] aliases) => new(name, aliases)
     {
         Description = what,
         HelpName = helpName,
@@ -67,7 +67,7 @@ internal static class Flags
     }
 
     /// <summary>Gives a command its options and arguments, and the action that it runs.</summary>
-    internal static Command Does(this Command command, Shell shell, IEnumerable<Symbol> parts, CommandAction act)
+    internal static Command WithAction(this Command command, Shell shell, IEnumerable<Symbol> parts, CommandAction act)
     {
         foreach (var part in parts)
         {

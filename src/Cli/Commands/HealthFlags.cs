@@ -54,5 +54,5 @@ internal sealed class HealthFlags
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count
         : throw new CommandException($"invalid value '{text}' for --health-retries: it must be a whole number from 0");
 
-    private static TimeSpan? Time(Invocation call, Option<string?> option) => FlagValues.Parse(call, option, Durations.Parse);
+    private static TimeSpan? Time(Invocation call, Option<string?> option) => FlagValues.Parse(call, option, GoDurations.Parse);
 }

@@ -14,13 +14,13 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     internal Shell Shell => shell;
 
-    internal EngineClient Client => client ??= shell.Connect(RootFlags.Of(parsed));
+    internal EngineClient Client => client ??= shell.Connect(RootFlags.Parse(parsed));
 
     /// <summary>The user's settings, which docker uses too.</summary>
-    internal ClientConfig Config => ClientConfig.Of(shell.Environment, RootFlags.Of(parsed).Config);
+    internal ClientConfig Config => ClientConfig.Create(shell.Environment, RootFlags.Parse(parsed).Config);
 
     /// <summary>The current context, and the setting that selected it.</summary>
-    internal ContextChoice Context => ContextChoice.Of(RootFlags.Of(parsed), shell.Environment);
+    internal SelectedContext Context => SelectedContext.Resolve(RootFlags.Parse(parsed), shell.Environment);
 
     /// <summary>The same run with another API client.</summary>
     internal Invocation With(EngineClient other) => new(parsed, shell, other);

@@ -29,7 +29,7 @@ internal static class RootFlags
         root.Options.Add(Flags.Text(TlsFiles.KeyFlag, "Path to TLS key file (default: key.pem in the same folder)", "file"));
     }
 
-    internal static EngineFlags Of(ParseResult parsed)
+    internal static EngineFlags Parse(ParseResult parsed)
     {
         var options = parsed.RootCommandResult.Command.Options;
         var level = Text("--log-level");

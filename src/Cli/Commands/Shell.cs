@@ -51,7 +51,7 @@ internal sealed class Shell
         (Environment.GetValueOrDefault("PATH") ?? "").Split(':').Select(folder => Path.Combine(folder, name))
             .FirstOrDefault(File.Exists) ?? name;
 
-    internal static Shell OfProcess() => new()
+    internal static Shell FromProcess() => new()
     {
         Out = new(new StreamWriter(new StandardStream(1), new System.Text.UTF8Encoding(false), 4096) { AutoFlush = false }),
         Error = new(new StreamWriter(new StandardStream(2), new System.Text.UTF8Encoding(false), 1024) { AutoFlush = true }),

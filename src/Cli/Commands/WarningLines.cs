@@ -11,7 +11,7 @@ internal static class WarningLines
         foreach (var warning in warnings)
         {
             await call.Shell.Out.FlushAsync();
-            await call.Shell.Error.WriteLineAsync(ShownText.Clean(warning));
+            await call.Shell.Error.WriteLineAsync(DisplayText.Clean(warning));
         }
     }
 }

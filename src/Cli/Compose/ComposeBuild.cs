@@ -9,7 +9,7 @@ internal sealed record ComposeBuild
 {
     /// <summary>A folder or a URL. The folders of a stack file are absolute.</summary>
     public required string Context { get; init; }
-    public required Place At { get; init; }
+    public required SourceLocation At { get; init; }
     public string? Dockerfile { get; init; }
 
     /// <summary>The text of a Dockerfile that is written in the stack file.</summary>
@@ -42,7 +42,7 @@ internal sealed record ComposeBuild
     public string? Provenance { get; init; }
 
     /// <summary>The reasons why orch cannot build the image. They matter only if the image has no other source.</summary>
-    public IReadOnlyList<BuildObstacle> Obstacles { get; init; } = [];
+    public IReadOnlyList<BuildBlocker> Blockers { get; init; } = [];
 
     /// <summary>Whether the daemon fetches a context: a repository, an archive or an image. Any other context is a path.</summary>
     internal static bool IsUrl(string context) =>
@@ -66,7 +66,7 @@ internal sealed record BuildStepSettings
 }
 
 /// <summary>A part of <c>build</c> that cannot work.</summary>
-internal sealed record BuildObstacle(Place At, string Message)
+internal sealed record BuildBlocker(SourceLocation At, string Message)
 {
     public override string ToString() => $"{At}: {Message}";
 }

@@ -24,7 +24,7 @@ internal sealed record ComposeFile
 internal sealed record ComposeService
 {
     public required string Name { get; init; }
-    public required Place At { get; init; }
+    public required SourceLocation At { get; init; }
     public string? Image { get; init; }
     public ComposeBuild? Build { get; init; }
     public PullPolicy Pull { get; init; }
@@ -55,19 +55,19 @@ internal sealed record ComposeService
 }
 
 /// <summary>One entry of <c>depends_on</c>: the other service by its key in the file.</summary>
-internal sealed record ComposeDependency(string Service, Place At, DependencyCondition Condition, bool Restart, bool Required)
+internal sealed record ComposeDependency(string Service, SourceLocation At, DependencyCondition Condition, bool Restart, bool Required)
 {
     /// <summary>Written as a name only, without conditions.</summary>
     public bool IsNameAlone { get; init; }
 }
 
 internal sealed record ComposeAttachment(
-    string Network, Place At, IReadOnlyList<string> Aliases, IReadOnlyDictionary<string, string> DriverOpts);
+    string Network, SourceLocation At, IReadOnlyList<string> Aliases, IReadOnlyDictionary<string, string> DriverOpts);
 
 internal sealed record ComposeNetwork
 {
     public required string Key { get; init; }
-    public required Place At { get; init; }
+    public required SourceLocation At { get; init; }
 
     /// <summary>The name from the file, used without the stack's prefix.</summary>
     public string? Name { get; init; }
@@ -86,7 +86,7 @@ internal sealed record ComposeNetwork
 internal sealed record ComposePayload
 {
     public required string Key { get; init; }
-    public required Place At { get; init; }
+    public required SourceLocation At { get; init; }
 
     /// <summary>The name from the file, used without the stack's prefix.</summary>
     public string? Name { get; init; }
@@ -101,4 +101,4 @@ internal sealed record ComposePayload
 }
 
 /// <summary>A service's use of a secret or config, which appears in the container as <paramref name="File"/>.</summary>
-internal sealed record ComposeReference(string Source, Place At, ReferenceFile File);
+internal sealed record ComposeReference(string Source, SourceLocation At, ReferenceFile File);

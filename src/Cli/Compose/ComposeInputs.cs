@@ -20,7 +20,7 @@ internal sealed record ComposeInputs
     public bool KeepsVariables { get; init; }
 
     /// <summary>
-    /// Reads a file by its absolute path; null when the file is missing. Reading stops soon after <see cref="FileText.MostBytes"/>, which
+    /// Reads a file by its absolute path; null when the file is missing. Reading stops soon after <see cref="FileText.MaxBytes"/>, which
     /// is enough to refuse it.
     /// </summary>
     public Func<string, byte[]?> ReadFile { get; init; } = static _ => null;

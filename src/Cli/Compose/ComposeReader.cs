@@ -17,9 +17,9 @@ internal static class ComposeReader
         var problems = new ProblemList();
         var file = Load(inputs, problems, (source, context) =>
         {
-            var read = new FileReading(context).Read(source);
+            var read = new ComposeFileParser(context).Read(source);
             SpecChecks.Check(read, problems);
-            return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Of(read, context.Absolute)) };
+            return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
         });
         return new ComposeResult(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings);
     }
@@ -33,16 +33,16 @@ internal static class ComposeReader
     }
 
     /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>
-    private static T? Load<T>(ComposeInputs inputs, ProblemList problems, Func<MappingNode, ReadingContext, T?> interpret)
+    private static T? Load<T>(ComposeInputs inputs, ProblemList problems, Func<MappingNode, ParserContext, T?> interpret)
         where T : class
     {
-        var budget = new StackBudget { At = new Place(inputs.Files[0].Name, 1, 1) };
+        var budget = new StackBudget { At = new SourceLocation(inputs.Files[0].Name, 1, 1) };
         try
         {
             var variables = Variables(inputs, problems, budget);
             var folder = new StackFolder(inputs.Folder, Path.GetDirectoryName(inputs.Files[0].Name) ?? "");
-            return new StackLoading(inputs, problems, budget).Load(inputs.Files, folder, variables, []) is { } merged
-                ? interpret(ComposeMerge.Settle(merged), new ReadingContext(inputs, variables, problems) { Budget = budget })
+            return new StackLoader(inputs, problems, budget).Load(inputs.Files, folder, variables, []) is { } merged
+                ? interpret(ComposeMerge.RemoveResetKeys(merged), new ParserContext(inputs, variables, problems) { Budget = budget })
                 : null;
         }
         catch (StackLimitException limit)
@@ -72,7 +72,7 @@ internal static class ComposeReader
         {
             var value = inputs.Environment.GetValueOrDefault(name);
             if (value?.IndexOf('\uFFFD') is >= 0 and { } at)
-                problems.Add(new Place($"${name}", 1, at + 1), "the variable is not UTF-8: convert it, for example with iconv -f latin1");
+                problems.Add(new SourceLocation($"${name}", 1, at + 1), "the variable is not UTF-8: convert it, for example with iconv -f latin1");
             return value;
         }
     }

@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Compose;
 internal sealed record ComposeVolume
 {
     public required string Key { get; init; }
-    public required Place At { get; init; }
+    public required SourceLocation At { get; init; }
 
     /// <summary>The name from the file, used without the stack's prefix.</summary>
     public string? Name { get; init; }

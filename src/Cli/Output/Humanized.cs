@@ -45,7 +45,7 @@ internal static class Humanized
     /// <summary>Go's %.Ng without its exponent.</summary>
     private static string Significant(double amount, int digits)
     {
-        var whole = Math.Truncate(Math.Abs(amount)).ToString("F0", CultureInfo.InvariantCulture).Length;
-        return Math.Round(amount, Math.Max(0, digits - whole)).ToString("0.####", CultureInfo.InvariantCulture);
+        var integerDigits = Math.Truncate(Math.Abs(amount)).ToString("F0", CultureInfo.InvariantCulture).Length;
+        return Math.Round(amount, Math.Max(0, digits - integerDigits)).ToString("0.####", CultureInfo.InvariantCulture);
     }
 }

@@ -20,8 +20,8 @@ internal sealed record Column<T>(string Field, string Header, Func<T, string> Te
 internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyList<string> Shown)
 {
     /// <summary>Shows another column, too.</summary>
-    /// <param name="place">The number of columns before it.</param>
-    internal Listing<T> Showing(string column, int place) => this with { Shown = [.. Shown.Take(place), column, .. Shown.Skip(place)] };
+    /// <param name="position">The number of columns before it.</param>
+    internal Listing<T> Showing(string column, int position) => this with { Shown = [.. Shown.Take(position), column, .. Shown.Skip(position)] };
 
     /// <summary>
     /// Renders the rows in the format of the flag <c>--format</c>. Null, an empty format and <c>table</c> give the default table.

@@ -5,7 +5,7 @@ namespace Orchestrator.Cli.Output;
 /// <summary>Tables in docker's layout: no lines between cells, columns at least 10 wide, three spaces between columns.</summary>
 internal static class TextTable
 {
-    private const int LeastWidth = 10;
+    private const int MinWidth = 10;
     private const int Gap = 3;
 
     internal static string Render(IReadOnlyList<IReadOnlyList<string>> lines)
@@ -15,7 +15,7 @@ internal static class TextTable
         foreach (var line in lines)
         {
             for (var i = 0; i < line.Count - 1; i++)
-                widths[i] = Math.Max(widths[i], Math.Max(LeastWidth, line[i].Length + Gap));
+                widths[i] = Math.Max(widths[i], Math.Max(MinWidth, line[i].Length + Gap));
         }
         var text = new StringBuilder();
         foreach (var line in lines)

@@ -16,7 +16,7 @@ namespace Orchestrator.Daemon.Backups;
 internal sealed class BackupLoop(BackupOptions options, Func<RunningManager?> manager, TimeProvider time, ILogger log)
 {
     /// <summary>The interval at which the loop checks whether this node is a manager, and retries a failed backup.</summary>
-    private static readonly TimeSpan Look = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(1);
 
     private volatile BackupReport report = new();
 
@@ -32,14 +32,14 @@ internal sealed class BackupLoop(BackupOptions options, Func<RunningManager?> ma
             else
                 report = new();
             var wait = report.Newest + options.Every - time.GetUtcNow();
-            await Task.Delay(report.Problem.Length == 0 && wait > Look ? wait.Value.Held().RoundedUp() : Look, time, stop);
+            await Task.Delay(report.Problem.Length == 0 && wait > PollInterval ? wait.Value.Clamp().RoundedUp() : PollInterval, time, stop);
         }
     }
 
     private static string Host => Environment.MachineName;
 
     private BackupFolderPlan Plan(DateTimeOffset now) =>
-        BackupFolderPlan.Of(Directory.EnumerateFiles(options.Folder).Select(Path.GetFileName)!, Host, options.Keep, now);
+        BackupFolderPlan.Create(Directory.EnumerateFiles(options.Folder).Select(Path.GetFileName)!, Host, options.Keep, now);
 
     private async Task TryAsync(RunningManager running, CancellationToken stop)
     {
@@ -51,7 +51,7 @@ internal sealed class BackupLoop(BackupOptions options, Func<RunningManager?> ma
             {
                 var path = Path.Combine(options.Folder, BackupFolderPlan.NameOf(Host, now));
                 var backup = await SwarmBackup.MakeAsync(running, options.Secret(), now, stop);
-                WholeFile.Replace(path, backup, WholeFile.OwnerOnly, BackupFolderPlan.Unfinished);
+                AtomicFile.Replace(path, backup, AtomicFile.OwnerOnly, BackupFolderPlan.UnfinishedSuffix);
                 FileOps.SyncDirectory(options.Folder);
                 log.BackedUp(path, backup.Length);
                 plan = Plan(now);

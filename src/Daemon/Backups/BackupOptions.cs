@@ -13,13 +13,13 @@ internal sealed record BackupOptions(string Folder, TimeSpan Every, int Keep, st
     internal const int DefaultKeep = 10;
 
     /// <summary>Null without <c>--backup-to</c>.</summary>
-    internal static BackupOptions? Of(DaemonOptions options) => options.BackupTo is not { } folder ? null
+    internal static BackupOptions? From(DaemonOptions options) => options.BackupTo is not { } folder ? null
         : new(folder, options.BackupEvery ?? DefaultEvery, options.BackupKeep ?? DefaultKeep, options.BackupPassphraseFile,
             options.BackupKey);
 
     internal static IEnumerable<Problem> Check(DaemonOptions options)
     {
-        if (Of(options) is not { } wanted)
+        if (From(options) is not { } wanted)
         {
             (string Flag, bool Given)[] idle =
             [

@@ -9,24 +9,24 @@ namespace Orchestrator.Daemon.Builds;
 /// <summary>The functions that read and build a branch.</summary>
 /// <param name="HeadAsync">Finds the commit of a <c>URL#BRANCH:FOLDER</c>.</param>
 /// <param name="BuildAsync">Builds a commit, and returns its result and its output.</param>
-internal sealed record BranchWork(
+internal sealed record BranchOperations(
     Func<string, CancellationToken, Task<string>> HeadAsync,
     Func<BuildWatch, string, CancellationToken, Task<(string State, string Log)>> BuildAsync);
 
 /// <summary>
 /// Polls the watched branches that this manager owns, and builds those that have a new commit. A few builds run at the same time.
 /// </summary>
-internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> managers, BranchWork branches, TimeProvider time, ILogger log)
+internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> managers, BranchOperations branches, TimeProvider time, ILogger log)
 {
-    private const int MostBuilds = 3;
+    private const int MaxBuilds = 3;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(15);
 
     /// <summary>The interval at which a build checks whether it is still wanted.</summary>
-    private static readonly TimeSpan Glance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CancelPollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The timeout for a Git server to name a branch's commit.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan GitTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The polls and builds in progress, by config.</summary>
     private readonly Dictionary<string, Task> busy = new(StringComparer.Ordinal);
@@ -55,13 +55,13 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
     /// <summary>Starts a poll of each branch that is not being built, and returns these polls.</summary>
     internal List<Task> Begin(CancellationToken stop)
     {
-        foreach (var ended in busy.Where(look => look.Value.IsCompleted).ToList())
+        foreach (var ended in busy.Where(entry => entry.Value.IsCompleted).ToList())
             busy.Remove(ended.Key);
         var (state, begun) = (cluster.Current, new List<Task>());
         foreach (var config in state.Configs.Values.Where(c => !busy.ContainsKey(c.Id)))
         {
-            if (BuildWatch.Of(config.Spec) is { } watch && WatchPlan.IsOwn(watch, managers(), state.Nodes))
-                begun.Add(busy[config.Id] = work.TryAsync($"config {config.Spec.Name}", () => LookAsync(config, watch, stop), stop));
+            if (BuildWatch.FromConfig(config.Spec) is { } watch && BuildOwnerPlan.IsOwn(watch, managers(), state.Nodes))
+                begun.Add(busy[config.Id] = work.TryAsync($"config {config.Spec.Name}", () => PollAsync(config, watch, stop), stop));
         }
 
         return begun;
@@ -69,7 +69,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
 
     private async Task<(string? Head, string Problem)> HeadAsync(BuildWatch watch, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Patience, time);
+        using var late = new CancellationTokenSource(GitTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {
@@ -81,26 +81,26 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return (null, $"the Git server did not answer within {Patience.TotalSeconds} s");
+            return (null, $"the Git server did not answer within {GitTimeout.TotalSeconds} s");
         }
     }
 
-    private async Task LookAsync(Config config, BuildWatch before, CancellationToken stop)
+    private async Task PollAsync(Config config, BuildWatch before, CancellationToken stop)
     {
         var (head, problem) = await HeadAsync(before, stop);
         var watch = before with { Builder = "", Problem = problem };
         if (head is null || head == watch.Commit)
         {
             if (watch != before)
-                await TellAsync(config, watch, stop);
+                await ReportAsync(config, watch, stop);
             return;
         }
 
-        if (!ImmutableInterlocked.Update(ref building, tags => tags.Count < MostBuilds ? tags.Add(watch.Tag) : tags))
+        if (!ImmutableInterlocked.Update(ref building, tags => tags.Count < MaxBuilds ? tags.Add(watch.Tag) : tags))
             return; // a later poll builds it
         try
         {
-            await BuildAndTellAsync(config, watch, head, stop);
+            await BuildAndReportAsync(config, watch, head, stop);
         }
         finally
         {
@@ -108,10 +108,10 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
         }
     }
 
-    private async Task BuildAndTellAsync(Config config, BuildWatch watch, string head, CancellationToken stop)
+    private async Task BuildAndReportAsync(Config config, BuildWatch watch, string head, CancellationToken stop)
     {
         var begun = watch with { Builder = managers().Self.Value, State = $"building {Short(head)}", Log = "" };
-        if (await TellAsync(config, begun, stop) is not { } version)
+        if (await ReportAsync(config, begun, stop) is not { } version)
             return; // somebody has changed or removed the watch
         log.BuildBegins(watch.Name, head);
         if (await BuildAsync(config.Id, version, watch, head, stop) is not { } built)
@@ -122,7 +122,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
 
         log.BuildEnded(watch.Name, head, built.State);
         // There may be no leader now. A result that is lost would mean another build of the same commit.
-        await work.UntilDoneAsync($"the result of config {config.Spec.Name}", () => TellAsync(
+        await work.UntilDoneAsync($"the result of config {config.Spec.Name}", () => ReportAsync(
             config with { Version = new(version) },
             watch with { Commit = head, State = $"{built.State} {Short(head)}", Log = built.Log }, stop), stop);
     }
@@ -133,7 +133,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var build = branches.BuildAsync(watch, commit, ending.Token);
-        while (!ending.IsCancellationRequested && await Task.WhenAny(build, Task.Delay(Glance, time, stop)) != build)
+        while (!ending.IsCancellationRequested && await Task.WhenAny(build, Task.Delay(CancelPollInterval, time, stop)) != build)
         {
             if (cluster.Current.Configs.GetValueOrDefault(config)?.Version.Index != version)
                 await ending.CancelAsync();
@@ -150,7 +150,7 @@ internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> manage
     }
 
     /// <summary>Stores the state. Returns the config's new version; null: it is not the one that was read any more.</summary>
-    private async Task<ulong?> TellAsync(Config config, BuildWatch watch, CancellationToken stop)
+    private async Task<ulong?> ReportAsync(Config config, BuildWatch watch, CancellationToken stop)
     {
         var now = time.GetUtcNow();
         var outcome = await cluster.ProposeAsync(

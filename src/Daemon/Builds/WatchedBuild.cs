@@ -11,9 +11,9 @@ namespace Orchestrator.Daemon.Builds;
 internal sealed class WatchedBuild(SwarmParts parts)
 {
     /// <summary>The log is part of the cluster's state, so it has to stay small.</summary>
-    private const int MostLines = 200;
+    private const int MaxLines = 200;
 
-    private const int LongestLine = 200;
+    private const int MaxLineLength = 200;
 
     private readonly Queue<string> lines = new();
 
@@ -95,8 +95,8 @@ internal sealed class WatchedBuild(SwarmParts parts)
             return;
         lock (lines)
         {
-            lines.Enqueue(line[..Math.Min(LongestLine, line.Length)]);
-            if (lines.Count > MostLines)
+            lines.Enqueue(line[..Math.Min(MaxLineLength, line.Length)]);
+            if (lines.Count > MaxLines)
                 lines.Dequeue();
         }
     }

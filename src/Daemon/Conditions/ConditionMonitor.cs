@@ -8,7 +8,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Daemon.Conditions;
 
 /// <summary>Raises and clears the conditions that no event announces, by polling the disks and the state of the daemon's parts.</summary>
-internal sealed class ConditionMonitor(NodeConditions conditions, Membership membership, LoggedFaults logged, string dataRoot)
+internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership membership, LoggedFaults logged, string dataRoot)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
@@ -46,7 +46,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, Membership mem
             var member = membership.Member is { Ready: true } ready ? ready : null;
             conditions.SetAll(
                 ConditionTypes.ManagerDegraded,
-                member?.Manager.Obstacle is { } obstacle ? [("", obstacle)] : member?.Manager.Host?.Problems() ?? []);
+                member?.Manager.UnavailableReason is { } reason ? [("", reason)] : member?.Manager.Host?.Problems() ?? []);
             conditions.Set(ConditionTypes.CertificateStale, "node", member?.RenewalProblem);
             conditions.Set(
                 ConditionTypes.RegistryDown, "",
@@ -83,12 +83,12 @@ internal sealed class ConditionMonitor(NodeConditions conditions, Membership mem
         var before = conditions.Current.FirstOrDefault(c => c.Type == ConditionTypes.DiskPressure && c.Subject == path)?.Message;
         conditions.Set(
             ConditionTypes.DiskPressure, path,
-            DiskPressurePlan.Judge($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
+            DiskPressurePlan.Evaluate($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
     }
 
     private void CheckRecords()
     {
-        var folder = SetAside.FolderOf(dataRoot);
+        var folder = CorruptRecordStore.FolderOf(dataRoot);
         conditions.Set(
             ConditionTypes.RecordsUnreadable, "",
             Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()

@@ -9,13 +9,13 @@ internal static class DiskPressurePlan
     /// <summary>
     /// The condition's message; null while there is enough free space. It names the limit and not the free space, which always moves.
     /// </summary>
-    /// <param name="place">As in <c>the data root /var/lib/orch</c>.</param>
+    /// <param name="location">As in <c>the data root /var/lib/orch</c>.</param>
     /// <param name="before">The result of the previous call.</param>
-    internal static string? Judge(string place, (long Total, long Free) bytes, (long Total, long Free) inodes, string? before)
+    internal static string? Evaluate(string location, (long Total, long Free) bytes, (long Total, long Free) inodes, string? before)
     {
         var reserve = Math.Min(bytes.Total / 10, MaxReserve);
-        var space = $"the disk of {place} is nearly full (less than {(reserve == MaxReserve ? "10 GiB" : "10%")} free): free some space, see \"orch system df\"";
-        var files = $"the disk of {place} is nearly out of inodes (less than 5% free): delete files, see \"orch system df\"";
+        var space = $"the disk of {location} is nearly full (less than {(reserve == MaxReserve ? "10 GiB" : "10%")} free): free some space, see \"orch system df\"";
+        var files = $"the disk of {location} is nearly out of inodes (less than 5% free): delete files, see \"orch system df\"";
         return IsBelow(bytes.Free, reserve, space) ? space : IsBelow(inodes.Free, inodes.Total / 20, files) ? files : null;
 
         bool IsBelow(long free, long limit, string message) => free < (before == message ? limit + (limit / 2) : limit);

@@ -19,15 +19,15 @@ internal sealed class LoggedFaults(ILoggerFactory inner, TimeProvider time) : IL
     private const int MaxFaults = 64;
 
     /// <summary>The event that by itself means that an operation of a loop has been failing for a minute.</summary>
-    private const string StillFails = "PieceFailsOn";
+    private const string StillFails = "OperationStillFails";
 
     /// <summary>
     /// The events that count, by the name of their method in a <c>*Log.cs</c> file. The values of the keys tell their subjects apart.
     /// </summary>
     internal static readonly Dictionary<string, (string Type, string[] Keys)> Events = new(StringComparer.Ordinal)
     {
-        ["PieceFailed"] = (ConditionTypes.RepeatedFailure, ["Loop", "Piece"]),
-        [StillFails] = (ConditionTypes.RepeatedFailure, ["Loop", "Piece"]),
+        ["OperationFailed"] = (ConditionTypes.RepeatedFailure, ["Loop", "Operation"]),
+        [StillFails] = (ConditionTypes.RepeatedFailure, ["Loop", "Operation"]),
         ["LoopRestarts"] = (ConditionTypes.RepeatedFailure, ["Name"]),
         ["CheckpointFailed"] = (ConditionTypes.RepeatedFailure, []),
         ["KeysKept"] = (ConditionTypes.RepeatedFailure, []),

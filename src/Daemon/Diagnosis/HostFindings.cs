@@ -26,12 +26,12 @@ public static class HostFindings
     private const int SysAdmin = 21;
     private const int NetAdmin = 12;
     private const int SysResource = 24;
-    private const long LittleSpace = 1L << 30;
+    private const long LowDiskSpace = 1L << 30;
 
     /// <summary>The kernel of RHEL 9 and its rebuilds.</summary>
     public static Version OldestKernel { get; } = new(5, 14);
 
-    public static ImmutableArray<Finding> Of(HostProbe host) =>
+    public static ImmutableArray<Finding> From(HostProbe host) =>
     [
         Privilege(host),
         host.Kernel < OldestKernel
@@ -117,7 +117,7 @@ public static class HostFindings
                 "SELinux does not separate containers from the host or from each other; :z and :Z relabel nothing, and label= is refused");
         foreach (var blocked in host.Blocked)
             yield return new(FindingLevel.Limited, "firewall", $"another program's firewall drops {blocked.What}", blocked.Command);
-        yield return host.FreeBytes < LittleSpace
+        yield return host.FreeBytes < LowDiskSpace
             ? new(FindingLevel.Limited, "disk",
                 string.Create(CultureInfo.InvariantCulture, $"{host.FreeBytes >> 20} MiB free below {host.DataRoot}"),
                 "orch system prune, or give --data-root a larger file system")

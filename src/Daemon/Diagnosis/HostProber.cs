@@ -21,7 +21,7 @@ public static class HostProber
     {
         var layout = CgroupLayout.Discover();
         var legacy = layout.Legacy.SelectMany(h => h.Controllers).ToList();
-        var (root, capabilities) = (Environment.IsPrivilegedProcess, Self.PermittedCapabilities());
+        var (root, capabilities) = (Environment.IsPrivilegedProcess, CurrentProcess.PermittedCapabilities());
         var trials = HostFindings.IsPrivileged(root, capabilities)
             ? await RunTrialsAsync(dataRoot, layout)
             : ImmutableSortedDictionary<Trial, string?>.Empty;

@@ -29,7 +29,7 @@ internal static class ProcessTrials
         RunChild([new("close_range", SystemCall.close_range, 3, uint.MaxValue, 0)]);
         PidFd.Open(Environment.ProcessId).Dispose();
         using var root = FileOps.OpenDirectory("/");
-        FileOps.FindInRoot(root, "proc", LastLink.Kept)?.Dispose();
+        FileOps.FindInRoot(root, "proc", FinalSymlink.Kept)?.Dispose();
         using var tree = MountTree.Copy("/proc", recursive: true);
         MountTree.SetAttributes(tree, MountTree.AttrReadOnly, 0, recursive: true, "a copy of /proc");
     }
@@ -39,7 +39,7 @@ internal static class ProcessTrials
         var platform = SeccompPlatform.Own;
         var filter = SeccompFilter.Compile(
             SeccompProfile.Default.For(new HashSet<string>(), Environment.OSVersion.Version, platform), platform);
-        RunChild([new("load a filter", SystemCall.seccomp, SeccompSetFilter, filter.Flags, Operand.Filter(filter.Instructions))]);
+        RunChild([new("load a filter", SystemCall.seccomp, SeccompSetFilter, filter.Flags, SyscallArgument.Filter(filter.Instructions))]);
     }
 
     /// <summary>Creates a group with rules for devices. It enables no controller: that would change the root group.</summary>
@@ -54,7 +54,7 @@ internal static class ProcessTrials
                 files.Own(directory, file);
             using var unified = cgroup.OpenUnified();
             RunChild(
-                [.. plan.LegacyDirectories.Select(d => new LaunchStep($"join cgroup {d}", SystemCall.write, Operand.File(d), "0", 1))],
+                [.. plan.LegacyDirectories.Select(d => new LaunchStep($"join cgroup {d}", SystemCall.write, SyscallArgument.File(d), "0", 1))],
                 files: files.Numbers, cgroup: (int?)unified?.DangerousGetHandle());
         }
         finally

@@ -15,13 +15,13 @@ namespace Orchestrator.Daemon.Members;
 /// <param name="box">The credentials that handshakes use.</param>
 /// <param name="file">The credentials for a restart. Written before the box.</param>
 /// <param name="managers">The CA of any manager, called with the credentials in the box.</param>
-internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile file, ICertificates managers, LoopServices services)
+internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFile file, ICertificates managers, LoopServices services)
     : IDisposable
 {
     /// <summary>A timer can wait for at most 49 days. Waking up once a day costs nothing.</summary>
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(1);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Fewer attempts may fail during an election.</summary>
     private const int FailuresUntilProblem = 3;
@@ -29,9 +29,9 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     private readonly TimeProvider time = services.Time;
     private readonly Func<double> spread = services.Jitter;
     private readonly ILogger log = services.Log;
-    private readonly Backoff again = new() { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromMinutes(5) };
-    private readonly Mailbox<bool> news = new(1, WhenFull.DropNewest);
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly Backoff retryBackoff = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromMinutes(5) };
+    private readonly Mailbox<bool> wakeups = new(1, OverflowPolicy.DropNewest);
+    private readonly SemaphoreSlim renewalLock = new(1);
     private volatile string? roots;
     private volatile string? problem;
 
@@ -42,10 +42,10 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     internal NodeRole Role => box.Current.Role;
 
     /// <summary>Takes the root certificates that a manager sent: PEM, the issuing root first.</summary>
-    internal void Hear(string rootsPem)
+    internal void SetRoots(string rootsPem)
     {
         roots = rootsPem;
-        news.TrySend(true);
+        wakeups.TrySend(true);
     }
 
     internal async Task RunAsync(CancellationToken stop)
@@ -58,18 +58,18 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
             var own = box.Current;
             if (!ReferenceEquals(own, planned))
                 (planned, share) = (own, spread());
-            var plan = RenewalPlan.Of(own, roots, share, time.GetUtcNow());
-            if (plan.Act == RenewalAct.Wait)
+            var plan = RenewalPlan.Create(own, roots, share, time.GetUtcNow());
+            if (plan.Action == RenewalAction.Wait)
                 problem = null;
             try
             {
-                if (plan.Act == RenewalAct.Renew)
+                if (plan.Action == RenewalAction.Renew)
                     await RenewAsync(stop);
-                else if (plan.Act == RenewalAct.TakeRoots)
+                else if (plan.Action == RenewalAction.TakeRoots)
                     await TrustAsync(roots!, stop);
                 else if (!ReferenceEquals(own, confirmed))
                     await managers.ConfirmAsync(new() { RootsPem = own.RootsPem }, own.Self, stop);
-                if (plan.Act == RenewalAct.Wait)
+                if (plan.Action == RenewalAction.Wait)
                 {
                     confirmed = own;
                     await WaitAsync(plan.At - time.GetUtcNow(), stop);
@@ -79,11 +79,11 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
             }
             catch (Exception failure) when (failure is RpcException or CryptographicException)
             {
-                var delay = again.Delay(++failures, spread());
+                var delay = retryBackoff.Delay(++failures, spread());
                 var reason = (failure as RpcException)?.Detail ?? failure.Message;
-                log.RenewalFailed(reason, delay.TotalSeconds, own.Life.Ends);
-                if (plan.Act != RenewalAct.Wait && failures >= FailuresUntilProblem)
-                    problem = $"this node's certificate expires at {own.Life.Ends:u} and cannot be renewed: {reason}";
+                log.RenewalFailed(reason, delay.TotalSeconds, own.Validity.Ends);
+                if (plan.Action != RenewalAction.Wait && failures >= FailuresUntilProblem)
+                    problem = $"this node's certificate expires at {own.Validity.Ends:u} and cannot be renewed: {reason}";
                 await WaitAsync(delay, stop);
             }
         }
@@ -93,21 +93,21 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     /// <exception cref="RpcException">No manager issued one.</exception>
     internal async Task RenewAsync(CancellationToken stop)
     {
-        await turn.WaitAsync(stop);
+        await renewalLock.WaitAsync(stop);
         try
         {
             using var request = SigningRequest.Create();
             var reply = await AskAsync(request, stop);
             Use(ClusterJoin.Take(reply, request, time.GetUtcNow()));
-            log.Renewed(box.Current.Role, box.Current.Life.Ends);
+            log.Renewed(box.Current.Role, box.Current.Validity.Ends);
         }
         finally
         {
-            turn.Release();
+            renewalLock.Release();
         }
     }
 
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => renewalLock.Dispose();
 
     /// <summary>
     /// Limits the time, because a manager that accepts the call but never answers would block this node's change of role. The caller tries
@@ -115,7 +115,7 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     /// </summary>
     private async Task<IssueReply> AskAsync(SigningRequest request, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Patience, time);
+        using var late = new CancellationTokenSource(Timeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
         try
         {
@@ -123,20 +123,20 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            throw new RpcException(RpcStatus.DeadlineExceeded, $"no manager answered within {Patience.TotalSeconds:0} seconds");
+            throw new RpcException(RpcStatus.DeadlineExceeded, $"no manager answered within {Timeout.TotalSeconds:0} seconds");
         }
     }
 
     private async Task TrustAsync(string rootsPem, CancellationToken stop)
     {
-        await turn.WaitAsync(stop);
+        await renewalLock.WaitAsync(stop);
         try
         {
             Use(box.Current.Trusting(rootsPem, time.GetUtcNow()));
         }
         finally
         {
-            turn.Release();
+            renewalLock.Release();
         }
     }
 
@@ -145,25 +145,25 @@ internal sealed class CertificateRenewal(CredentialBox box, NodeCredentialsFile 
     {
         file.Write(next);
         box.Replace(next);
-        news.TrySend(true);
+        wakeups.TrySend(true);
     }
 
     private async Task WaitAsync(TimeSpan delay, CancellationToken stop)
     {
         if (delay <= TimeSpan.Zero)
             return;
-        using var awake = new CancellationTokenSource(delay < Longest ? delay : Longest, time);
+        using var awake = new CancellationTokenSource(delay < MaxDelay ? delay : MaxDelay, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(awake.Token, stop);
         try
         {
-            await news.Reader.WaitToReadAsync(either.Token);
+            await wakeups.Reader.WaitToReadAsync(either.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             return; // the time has come
         }
 
-        while (news.Reader.TryRead(out _))
+        while (wakeups.Reader.TryRead(out _))
         {
             // The next iteration sees the effect of all messages so far.
         }

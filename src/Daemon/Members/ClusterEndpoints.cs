@@ -86,7 +86,7 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
     }
 
     /// <summary>The address that this host uses to reach another one; null if there is no route.</summary>
-    internal static IPAddress? Toward(EndPoint remote)
+    internal static IPAddress? SourceAddressFor(EndPoint remote)
     {
         try
         {
@@ -107,12 +107,12 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
     {
         // A port alone means all addresses.
         var isPort = text.All(char.IsAsciiDigit);
-        var whole = isPort
+        var endpointText = isPort
             ? "0.0.0.0:" + text
             : text.StartsWith(':') && !text.StartsWith("::", StringComparison.Ordinal) ? "0.0.0.0" + text : text;
-        if (AddressText.TryReadEndPoint(whole, out var endpoint))
+        if (AddressText.TryReadEndPoint(endpointText, out var endpoint))
             return endpoint.Port == 0 ? new(endpoint.Address, defaultPort) : endpoint;
-        var (host, port) = Split(whole);
+        var (host, port) = Split(endpointText);
         var number = (ushort)defaultPort;
         if (port is not null && (!ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out number) || number == 0))
         {

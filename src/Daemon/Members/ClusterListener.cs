@@ -12,7 +12,7 @@ namespace Orchestrator.Daemon.Members;
 /// <summary>The cluster port, which is open while this node is a member. It accepts only mutual TLS.</summary>
 internal sealed class ClusterListener : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private readonly HttpHost host;
     private readonly TimeProvider time;
@@ -21,7 +21,7 @@ internal sealed class ClusterListener : IAsyncDisposable
 
     /// <exception cref="DaemonException">The port can't be opened.</exception>
     internal static async Task<ClusterListener> StartAsync(
-        IPEndPoint listen, CredentialBox credentials, MemberServices services, TimeProvider time, ILoggerFactory logs,
+        IPEndPoint listen, CredentialHolder credentials, MemberServices services, TimeProvider time, ILoggerFactory logs,
         CancellationToken stop)
     {
         try
@@ -37,11 +37,11 @@ internal sealed class ClusterListener : IAsyncDisposable
                         endpoint.Use(next => connection =>
                         {
                             if (connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket })
-                                NodeLinks.Silence.Limit(socket);
+                                NodeLinks.KeepAlive.Apply(socket);
                             return next(connection);
                         });
                         MutualTls.Server(endpoint, credentials, time, logs.CreateLogger("ClusterListener"));
-                        endpoint.UseApartForHttp11();
+                        endpoint.UseThreadPoolForHttp11();
                         endpoint.UseHijack();
                     });
                 },
@@ -80,8 +80,8 @@ internal sealed class ClusterListener : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        await host.StopAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        await host.StopAsync(timeout.Token);
         await host.DisposeAsync();
     }
 }

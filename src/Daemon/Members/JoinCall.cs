@@ -10,10 +10,10 @@ namespace Orchestrator.Daemon.Members;
 
 /// <summary>Asks the managers that a join names to admit this host.</summary>
 /// <param name="ask">Asks the manager at an address.</param>
-/// <param name="patience">The time to wait for managers that are reachable but can't respond now: they elect a leader, or are busy.</param>
-internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan patience, TimeProvider time)
+/// <param name="timeout">The time to wait for managers that are reachable but can't respond now: they elect a leader, or are busy.</param>
+internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan timeout, TimeProvider time)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
     /// Asks one manager after the other, and all of them again while one may still answer. If a manager refuses, no other one is asked.
@@ -21,9 +21,9 @@ internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan pa
     /// <exception cref="ApiException">A manager refused, or none could be reached.</exception>
     internal async Task<JoinedNode> RunAsync(ImmutableArray<(string Text, EndPoint Address)> managers, CancellationToken stop)
     {
-        for (var began = time.GetTimestamp(); ; await Task.Delay(Pause, time, stop))
+        for (var began = time.GetTimestamp(); ; await Task.Delay(RetryDelay, time, stop))
         {
-            var (reasons, mayAnswer) = (new List<string>(), false);
+            var (reasons, mayRespond) = (new List<string>(), false);
             foreach (var (text, address) in managers)
             {
                 try
@@ -34,7 +34,7 @@ internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan pa
                     or RpcStatus.Cancelled)
                 {
                     reasons.Add($"{text}: {failure.Detail}");
-                    mayAnswer |= !IsFinal(failure);
+                    mayRespond |= !IsFinal(failure);
                 }
                 catch (RpcException refused)
                 {
@@ -42,7 +42,7 @@ internal sealed class JoinCall(Func<EndPoint, Task<JoinedNode>> ask, TimeSpan pa
                 }
             }
 
-            if (!mayAnswer || time.GetElapsedTime(began) > patience)
+            if (!mayRespond || time.GetElapsedTime(began) > timeout)
                 throw new ApiException(503, $"no manager could be reached to admit this node: {string.Join("; ", reasons)}");
         }
     }

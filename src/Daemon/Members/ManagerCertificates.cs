@@ -4,10 +4,10 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Members;
 
 /// <summary>Client of the cluster's CA: a member calls it on any of its managers.</summary>
-internal sealed class ManagerCertificates(MemberManager own, ManagerLinks managers) : ICertificates, IDisposable
+internal sealed class ManagerCertificates(LocalManager own, ManagerLinks managers) : ICertificates, IDisposable
 {
     // A new certificate is confirmed over a connection that uses it, so each call opens its own.
-    private readonly AnyManager<ICertificates> any = new(
+    private readonly ManagerFailoverClient<ICertificates> any = new(
         own, managers, manager => manager.Certificates, CertificatesRpc.Client, keep: false);
 
     public Task<RootReply> RootAsync(CancellationToken stop) => any.AskAsync(c => c.RootAsync(stop), stop);

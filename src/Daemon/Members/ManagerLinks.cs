@@ -12,10 +12,10 @@ namespace Orchestrator.Daemon.Members;
 /// <summary>A member's connections to the managers of its cluster.</summary>
 internal sealed class ManagerLinks : IDisposable
 {
-    private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
     private readonly MemberIdentity identity;
-    private readonly CredentialBox credentials;
+    private readonly CredentialHolder credentials;
     private readonly TimeProvider time;
 
     /// <param name="identity">This node, which is not called over the network.</param>
@@ -24,7 +24,7 @@ internal sealed class ManagerLinks : IDisposable
     /// <param name="heard">Receives every message of the agent's session.</param>
     /// <param name="time">The clock.</param>
     internal ManagerLinks(
-        MemberIdentity identity, CredentialBox credentials, IDispatcher local, Action<Assignments> heard, TimeProvider time)
+        MemberIdentity identity, CredentialHolder credentials, IDispatcher local, Action<Assignments> heard, TimeProvider time)
     {
         this.identity = identity;
         this.credentials = credentials;
@@ -38,7 +38,7 @@ internal sealed class ManagerLinks : IDisposable
                 var own = identity.FollowAddresses();
                 return request with { Address = own.ClusterAddr, DataAddress = own.DataPathAddr };
             },
-            Heard = heard,
+            OnMessage = heard,
             Jitter = SwarmParts.Jitter,
             Time = time,
         });
@@ -59,11 +59,11 @@ internal sealed class ManagerLinks : IDisposable
 
     /// <summary>The managers as registries: they are asked for an image before its own registry is.</summary>
     internal ImmutableArray<RegistryEndpoint> ImageSources =>
-        [.. Others.Select(peer => RegistryEndpoint.Of(peer.Address, Connect(peer, MutualTls.Http11)))];
+        [.. Others.Select(peer => RegistryEndpoint.ForManager(peer.Address, Connect(peer, MutualTls.Http11)))];
 
     /// <summary>Connects to any member of the cluster.</summary>
     internal RpcConnect ToMember(string node, string address) => MutualTls.Client(
-        ClusterEndpoints.Parse(address) is { } endpoint ? NodeLinks.Watched(RpcConnects.Tcp(endpoint)) : _ =>
+        ClusterEndpoints.Parse(address) is { } endpoint ? NodeLinks.WithKeepAlive(RpcConnects.Tcp(endpoint)) : _ =>
             throw new IOException($"'{address}' is not a valid address"),
         credentials, time, new(Role: null, new(node)), MutualTls.Http11);
 
@@ -80,14 +80,14 @@ internal sealed class ManagerLinks : IDisposable
     private ManagerPeer Find(string address) => Known.FirstOrDefault(m => m.Address == address) ?? new() { Address = address };
 
     /// <summary>Opens a channel to a manager. The caller disposes it.</summary>
-    internal RpcChannel Open(ManagerPeer peer) => new(new() { Connect = Connect(peer), ConnectTimeout = ConnectPatience, Time = time });
+    internal RpcChannel Open(ManagerPeer peer) => new(new() { Connect = Connect(peer), ConnectTimeout = ConnectTimeout, Time = time });
 
     private DispatcherLink? Dial(ManagerPeer peer)
     {
         if (ClusterEndpoints.Parse(peer.Address) is null)
             return null;
         var channel = new RpcChannel(
-            new() { Connect = Connect(peer), ConnectTimeout = ConnectPatience, KeepAlive = TimeSpan.FromSeconds(3), Time = time });
+            new() { Connect = Connect(peer), ConnectTimeout = ConnectTimeout, KeepAlive = TimeSpan.FromSeconds(3), Time = time });
         return new(DispatcherRpc.Client(channel), channel);
     }
 

@@ -58,7 +58,7 @@ internal sealed class MemberFiles
         if (!HasJournal)
             return;
         if (ManagerHost.EraseJournal(dataRoot, server) is { } left)
-            log.RowsStay(left);
+            log.JournalNotRemoved(left);
         Directory.Delete(ManagerHost.JournalDirectory(dataRoot), recursive: true);
         FileOps.SyncDirectory(dataRoot);
     }
@@ -78,7 +78,7 @@ internal sealed class MemberFiles
 
         var again = identity with { Joined = true, Member = DrawNumber() };
         Identity.Write(again);
-        log.BornAgain(identity.NodeId.Value);
+        log.RejoinsWithEmptyJournal(identity.NodeId.Value);
         return again;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class MemberIdentity(NodeIdentityFile file, NodeIdentity first)
     }
 
     private IPAddress? TowardManagers() =>
-        current.Managers.Select(m => ClusterEndpoints.Parse(m.Address)).OfType<EndPoint>().Select(ClusterEndpoints.Toward)
+        current.Managers.Select(m => ClusterEndpoints.Parse(m.Address)).OfType<EndPoint>().Select(ClusterEndpoints.SourceAddressFor)
             .FirstOrDefault(address => address is not null);
 
     /// <summary>Stores the managers' addresses, so that the node finds a manager after a restart.</summary>
@@ -43,9 +43,9 @@ internal sealed class MemberIdentity(NodeIdentityFile file, NodeIdentity first)
     /// Clears the intent of <c>--force-new-cluster</c>, in memory first: the log already has the new cluster. If the file cannot be
     /// written, call this again: otherwise a restart would force a new cluster once more, without the managers that have joined since.
     /// </summary>
-    internal void HasBegunAnew()
+    internal void ClearForceNewCluster()
     {
-        current = current with { BeginsAnew = false };
+        current = current with { ForceNewCluster = false };
         file.Write(current);
     }
 }

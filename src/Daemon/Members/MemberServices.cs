@@ -15,14 +15,14 @@ namespace Orchestrator.Daemon.Members;
 /// <summary>The services of a member's cluster port. A caller's certificate and the cluster's state decide what it may call.</summary>
 internal sealed class MemberServices
 {
-    private readonly MemberManager manager;
+    private readonly LocalManager manager;
     private readonly ManagerLinks managers;
-    private readonly ReachServer reach;
+    private readonly NodeProxyServer proxyServer;
     private readonly NodeRegistry registry;
 
-    internal MemberServices(SwarmParts parts, MemberManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
+    internal MemberServices(SwarmParts parts, LocalManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
     {
-        (this.manager, this.managers, reach, this.registry) = (manager, managers, parts.Reach, registry);
+        (this.manager, this.managers, proxyServer, this.registry) = (manager, managers, parts.ProxyServer, registry);
         Rpc = new(parts.Time, parts.Logs.CreateLogger("Orchestrator.Shared.Rpc"))
         {
             Gate = (peer, access) => manager.Host is { } host ? host.Refuse(peer, access) : removed.Refuse(peer.NodeId),
@@ -33,8 +33,8 @@ internal sealed class MemberServices
         ControlRpc.Map(Rpc, call => call.Peer is { } peer ? manager.Host?.ControlFor(peer.NodeId) : null);
         RpcPeerNetwork.Map(Rpc, () => manager.Host?.Peers);
         manager.Health.Map(Rpc);
-        PresenceCalls.Map(Rpc, () => manager.Host?.Calls);
-        TaskLogsRpc.Map(Rpc, parts.Worker.TaskLogs, call => call.Peer is { } peer ? RefuseReach(peer) : null);
+        GossipCalls.Map(Rpc, () => manager.Host?.GossipCalls);
+        TaskLogsRpc.Map(Rpc, parts.Worker.TaskLogs, call => call.Peer is { } peer ? RefuseProxyCall(peer) : null);
     }
 
     internal RpcServer Rpc { get; }
@@ -44,12 +44,12 @@ internal sealed class MemberServices
     /// nodes' registries.
     /// </summary>
     internal Task HandleAsync(HttpContext http) =>
-        http.Request.Path.StartsWithSegments("/registry", StringComparison.Ordinal) ? reach.RegistryAsync(http, Rpc, registry)
-        : SharedLayers.IsAsked(http.Request)
-            ? reach.SendLayerAsync(http, Rpc, manager.Host is { } host ? id => AddressOf(host.Cluster.Current, new(id)) : null)
-        : manager.Host is not null && SharedImages.IsAsked(http.Request)
-            ? reach.ShareAsync(http, Rpc)
-            : reach.HandleAsync(http, Rpc, RefuseReach);
+        http.Request.Path.StartsWithSegments("/registry", StringComparison.Ordinal) ? proxyServer.RegistryAsync(http, Rpc, registry)
+        : SharedLayers.Handles(http.Request)
+            ? proxyServer.SendLayerAsync(http, Rpc, manager.Host is { } host ? id => AddressOf(host.Cluster.Current, new(id)) : null)
+        : manager.Host is not null && SharedImages.Handles(http.Request)
+            ? proxyServer.ShareAsync(http, Rpc)
+            : proxyServer.HandleAsync(http, Rpc, RefuseProxyCall);
 
     private static string? AddressOf(ClusterState state, NodeId node) =>
         state.Nodes.TryGetValue(node, out var known) && known.Status.State != NodeState.Down ? known.ClusterAddr : null;
@@ -59,7 +59,7 @@ internal sealed class MemberServices
     /// cluster's state. A worker has no state, and checks the list of managers from its session, which no longer names a manager that was
     /// demoted or removed.
     /// </summary>
-    private string? RefuseReach(PeerIdentity peer) => this.manager.Host is { } manager ? manager.Refuse(peer, RpcAccess.Manager)
+    private string? RefuseProxyCall(PeerIdentity peer) => this.manager.Host is { } manager ? manager.Refuse(peer, RpcAccess.Manager)
         : managers.Known.Any(m => m.NodeId == peer.NodeId) ? null
         : $"node {peer.NodeId} is not one of the managers that this node knows";
 }

@@ -56,7 +56,8 @@ public sealed record NodeIdentity
     public ulong? Member { get; init; }
 
     /// <summary>Whether the operator has used <c>--force-new-cluster</c> on this manager, and that is not finished.</summary>
-    public bool BeginsAnew { get; init; }
+    [JsonPropertyName("BeginsAnew")]
+    public bool ForceNewCluster { get; init; }
 
     /// <summary>The last known managers.</summary>
     public IReadOnlyList<ManagerPeer> Managers { get; init => field = value ?? []; } = [];
@@ -94,7 +95,7 @@ public sealed class NodeIdentityFile(string dataRoot)
     internal void Write(NodeIdentity identity)
     {
         System.IO.Directory.CreateDirectory(Directory);
-        WholeFile.Replace(FilePath, JsonSerializer.SerializeToUtf8Bytes(identity, NodeIdentityJson.Default.NodeIdentity));
+        AtomicFile.Replace(FilePath, JsonSerializer.SerializeToUtf8Bytes(identity, NodeIdentityJson.Default.NodeIdentity));
         FileOps.SyncDirectory(Directory); // a manager's number must not be lost once other managers know it
     }
 

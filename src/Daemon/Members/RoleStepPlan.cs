@@ -13,7 +13,7 @@ internal enum RoleStep
 }
 
 /// <summary>The progress of a node's change of role. A crash can leave any combination.</summary>
-internal readonly record struct RoleTraces
+internal readonly record struct RoleChangeState
 {
     /// <summary>The role in the node's identity.</summary>
     public required NodeRole Identity { get; init; }
@@ -27,7 +27,7 @@ internal readonly record struct RoleTraces
     public required bool Locked { get; init; }
 
     /// <summary>Whether the manager waits for its journal's server.</summary>
-    public bool Rests { get; init; }
+    public bool Suspended { get; init; }
 
     public required bool HasJournal { get; init; }
 }
@@ -36,11 +36,11 @@ internal readonly record struct RoleTraces
 internal static class RoleStepPlan
 {
     /// <param name="wanted">The role that the cluster gives the node; null if this node has not received it yet.</param>
-    internal static RoleStep Next(NodeRole? wanted, RoleTraces now) => wanted switch
+    internal static RoleStep Next(NodeRole? wanted, RoleChangeState now) => wanted switch
     {
         NodeRole.Manager when now.Identity == NodeRole.Worker => RoleStep.Promote,
         NodeRole.Manager when now is { ManagerRuns: false, Locked: false } => RoleStep.StartManager,
-        not NodeRole.Worker when now.Rests => RoleStep.StartManager, // the only manager of a cluster receives no role while it is suspended
+        not NodeRole.Worker when now.Suspended => RoleStep.StartManager, // the only manager of a cluster receives no role while it is suspended
         NodeRole.Worker when now.Identity == NodeRole.Manager || now.ManagerRuns || now.HasJournal => RoleStep.Demote,
         NodeRole.Worker when now.Certificate == NodeRole.Manager => RoleStep.RenewCertificate,
         _ => RoleStep.None,

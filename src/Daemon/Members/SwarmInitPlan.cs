@@ -9,7 +9,7 @@ namespace Orchestrator.Daemon.Members;
 /// <param name="NodeId">A new id.</param>
 /// <param name="Addresses">Its IPv4 addresses by interface. The first one is the default.</param>
 /// <param name="Member">A new member number.</param>
-internal sealed record Founder(
+internal sealed record BootstrapHost(
     NodeId NodeId, NodeDescription Description, IReadOnlyList<(string Interface, IPAddress Address)> Addresses, ulong Member);
 
 /// <summary>The cluster and the first node that <c>swarm init</c> creates.</summary>
@@ -33,9 +33,9 @@ internal sealed record SwarmInitPlan(Swarm Swarm, Node FirstNode, ClusterEndpoin
     /// <param name="defaultPools">The address ranges for a request without any.</param>
     /// <exception cref="ApiException">Every problem of the request.</exception>
     internal static SwarmInitPlan Make(
-        SwarmInitRequest request, string clusterId, Founder founder, IReadOnlyList<AddressRange> defaultPools, DateTimeOffset now)
+        SwarmInitRequest request, string clusterId, BootstrapHost bootstrapHost, IReadOnlyList<AddressRange> defaultPools, DateTimeOffset now)
     {
-        var (nodeId, description, addresses, member) = founder;
+        var (nodeId, description, addresses, member) = bootstrapHost;
         var problems = new List<Problem>();
         if (request.ForceNewCluster)
             problems.Add(new Problem("ForceNewCluster", "this node is not a manager, so it has no swarm to recover"));
@@ -64,7 +64,7 @@ internal sealed record SwarmInitPlan(Swarm Swarm, Node FirstNode, ClusterEndpoin
                 Id = clusterId,
                 CreatedAt = now,
                 UpdatedAt = now,
-                Spec = Filled(request.Spec ?? new SwarmSpec()) is var spec && request.AutoLockManagers
+                Spec = WithDefaults(request.Spec ?? new SwarmSpec()) is var spec && request.AutoLockManagers
                     ? spec with { EncryptionConfig = new() { AutoLockManagers = true } }
                     : spec,
                 DataPathPort = request.DataPathPort == 0 ? 4789 : request.DataPathPort,
@@ -101,7 +101,7 @@ internal sealed record SwarmInitPlan(Swarm Swarm, Node FirstNode, ClusterEndpoin
     }
 
     /// <summary>Puts in the defaults: Docker's clients send zero for them.</summary>
-    private static SwarmSpec Filled(SwarmSpec spec)
+    private static SwarmSpec WithDefaults(SwarmSpec spec)
     {
         var usual = new SwarmSpec();
         return spec with

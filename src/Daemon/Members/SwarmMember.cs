@@ -19,14 +19,14 @@ namespace Orchestrator.Daemon.Members;
 internal sealed class SwarmMember : IAsyncDisposable
 {
     /// <summary>The time for which a leaving node tries to inform the managers.</summary>
-    private static readonly TimeSpan FarewellPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(10);
 
     private readonly SwarmParts parts;
     private readonly ILogger log;
     private readonly LoopSupervisor loops;
     private readonly CertificateRenewal renewal;
-    private readonly RoleChanges roles;
-    private readonly ManagerBook book;
+    private readonly RoleReconciler roles;
+    private readonly RemoteCatalog catalog;
     private readonly ManagerCertificates authority;
     private readonly RemovedNodes removed = new();
     private readonly CancellationTokenSource leaving = new();
@@ -44,9 +44,9 @@ internal sealed class SwarmMember : IAsyncDisposable
         loops = new(parts.Time, log, SwarmParts.Jitter);
         Identity = new(files.Identity, identity);
         Credentials = new(credentials);
-        Reach = new(Credentials, parts.Time, leaving.Token);
-        Managers = new(Identity, Credentials, parts.Local, Hear, parts.Time);
-        Manager = new(parts, Identity, Managers, Reach.Links, stop => renewal!.RenewAsync(stop))
+        ProxyClient = new(Credentials, parts.Time, leaving.Token);
+        Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
+        Manager = new(parts, Identity, Managers, ProxyClient.Links, stop => renewal!.RenewAsync(stop))
         {
             Started = host =>
             {
@@ -56,23 +56,23 @@ internal sealed class SwarmMember : IAsyncDisposable
         };
         authority = new(Manager, Managers);
         renewal = new(Credentials, files.Credentials, authority, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
-        book = new(Manager, Managers);
-        Registry = new(parts, Credentials, book);
+        catalog = new(Manager, Managers);
+        Registry = new(parts, Credentials, catalog);
         roles = new(files, Identity, Manager, renewal, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
     }
 
     internal MemberIdentity Identity { get; }
 
-    internal CredentialBox Credentials { get; }
+    internal CredentialHolder Credentials { get; }
 
     /// <summary>The client for other nodes' containers.</summary>
-    internal NodeReach Reach { get; }
+    internal NodeProxyClient ProxyClient { get; }
 
     /// <summary>The connections to the cluster's managers.</summary>
     internal ManagerLinks Managers { get; }
 
     /// <summary>The manager on this node.</summary>
-    internal MemberManager Manager { get; }
+    internal LocalManager Manager { get; }
 
     /// <summary>The cluster's registry on this node.</summary>
     internal NodeRegistry Registry { get; }
@@ -87,9 +87,9 @@ internal sealed class SwarmMember : IAsyncDisposable
     internal string? RenewalProblem => renewal.Problem;
 
     /// <summary>Opens the cluster port, and starts the agent and the other loops.</summary>
-    /// <param name="turns">Taken by each change of the node's role.</param>
+    /// <param name="changeLock">Taken by each change of the node's role.</param>
     /// <param name="failed">Receives the failure of a loop that the daemon cannot do without.</param>
-    internal async Task OpenAsync(Turns turns, TaskCompletionSource failed, CancellationToken stop)
+    internal async Task OpenAsync(AsyncLock changeLock, TaskCompletionSource failed, CancellationToken stop)
     {
         var own = Identity.Current;
         if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
@@ -99,10 +99,10 @@ internal sealed class SwarmMember : IAsyncDisposable
         parts.Worker.Images.UseMembers(Managers.ToMember);
         parts.Worker.UseClusterPort(own.Address, listen.Port);
         loops.Start("agent", token => parts.Worker.RunAgentAsync(Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, token),
-            WhenLoopFails.Restart);
-        loops.Start("certificate", renewal.RunAsync, WhenLoopFails.Restart);
-        loops.Start("registry", Registry.RunAsync, WhenLoopFails.Restart);
-        loops.Start("roles", token => FollowRoleAsync(turns, token), WhenLoopFails.Restart);
+            LoopFailurePolicy.Restart);
+        loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
         if (Manager.Host is { } manager)
             Follow(manager);
         ready = true;
@@ -122,7 +122,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     internal async Task FindManagersAsync(IReadOnlyList<ManagerPeer> managers, CancellationToken stop)
     {
         var next = heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Managers.Dispatcher.Learn(managers);
+        Managers.Dispatcher.SetManagers(managers);
         await next.Task.WaitAsync(stop);
     }
 
@@ -130,7 +130,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     internal Task StopLoopsAsync() => loops.StopAsync();
 
     /// <summary>Informs the other managers that this node leaves. If none of them can be reached, that is only logged.</summary>
-    internal async Task SayFarewellAsync()
+    internal async Task LeaveAsync()
     {
         if (Managers.Others.Count == 0)
             return;
@@ -138,18 +138,18 @@ internal sealed class SwarmMember : IAsyncDisposable
         {
             if (Manager.Host is { } manager)
             {
-                await manager.Departure.ForGoodAsync(FarewellPatience, CancellationToken.None);
+                await manager.LeadershipTransfer.LeaveAsync(LeaveTimeout, CancellationToken.None);
             }
             else
             {
                 await Managers.Control.CallAsync(
                     (control, stop) =>
-                        control.LeaveAsync(new() { NodeId = Identity.Current.NodeId }, stop), FarewellPatience, CancellationToken.None);
+                        control.LeaveAsync(new() { NodeId = Identity.Current.NodeId }, stop), LeaveTimeout, CancellationToken.None);
             }
         }
         catch (RpcException unheard)
         {
-            log.FarewellUnheard(unheard.Detail);
+            log.LeaveNotReported(unheard.Detail);
         }
     }
 
@@ -163,10 +163,10 @@ internal sealed class SwarmMember : IAsyncDisposable
         stopped.TrySetResult();
         await watching;
         if (this.listener is { } listener)
-            await SlowEnd.WatchAsync(listener.DisposeAsync().AsTask(), () => "the cluster port", parts.Time, log);
+            await ShutdownWatchdog.WatchAsync(listener.DisposeAsync().AsTask(), () => "the cluster port", parts.Time, log);
         if (Manager.Host is { } manager)
-            await SlowEnd.WatchAsync(manager.DisposeAsync().AsTask(), () => "the manager", parts.Time, log);
-        book.Dispose();
+            await ShutdownWatchdog.WatchAsync(manager.DisposeAsync().AsTask(), () => "the manager", parts.Time, log);
+        catalog.Dispose();
         authority.Dispose();
         Managers.Dispose();
         renewal.Dispose();
@@ -174,22 +174,22 @@ internal sealed class SwarmMember : IAsyncDisposable
     }
 
     /// <summary>Takes the node's part of a session's message: root certificates, removed nodes, role and managers.</summary>
-    private void Hear(Assignments message)
+    private void OnAssignments(Assignments message)
     {
         if (message.TrustedRoots is { } roots)
-            renewal.Hear(roots);
+            renewal.SetRoots(roots);
         if (message.Registry is { } registry)
-            Registry.Hear(registry);
+            Registry.SetTable(registry);
         removed.Apply(message);
-        roles.Hear(message);
+        roles.Observe(message);
         heard.TrySetResult();
     }
 
-    private async Task FollowRoleAsync(Turns turns, CancellationToken stop)
+    private async Task FollowRoleAsync(AsyncLock changeLock, CancellationToken stop)
     {
         do
         {
-            using var turn = await turns.TakeAsync(stop);
+            using var turn = await changeLock.AcquireAsync(stop);
             Identity.KeepManagers(Managers.Known);
             await roles.StepAsync(stop);
         }
@@ -213,7 +213,7 @@ internal sealed class SwarmMember : IAsyncDisposable
             {
                 // The manager has stopped, and the node goes on.
             }
-        }, WhenLoopFails.Restart);
+        }, LoopFailurePolicy.Restart);
 
         WithManager("cluster events", stop => ClusterEvents.RunAsync(manager.Cluster, manager.Failures, parts.Worker.Events.Publish, stop));
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
@@ -227,7 +227,7 @@ internal sealed class SwarmMember : IAsyncDisposable
             {
                 roles.Wake(); // its loop starts another manager when the server is back
             }
-        }, WhenLoopFails.FailHost);
+        }, LoopFailurePolicy.FailHost);
     }
 
     private async Task WatchAsync(TaskCompletionSource failed)

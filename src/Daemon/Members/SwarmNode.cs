@@ -14,24 +14,24 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Members;
 
 /// <summary>
-/// Changes this node's <see cref="Membership"/>: it begins with init or join or is found on disk, and ends with leave. One change runs at a
+/// Changes this node's <see cref="NodeMembership"/>: it begins with init or join or is found on disk, and ends with leave. One change runs at a
 /// time. Each one writes its files in an order that lets the next start finish or undo it after a crash.
 /// </summary>
-internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwarmNode, IAsyncDisposable
+internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : ISwarmNode, IAsyncDisposable
 {
     /// <summary>
     /// The time that a caller waits until the node takes part. After that the join goes on in the background (moby's swarmConnectTimeout).
     /// </summary>
-    private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ILogger log = parts.Log;
     private readonly MemberFiles files = new(parts.Options.DataRoot, parts.Options.Journal, parts.Log);
-    private readonly Turns turns = new();
+    private readonly AsyncLock changeLock = new();
     private readonly TaskCompletionSource failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public RunningManager? Manager => membership.Manager;
 
-    public string Obstacle => membership.Obstacle;
+    public string NoManagerReason => membership.UnavailableReason;
 
     public BackupReport? Backups => membership.Backups?.Invoke();
 
@@ -78,7 +78,7 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
             member.Identity.FollowAddresses(); // before the cluster port opens, which may listen on one of them
             if (!identity.Worker)
                 await member.Manager.ResumeAsync(stop);
-            await member.OpenAsync(turns, failed, stop);
+            await member.OpenAsync(changeLock, failed, stop);
         }
         catch
         {
@@ -89,46 +89,46 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
 
     public async Task<NodeId> InitAsync(SwarmInitRequest request, CancellationToken stop)
     {
-        using var turn = await turns.TakeAsync(stop);
+        using var turn = await changeLock.AcquireAsync(stop);
         if (membership.Damage is not null)
             throw AlreadyMember;
         if (membership.Member is { } former)
-            return request.ForceNewCluster ? await BeginAnewAsync(former, request, stop) : throw AlreadyMember;
+            return request.ForceNewCluster ? await ForceNewClusterAsync(former, request, stop) : throw AlreadyMember;
         var now = parts.Time.GetUtcNow();
         var plan = SwarmInitPlan.Make(
-            request, IdText.Cluster(RandomNumberGenerator.GetBytes(17)), await FounderAsync(),
-            [.. parts.Options.DefaultAddressPools.Select(AddressPools.Parse).OfType<AddressRange>()], now);
+            request, IdText.Cluster(RandomNumberGenerator.GetBytes(17)), await DescribeHostAsync(),
+            [.. parts.Options.DefaultAddressPools.Select(AddressPoolParser.Parse).OfType<AddressRange>()], now);
         Probe(plan.Endpoints.Listen);
-        var security = FirstCertificate.NewSecurity(now) with
+        var security = BootstrapCertificate.NewSecurity(now) with
         {
             UnlockKey = request.AutoLockManagers ? RandomNumberGenerator.GetBytes(32) : null,
         };
-        await FoundAsync(plan, security, async member =>
+        await BootstrapAsync(plan, security, async member =>
         {
             await member.Manager.StartAsync(unlockKey: null, stop);
             var outcome = await member.Manager.Host!.InitAsync(
                 new InitSwarm(plan.Swarm, plan.FirstNode) { At = now, Security = security }, stop);
             if (outcome.Refusal is { } refusal)
-                throw ClusterDoor.Refused(refusal);
+                throw ClusterAccess.Refused(refusal);
         }, stop);
         return plan.Identity.NodeId;
     }
 
-    private async Task<Founder> FounderAsync() => new(
+    private async Task<BootstrapHost> DescribeHostAsync() => new(
         new(IdText.Cluster(RandomNumberGenerator.GetBytes(17))), await parts.Worker.DescribeAsync(), NodeAddresses.Read(),
         MemberFiles.DrawNumber());
 
     public async Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop)
     {
-        using var turn = await turns.TakeAsync(stop);
+        using var turn = await changeLock.AcquireAsync(stop);
         if (membership.Member is not null || membership.Damage is not null)
             throw AlreadyMember;
         var (header, backup) = await BackupFile.ReadAsync(request.Backup, new(request.Passphrase, request.Key), stop);
-        var plan = SwarmRestorePlan.Make(request, backup, await FounderAsync());
+        var plan = SwarmRestorePlan.Make(request, backup, await DescribeHostAsync());
         Probe(plan.Endpoints.Listen);
         var state = RestorePlan.Make(backup, plan.FirstNode, parts.Time.GetUtcNow());
         var unlockKey = state.Security!.UnlockKey;
-        await FoundAsync(plan, state.Security, async member =>
+        await BootstrapAsync(plan, state.Security, async member =>
         {
             await member.Manager.CreateJournalAsync(state, unlockKey, stop);
             await member.Manager.StartAsync(unlockKey, stop);
@@ -143,16 +143,16 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     /// </remarks>
     public async Task JoinAsync(SwarmJoinRequest request, CancellationToken stop)
     {
-        using var turn = await turns.TakeAsync(stop);
-        if (membership.Member is { } present && LostManagers.MayFind(present, request))
+        using var turn = await changeLock.AcquireAsync(stop);
+        if (membership.Member is { } present && WorkerReconnect.IsRequested(present, request))
         {
-            await LostManagers.FindAsync(present, request, JoinPatience, parts.Time, stop);
+            await WorkerReconnect.ReconnectAsync(present, request, JoinTimeout, parts.Time, stop);
             return;
         }
 
         if (membership.Member is not null || membership.Damage is not null)
             throw AlreadyMember;
-        var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.Toward);
+        var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.SourceAddressFor);
         Probe(plan.Endpoints.Listen);
         var joined = await AdmittedAsync(plan, stop);
         var identity = plan.Identity(joined, MemberFiles.DrawNumber());
@@ -161,20 +161,20 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
         {
             files.Credentials.Write(joined.Credentials);
             files.Identity.Write(identity);
-            await member.OpenAsync(turns, failed, stop);
+            await member.OpenAsync(changeLock, failed, stop);
             if (!identity.Worker)
                 await member.Manager.StartAsync(unlockKey: null, stop);
         }
         catch
         {
-            await member.SayFarewellAsync();
+            await member.LeaveAsync();
             await EndAsync(member);
             files.Forget();
             throw;
         }
 
-        using var patience = new CancellationTokenSource(JoinPatience, parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stop);
+        using var timeout = new CancellationTokenSource(JoinTimeout, parts.Time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
             await member.JoinedAsync(both.Token);
@@ -193,13 +193,13 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
             async manager => await ClusterJoin.RunAsync(
                 RpcConnects.Tcp(manager), plan.Token,
                 new(key, plan.Endpoints.Advertised, plan.Availability, await parts.Worker.DescribeAsync()), parts.Time, stop),
-            JoinPatience, parts.Time);
+            JoinTimeout, parts.Time);
         return await call.RunAsync(plan.Remotes, stop);
     }
 
     public async Task UnlockAsync(string key, CancellationToken stop)
     {
-        using var turn = await turns.TakeAsync(stop);
+        using var turn = await changeLock.AcquireAsync(stop);
         if (membership.Member is not { Ready: true } member)
             throw new ApiException(409, "This node is not part of a swarm.");
         if (!member.Manager.Locked)
@@ -223,7 +223,7 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     /// </remarks>
     public async Task LeaveAsync(bool force, CancellationToken stop)
     {
-        using var turn = await turns.TakeAsync(stop);
+        using var turn = await changeLock.AcquireAsync(stop);
         if (membership.Damage is { } damage)
         {
             if (!force)
@@ -238,13 +238,13 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
         var member = membership.Member ?? throw new ApiException(503, "This node is not part of a swarm.");
         var identity = member.Identity.Current;
         if (!force && member.Manager.Outage is not null)
-            throw new ApiException(503, $"{Obstacle} Use the \"--force\" option to leave the swarm anyway.");
+            throw new ApiException(503, $"{NoManagerReason} Use the \"--force\" option to leave the swarm anyway.");
         if (!force && !identity.Worker)
             throw new ApiException(503, LeavePlan.Refusal(identity.NodeId, member.Manager.Locked, member.Manager.Host?.Managers.View));
 
         // The caller can no longer cancel: a node that has left only half would be worse than one that has left or stayed.
         await member.StopLoopsAsync();
-        await member.SayFarewellAsync();
+        await member.LeaveAsync();
         await EndAsync(member);
         await parts.Worker.RemoveTasksAsync(CancellationToken.None);
         await parts.Worker.Images.ForgetRegistryAsync();
@@ -253,10 +253,10 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     }
 
     /// <summary>The first step of the daemon's stop, while everything still answers: hands leadership to another manager.</summary>
-    internal async ValueTask StepAsideAsync()
+    internal async ValueTask TransferLeadershipAsync()
     {
         if (membership.Member?.Manager.Host is { } manager)
-            await manager.Departure.ForAWhileAsync(TimeSpan.FromSeconds(1));
+            await manager.LeadershipTransfer.BeforeStopAsync(TimeSpan.FromSeconds(1));
     }
 
     /// <summary>Stops agent and manager. The tasks' containers keep running.</summary>
@@ -264,7 +264,7 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     {
         if (membership.Member is { } member)
             await EndAsync(member);
-        turns.Dispose();
+        changeLock.Dispose();
     }
 
     /// <summary>Makes this node the only one that manages a cluster, which is new or comes from a backup.</summary>
@@ -272,17 +272,17 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     /// <remarks>
     /// In this order: certificate; journal with the cluster's first state; identity. A start that finds no identity removes the rest.
     /// </remarks>
-    private async Task FoundAsync(SwarmInitPlan plan, ClusterSecurity security, Func<SwarmMember, Task> begin, CancellationToken stop)
+    private async Task BootstrapAsync(SwarmInitPlan plan, ClusterSecurity security, Func<SwarmMember, Task> begin, CancellationToken stop)
     {
         var identity = plan.Identity;
         var member = Begin(
-            identity, FirstCertificate.Issue(security, identity, plan.Swarm.Spec.CaConfig.NodeCertExpiry, parts.Time.GetUtcNow()));
+            identity, BootstrapCertificate.Issue(security, identity, plan.Swarm.Spec.CaConfig.NodeCertExpiry, parts.Time.GetUtcNow()));
         try
         {
             files.Credentials.Write(member.Credentials.Current);
             await begin(member);
             files.Identity.Write(identity);
-            await member.OpenAsync(turns, failed, stop);
+            await member.OpenAsync(changeLock, failed, stop);
         }
         catch
         {
@@ -292,29 +292,29 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
         }
 
         log.Manages(identity.NodeId.Value, identity.ClusterId);
-        await member.Manager.SeesNodeReadyAsync(stop);
+        await member.Manager.WaitForNodeReadyAsync(stop);
     }
 
     /// <summary>
     /// Recovers a cluster that has lost its majority: Raft goes on with this manager alone, on everything in its journal. The intent is
     /// written to the identity before anything changes, so that a start after a crash finishes it.
     /// </summary>
-    private async Task<NodeId> BeginAnewAsync(SwarmMember member, SwarmInitRequest request, CancellationToken stop)
+    private async Task<NodeId> ForceNewClusterAsync(SwarmMember member, SwarmInitRequest request, CancellationToken stop)
     {
-        if (member.Manager.Obstacle is { } obstacle)
-            throw new ApiException(503, obstacle);
+        if (member.Manager.UnavailableReason is { } reason)
+            throw new ApiException(503, reason);
         var own = member.Identity.Current;
         if (own.Worker || member.Manager.Host is not { } former)
             throw new ApiException(503, "This node is a worker. Only a manager has the state with which a new cluster can begin.");
-        var identity = BeginAnewPlan.Make(own, request, NodeAddresses.Read());
+        var identity = ForceNewClusterPlan.Make(own, request, NodeAddresses.Read());
         member.Identity.Change(identity);
-        member.Managers.Dispatcher.Learn(identity.Managers);
+        member.Managers.Dispatcher.SetManagers(identity.Managers);
 
         // The caller can no longer cancel. Tasks on this node and the others keep running.
         var key = former.UnlockKey;
         await member.Manager.StopAsync();
         await member.Manager.StartAsync(key, CancellationToken.None);
-        await member.Manager.SeesNodeReadyAsync(stop);
+        await member.Manager.WaitForNodeReadyAsync(stop);
         return identity.NodeId;
     }
 
@@ -332,7 +332,7 @@ internal sealed class SwarmNode(SwarmParts parts, Membership membership) : ISwar
     private async Task<NodeCredentials> AddCertificateAsync(NodeIdentity identity, CancellationToken stop)
     {
         var options = parts.Options;
-        var credentials = await FirstCertificate.AddAsync(
+        var credentials = await BootstrapCertificate.AddAsync(
             new()
             {
                 NodeId = identity.NodeId, Member = identity.Member, DataRoot = options.DataRoot, Journal = options.Journal,

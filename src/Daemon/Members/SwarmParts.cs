@@ -18,7 +18,7 @@ internal sealed record SwarmParts
     public required IDispatcher Local { get; init; }
 
     /// <summary>Serves calls of other nodes to this host's Engine API.</summary>
-    public required ReachServer Reach { get; init; }
+    public required NodeProxyServer ProxyServer { get; init; }
 
     public required DaemonOptions Options { get; init; }
     public required TimeProvider Time { get; init; }

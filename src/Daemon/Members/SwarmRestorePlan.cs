@@ -8,11 +8,11 @@ namespace Orchestrator.Daemon.Members;
 /// <summary>Decides how this host becomes the first manager of a cluster that continues from a backup.</summary>
 internal static class SwarmRestorePlan
 {
-    /// <param name="founder">This host. Its new id counts only if it takes no former manager's place.</param>
+    /// <param name="bootstrapHost">This host. Its new id counts only if it takes no former manager's place.</param>
     /// <exception cref="ApiException">Every problem of the request.</exception>
-    internal static SwarmInitPlan Make(SwarmRestoreRequest request, ClusterState backup, Founder founder)
+    internal static SwarmInitPlan Make(SwarmRestoreRequest request, ClusterState backup, BootstrapHost bootstrapHost)
     {
-        var (fresh, description, addresses, member) = founder;
+        var (fresh, description, addresses, member) = bootstrapHost;
         var problems = new List<Problem>();
         var endpoints = ClusterEndpoints.Read(request.ListenAddr, request.AdvertiseAddr, addresses, usual: null, problems);
         var dataPath = ClusterEndpoints.ReadDataPath(request.DataPathAddr, addresses, problems);

@@ -7,7 +7,7 @@ using Orchestrator.Worker;
 namespace Orchestrator.Daemon.Metrics;
 
 /// <summary>Reads the metrics of all parts of the daemon.</summary>
-internal sealed class DaemonReport(WorkerHost worker, Membership membership, RequestCounts requests)
+internal sealed class DaemonReport(WorkerHost worker, NodeMembership membership, RequestCounts requests)
 {
     internal async Task<MetricList> ReadAsync(CancellationToken stop)
     {
@@ -16,13 +16,13 @@ internal sealed class DaemonReport(WorkerHost worker, Membership membership, Req
         var info = membership.Info();
         metrics.Gauge("swarm_node_manager", "Whether this node is a manager or not", info.ControlAvailable ? 1 : 0);
         if (info.NodeId.Length > 0)
-            metrics.Facts(
+            metrics.Info(
                 "swarm_node_info", "Information related to the swarm", ("swarm_id", info.Cluster?.Id ?? ""), ("node_id", info.NodeId));
         if (membership.Member is { Ready: true } member)
         {
             metrics.Gauge("orch_node_certificate_expiry_timestamp_seconds",
                 "When this node's certificate expires, in seconds since the unix epoch",
-                member.Credentials.Current.Life.Ends.ToUnixTimeSeconds());
+                member.Credentials.Current.Validity.Ends.ToUnixTimeSeconds());
             member.Manager.Host?.WriteMetrics(metrics);
         }
 

@@ -9,7 +9,7 @@ namespace Orchestrator.Daemon.Metrics;
 internal static class ProcessReport
 {
     /// <summary>The start time of the daemon's process.</summary>
-    internal static DateTimeOffset Began
+    internal static DateTimeOffset StartTime
     {
         get
         {
@@ -26,10 +26,10 @@ internal static class ProcessReport
         to.Gauge("process_resident_memory_bytes", "Resident memory size in bytes.", Environment.WorkingSet);
         to.Gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", self.VirtualMemorySize64);
         to.Gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.",
-            (Began - DateTimeOffset.UnixEpoch).TotalSeconds);
+            (StartTime - DateTimeOffset.UnixEpoch).TotalSeconds);
         to.Gauge("process_open_fds", "Number of open file descriptors.", Directory.GetFiles("/proc/self/fd").Length);
-        if (MostFiles(File.ReadLines("/proc/self/limits")) is { } most)
-            to.Gauge("process_max_fds", "Maximum number of open file descriptors.", most);
+        if (MaxOpenFiles(File.ReadLines("/proc/self/limits")) is { } max)
+            to.Gauge("process_max_fds", "Maximum number of open file descriptors.", max);
         to.Gauge("dotnet_total_memory_bytes", "Total known allocated memory", GC.GetTotalMemory(forceFullCollection: false));
         to.Counters("dotnet_collection_count_total", "GC collection count", "generation",
             Enumerable.Range(0, GC.MaxGeneration + 1)
@@ -41,14 +41,14 @@ internal static class ProcessReport
 
     /// <summary>The soft limit of open files; null: there is none.</summary>
     /// <param name="limits">The lines of <c>/proc/PID/limits</c>, see proc(5).</param>
-    internal static long? MostFiles(IEnumerable<string> limits)
+    internal static long? MaxOpenFiles(IEnumerable<string> limits)
     {
         const string name = "Max open files";
         var line = limits.FirstOrDefault(l => l.StartsWith(name, StringComparison.Ordinal));
         return line is not null
             && long.TryParse(line[name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], NumberStyles.None,
-                CultureInfo.InvariantCulture, out var most)
-            ? most
+                CultureInfo.InvariantCulture, out var max)
+            ? max
             : null;
     }
 }

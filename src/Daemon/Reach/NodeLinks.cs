@@ -15,21 +15,21 @@ internal sealed class NodeUnreachableException(string message, Exception? inner 
 
 /// <summary>A manager's connections to the cluster ports of other nodes, managers and workers.</summary>
 /// <param name="credentials">This manager's certificate.</param>
-internal sealed class NodeLinks(CredentialBox credentials, TimeProvider time)
+internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
 {
     /// <summary>The time limit for connecting, including the TLS handshake.</summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    internal static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// For both ends of a connection between nodes: it counts as broken after ten seconds of silence, even while data waits to be sent.
     /// </summary>
-    internal static readonly PeerSilence Silence = new(Idle: 4, Between: 2, Unanswered: 3) { AlsoWhileSending = true };
+    internal static readonly TcpKeepAlive KeepAlive = new(Idle: 4, Interval: 2, ProbeCount: 3) { AlsoWhileSending = true };
 
     /// <summary>Connects to a node's Engine API.</summary>
     /// <exception cref="NodeUnreachableException">The node does not answer, or another host answers at its address.</exception>
     internal async Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Patience, time);
+        using var late = new CancellationTokenSource(ConnectTimeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
         try
         {
@@ -37,7 +37,7 @@ internal sealed class NodeLinks(CredentialBox credentials, TimeProvider time)
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            throw new NodeUnreachableException($"{Describe(state, node)} does not answer within {Patience.TotalSeconds:0} seconds");
+            throw new NodeUnreachableException($"{Describe(state, node)} does not answer within {ConnectTimeout.TotalSeconds:0} seconds");
         }
         catch (Exception failure) when (failure is IOException or SocketException or AuthenticationException)
         {
@@ -51,7 +51,7 @@ internal sealed class NodeLinks(CredentialBox credentials, TimeProvider time)
         var address = state.Nodes.TryGetValue(node, out var known) ? known.ClusterAddr ?? known.ManagerStatus?.Addr : null;
         RpcConnect tcp = address is not { Length: > 0 } ? _ => throw new IOException("it has not reported an address yet")
             : ClusterEndpoints.Parse(address) is not { } endpoint ? _ => throw new IOException($"its address '{address}' is not valid")
-            : Watched(RpcConnects.Tcp(endpoint));
+            : WithKeepAlive(RpcConnects.Tcp(endpoint));
         return MutualTls.Client(tcp, credentials, time, new(Role: null, node), protocol);
     }
 
@@ -64,12 +64,12 @@ internal sealed class NodeLinks(CredentialBox credentials, TimeProvider time)
         return $"node {name}{(known.ClusterAddr is { } address ? $" at {address}" : "")}{(known.Status.State == NodeState.Down ? ", which is down," : "")}";
     }
 
-    /// <summary>Applies <see cref="Silence"/>, which detects a node that is gone.</summary>
-    internal static RpcConnect Watched(RpcConnect connect) => async stop =>
+    /// <summary>Applies <see cref="KeepAlive"/>, which detects a node that is gone.</summary>
+    internal static RpcConnect WithKeepAlive(RpcConnect connect) => async stop =>
     {
         var stream = await connect(stop);
         if (stream is NetworkStream { Socket: var socket })
-            Silence.Limit(socket);
+            KeepAlive.Apply(socket);
         return stream;
     };
 }

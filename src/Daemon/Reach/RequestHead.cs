@@ -10,14 +10,14 @@ internal static class RequestHead
     /// Headers of the client's connection, which are not forwarded. The node closes its connection after the response, which marks the
     /// response's end.
     /// </summary>
-    private static readonly string[] Own = ["Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authorization", "Host"];
+    private static readonly string[] HopByHopHeaders = ["Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authorization", "Host"];
 
-    internal static byte[] Of(HttpRequest request, string path)
+    internal static byte[] Build(HttpRequest request, string path)
     {
         var head = new StringBuilder($"{request.Method} {path}{request.QueryString.Value} HTTP/1.1\r\nHost: orch\r\nConnection: close\r\n");
         foreach (var (name, values) in request.Headers)
         {
-            if (name.StartsWith(':') || Own.Contains(name, StringComparer.OrdinalIgnoreCase))
+            if (name.StartsWith(':') || HopByHopHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
                 continue;
             foreach (var value in values)
                 head.Append($"{name}: {value}\r\n");

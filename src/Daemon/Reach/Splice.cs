@@ -6,10 +6,10 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Reach;
 
 /// <summary>The meaning of an EOF from the client.</summary>
-internal enum ClientEnd
+internal enum ClientEofMode
 {
     /// <summary>The client has disconnected, so the call ends on the node, too.</summary>
-    Leaves,
+    Disconnects,
 
     /// <summary>The program's input has ended. Its output goes on.</summary>
     EndsInput,
@@ -19,19 +19,19 @@ internal enum ClientEnd
 /// Joins a client's connection and a connection to a node: copies bytes in both directions as they come. It holds only the bytes of one
 /// read, and a slow reader slows down the sender.
 /// </summary>
-internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node, ClientEnd end)
+internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node, ClientEofMode end)
 {
-    private const int PieceSize = 32 << 10;
+    private const int ChunkSize = 32 << 10;
 
     /// <summary>The reason why the node's connection broke; null if it did not.</summary>
-    internal string? Broke { get; private set; }
+    internal string? Error { get; private set; }
 
     /// <summary>Returns when the node has finished, or when either side is gone. True if the node sent anything.</summary>
     internal async Task<bool> RunAsync(CancellationToken stop)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop, client.Stopping);
-        var taking = TakeAsync(over);
-        var any = await GiveAsync(over);
+        var taking = CopyToNodeAsync(over);
+        var any = await CopyToClientAsync(over);
         over.Cancel();
         client.Input.CancelPendingRead();
         await taking;
@@ -39,16 +39,16 @@ internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node,
     }
 
     /// <summary>Copies from the node to the client, until the node ends.</summary>
-    private async Task<bool> GiveAsync(CancellationTokenSource over)
+    private async Task<bool> CopyToClientAsync(CancellationTokenSource over)
     {
-        var piece = ArrayPool<byte>.Shared.Rent(PieceSize);
+        var chunk = ArrayPool<byte>.Shared.Rent(ChunkSize);
         var any = false;
         try
         {
-            while (await node.ReadAsync(piece.AsMemory(0, PieceSize), over.Token) is var count and > 0)
+            while (await node.ReadAsync(chunk.AsMemory(0, ChunkSize), over.Token) is var count and > 0)
             {
                 any = true;
-                if ((await client.Output.WriteAsync(piece.AsMemory(0, count), over.Token)).IsCompleted)
+                if ((await client.Output.WriteAsync(chunk.AsMemory(0, count), over.Token)).IsCompleted)
                     break;
             }
         }
@@ -58,29 +58,29 @@ internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node,
         }
         catch (Exception gone) when (gone is IOException or ObjectDisposedException)
         {
-            Broke = gone.GetBaseException().Message; // the client's connection will end, too
+            Error = gone.GetBaseException().Message; // the client's connection will end, too
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(piece);
+            ArrayPool<byte>.Shared.Return(chunk);
         }
 
         return any;
     }
 
     /// <summary>Copies from the client to the node, until the client ends.</summary>
-    private async Task TakeAsync(CancellationTokenSource over)
+    private async Task CopyToNodeAsync(CancellationTokenSource over)
     {
         try
         {
             while (await ReadAsync(over) is { IsCanceled: false } read)
             {
-                foreach (var piece in read.Buffer)
-                    await node.WriteAsync(piece, over.Token);
+                foreach (var chunk in read.Buffer)
+                    await node.WriteAsync(chunk, over.Token);
                 client.Input.AdvanceTo(read.Buffer.End);
                 if (!read.IsCompleted)
                     continue;
-                if (end == ClientEnd.Leaves)
+                if (end == ClientEofMode.Disconnects)
                     over.Cancel();
                 else
                     await node.EndWritesAsync(); // closes only this direction of the TLS connection: the node can still answer

@@ -15,13 +15,13 @@ namespace Orchestrator.Daemon.Registry;
 /// <summary>
 /// The cluster's registry on this node. It begins when a manager first sends its table, and lasts as long as the membership.
 /// </summary>
-/// <param name="book">The catalog of repositories and tags, which the managers keep.</param>
-internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, IRegistryBook book)
+/// <param name="catalog">The catalog of repositories and tags, which the managers keep.</param>
+internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credentials, IRegistryCatalog catalog)
 {
     /// <summary>The interval at which the port is retried and its certificate is checked.</summary>
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(15);
 
-    private readonly Pulse news = new();
+    private readonly AsyncSignal wakeup = new();
     private volatile RegistryTable? table;
     private volatile RegistryServer? server;
     private volatile RegistryPort? port;
@@ -55,10 +55,10 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
         : peers is { } others ? await others.StatusAsync(node, stop)
         : throw new IOException("this node's registry is still starting");
 
-    internal void Hear(RegistryTable next)
+    internal void SetTable(RegistryTable next)
     {
         table = next;
-        news.Beat();
+        wakeup.NotifyAll();
     }
 
     /// <summary>The reason why a node may not call this one's registry; null: it may.</summary>
@@ -78,11 +78,11 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
 
     internal async Task RunAsync(CancellationToken stop)
     {
-        await news.UntilAsync(() => table, stop);
+        await wakeup.UntilAsync(() => table, stop);
         using var others = new PeerRegistries(() => table, credentials, parts.Time);
         using var own = new RegistryServer(Images, new()
         {
-            Self = credentials.Current.NodeId, Book = book, Peers = others, Table = () => table,
+            Self = credentials.Current.NodeId, Catalog = catalog, Peers = others, Table = () => table,
             Time = parts.Time, Log = parts.Logs.CreateLogger("Orchestrator.Worker.ClusterRegistry"),
         });
         ApiSocket.Clear(Socket);
@@ -94,14 +94,14 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
             },
             http => own.HandleAsync(http, isNode: true), parts.Logs, stop);
         File.SetUnixFileMode(Socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        await using var outer = new RegistryPort(book, credentials, http => own.HandleAsync(http, isNode: false), parts.Time, parts.Logs);
+        await using var outer = new RegistryPort(catalog, credentials, http => own.HandleAsync(http, isNode: false), parts.Time, parts.Logs);
         (server, port, peers) = (own, outer, others);
         var connect = RpcConnects.Unix(Socket);
         Images.UseCluster(
             domain => RegistryHostPlan.IsOwn(domain, table, outer.Open > 0) ? connect : null,
             domain => table?.Spec?.Mirrors.Any(m => m.Registry == domain) == true ? connect : null);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var keeping = own.KeepAsync(ending.Token);
+        var keeping = own.ReplicateAsync(ending.Token);
         try
         {
             await await Task.WhenAny(keeping, FollowAsync(outer, ending.Token));
@@ -122,9 +122,9 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialBox credentials, 
         while (true)
         {
             using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var changed = news.NextAsync(late.Token);
+            var changed = wakeup.NextAsync(late.Token);
             await outer.FollowAsync(table!, stop);
-            await Task.WhenAny(changed, Task.Delay(Look, parts.Time, late.Token));
+            await Task.WhenAny(changed, Task.Delay(PollInterval, parts.Time, late.Token));
             stop.ThrowIfCancellationRequested();
             await late.CancelAsync();
             await changed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

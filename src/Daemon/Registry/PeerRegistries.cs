@@ -14,21 +14,21 @@ namespace Orchestrator.Daemon.Registry;
 internal sealed class PeerRegistries : IRegistryPeers, IDisposable
 {
     /// <summary>After this time a connection is reopened, with the certificate and the address that are current then.</summary>
-    private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);
 
     private readonly Func<RegistryTable?> table;
-    private readonly CredentialBox credentials;
+    private readonly CredentialHolder credentials;
     private readonly TimeProvider time;
     private readonly HttpClient http;
 
-    internal PeerRegistries(Func<RegistryTable?> table, CredentialBox credentials, TimeProvider time)
+    internal PeerRegistries(Func<RegistryTable?> table, CredentialHolder credentials, TimeProvider time)
     {
         (this.table, this.credentials, this.time) = (table, credentials, time);
         http = new(new SocketsHttpHandler
         {
             ConnectCallback = (to, stop) => ConnectAsync(new(to.DnsEndPoint.Host), stop),
-            ConnectTimeout = NodeLinks.Patience,
-            PooledConnectionLifetime = Life,
+            ConnectTimeout = NodeLinks.ConnectTimeout,
+            PooledConnectionLifetime = ConnectionLifetime,
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,
@@ -42,25 +42,25 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
     public async Task<Stream?> ReadAsync(RegistryNode node, string digest, long from, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri($"http://{node.Id}/registry/blobs/{digest}?from={from}"));
-        var answer = await SendAsync(request, stop);
-        if (answer.StatusCode == HttpStatusCode.NotFound)
+        var response = await SendAsync(request, stop);
+        if (response.StatusCode == HttpStatusCode.NotFound)
         {
-            answer.Dispose();
+            response.Dispose();
             return null;
         }
 
-        await CheckAsync(answer, stop);
-        return await answer.Content.ReadAsStreamAsync(stop);
+        await CheckAsync(response, stop);
+        return await response.Content.ReadAsStreamAsync(stop);
     }
 
-    public async Task KeepAsync(RegistryNode node, KeepRequest request, CancellationToken stop)
+    public async Task KeepAsync(RegistryNode node, ReplicateRequest request, CancellationToken stop)
     {
         using var call = new HttpRequestMessage(HttpMethod.Post, new Uri($"http://{node.Id}/registry/keep"))
         {
             Content = new ByteArrayContent(ModelJson.Write(request)),
         };
-        using var answer = await SendAsync(call, stop);
-        await CheckAsync(answer, stop);
+        using var response = await SendAsync(call, stop);
+        await CheckAsync(response, stop);
     }
 
     public async Task<HttpResponseMessage> MirrorAsync(
@@ -69,10 +69,10 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
         using var call = new HttpRequestMessage(new HttpMethod(method), new Uri($"http://{node.Id}/registry/mirror{query}"));
         if (range is not null)
             call.Headers.TryAddWithoutValidation("Range", range);
-        var answer = await SendAsync(call, stop);
-        if (answer.Headers.Contains("Docker-Distribution-Api-Version"))
-            return answer;
-        answer.Dispose();
+        var response = await SendAsync(call, stop);
+        if (response.Headers.Contains("Docker-Distribution-Api-Version"))
+            return response;
+        response.Dispose();
         throw new IOException("it runs an older release, which has no mirrors");
     }
 
@@ -80,9 +80,9 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
     internal async Task<RegistryNodeStatus> StatusAsync(RegistryNode node, CancellationToken stop)
     {
         using var call = new HttpRequestMessage(HttpMethod.Get, new Uri($"http://{node.Id}/registry/status"));
-        using var answer = await SendAsync(call, stop);
-        await CheckAsync(answer, stop);
-        return ModelJson.Read<RegistryNodeStatus>(await answer.Content.ReadAsByteArrayAsync(stop));
+        using var response = await SendAsync(call, stop);
+        await CheckAsync(response, stop);
+        return ModelJson.Read<RegistryNodeStatus>(await response.Content.ReadAsByteArrayAsync(stop));
     }
 
     public void Dispose() => http.Dispose();
@@ -99,19 +99,19 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
         }
         catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
         {
-            throw new IOException($"it does not answer within {NodeLinks.Patience.TotalSeconds:0} seconds", late);
+            throw new IOException($"it does not answer within {NodeLinks.ConnectTimeout.TotalSeconds:0} seconds", late);
         }
     }
 
-    private static async Task CheckAsync(HttpResponseMessage answer, CancellationToken stop)
+    private static async Task CheckAsync(HttpResponseMessage response, CancellationToken stop)
     {
-        if (answer.IsSuccessStatusCode)
+        if (response.IsSuccessStatusCode)
             return;
-        using (answer)
-            throw new IOException($"it answered {(int)answer.StatusCode} {Sentence(await answer.Content.ReadAsByteArrayAsync(stop))}");
+        using (response)
+            throw new IOException($"it answered {(int)response.StatusCode} {ErrorMessage(await response.Content.ReadAsByteArrayAsync(stop))}");
     }
 
-    private static string Sentence(byte[] body)
+    private static string ErrorMessage(byte[] body)
     {
         try
         {
@@ -131,6 +131,6 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
         if (table()?.Nodes.FirstOrDefault(n => n.Id == node) is not { } known || ClusterEndpoints.Parse(known.Address) is not { } endpoint)
             throw new IOException("its address is not known");
         return await MutualTls.Client(
-            NodeLinks.Watched(RpcConnects.Tcp(endpoint)), credentials, time, new(Role: null, node), MutualTls.Http11)(stop);
+            NodeLinks.WithKeepAlive(RpcConnects.Tcp(endpoint)), credentials, time, new(Role: null, node), MutualTls.Http11)(stop);
     }
 }

@@ -6,9 +6,9 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Daemon.Registry;
 
 /// <summary><c>GET /orch/registry/nodes</c>: the registry at every node of the cluster. Each one is asked.</summary>
-internal sealed class RegistryNodesApi(Membership membership, TimeProvider time)
+internal sealed class RegistryNodesApi(NodeMembership membership, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/registry/nodes", async request =>
     {
@@ -19,7 +19,7 @@ internal sealed class RegistryNodesApi(Membership membership, TimeProvider time)
 
     private async Task<RegistryNodeStatus> AskAsync(NodeRegistry own, RegistryNode node, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Patience, time);
+        using var late = new CancellationTokenSource(Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         var name = node.Hosts.Count > 0 ? node.Hosts[0] : node.Id.Value;
         try
@@ -32,7 +32,7 @@ internal sealed class RegistryNodesApi(Membership membership, TimeProvider time)
             {
                 NodeId = node.Id, Hostname = name, Problem = silent is IOException
                     ? $"not reached: {silent.Message}"
-                    : $"it does not answer within {Patience.TotalSeconds:0} seconds",
+                    : $"it does not answer within {Timeout.TotalSeconds:0} seconds",
             };
         }
     }

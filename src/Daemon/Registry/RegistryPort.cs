@@ -12,23 +12,23 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Registry;
 
 /// <summary>The registry's port for clients outside of the cluster, with a certificate from the cluster's CA. One loop uses it.</summary>
-internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials, RequestDelegate answer, TimeProvider time,
+internal sealed class RegistryPort(IRegistryCatalog catalog, CredentialHolder credentials, RequestDelegate handler, TimeProvider time,
     ILoggerFactory logs) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private readonly ILogger log = logs.CreateLogger("Orchestrator.Daemon.Registry");
     private HttpHost? host;
     private int port;
     private (string For, DateTimeOffset Renew) issued;
     private volatile SslStreamCertificateContext? certificate;
-    private volatile Obstacle? obstacle;
+    private volatile OpenFailure? openFailure;
 
     /// <summary>The port that is open; 0: none.</summary>
     internal int Open => host is null ? 0 : port;
 
     /// <summary>The reason why a port could not be opened; null: it was not tried, or it is open.</summary>
-    internal string? ProblemOf(int wanted) => obstacle is { } found && found.Port == wanted ? found.Reason : null;
+    internal string? ProblemOf(int wanted) => openFailure is { } found && found.Port == wanted ? found.Reason : null;
 
     /// <summary>Opens, moves or closes the port, and renews its certificate in time.</summary>
     internal async Task FollowAsync(RegistryTable table, CancellationToken stop)
@@ -43,7 +43,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
             await RenewAsync(table, stop);
             if (host is null)
                 await OpenAsync(spec.Port, stop);
-            obstacle = null;
+            openFailure = null;
         }
         catch (Exception failure) when (failure is IOException or SocketException or RpcException or CryptographicException)
         {
@@ -52,7 +52,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
                 : $"port {spec.Port} can't be opened: {failure.GetBaseException().Message}; stop the program that uses it, or choose another port with \"orch registry enable --port\"";
             if (reason != ProblemOf(spec.Port))
                 log.RegistryNotOpened(reason);
-            obstacle = host is null ? new(spec.Port, reason) : null; // an open port goes on with the certificate that it has
+            openFailure = host is null ? new(spec.Port, reason) : null; // an open port goes on with the certificate that it has
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
             await CloseAsync();
     }
 
-    private sealed record Obstacle(int Port, string Reason);
+    private sealed record OpenFailure(int Port, string Reason);
 
     private async Task OpenAsync(int wanted, CancellationToken stop)
     {
@@ -78,7 +78,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
                         () => null),
                     time, log));
             },
-            answer, logs, stop);
+            handler, logs, stop);
         port = wanted;
         log.RegistryOpened(port);
     }
@@ -87,8 +87,8 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
     {
         var open = host!;
         host = null;
-        using var patience = new CancellationTokenSource(Patience, time);
-        await open.StopAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        await open.StopAsync(timeout.Token);
         await open.DisposeAsync();
         log.RegistryClosed(port);
     }
@@ -103,7 +103,7 @@ internal sealed class RegistryPort(IRegistryBook book, CredentialBox credentials
         if (certificate is not null && issued.For == wanted && now < issued.Renew)
             return;
         using var request = SigningRequest.Create();
-        var reply = await book.CertifyAsync(new() { Csr = request.Der }, own.Self, stop);
+        var reply = await catalog.CertifyAsync(new() { Csr = request.Der }, own.Self, stop);
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(reply.CertificatePem);
         using var bare = chain[0];

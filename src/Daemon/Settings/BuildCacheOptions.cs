@@ -8,12 +8,12 @@ namespace Orchestrator.Daemon.Settings;
 public sealed record BuildCacheOptions
 {
     private const string KeepFlag = "--builder-keep-storage", ReservedFlag = "--builder-reserved-space";
-    private const string MostFlag = "--builder-max-used-space", FreeFlag = "--builder-min-free-space";
+    private const string MaxUsedFlag = "--builder-max-used-space", FreeFlag = "--builder-min-free-space";
 
     private bool IsLimited { get; init; } = true;
     private string Keep { get; init; } = "";
     private string Reserved { get; init; } = "";
-    private string Most { get; init; } = "";
+    private string MaxUsed { get; init; } = "";
     private string Free { get; init; } = "";
 
     internal static IEnumerable<DaemonSetting> Settings =>
@@ -22,15 +22,15 @@ public sealed record BuildCacheOptions
             (o, v) => o with { BuildCache = o.BuildCache with { IsLimited = v[0] == "true" } }) { IsLive = true },
         Size(ReservedFlag, "defaultReservedSpace", "Size of the build cache that always stays", (c, v) => c with { Reserved = v }),
         Size(KeepFlag, "defaultKeepStorage", $"Older name of {ReservedFlag}", (c, v) => c with { Keep = v }),
-        Size(MostFlag, "defaultMaxUsedSpace", "Largest size of the build cache", (c, v) => c with { Most = v }),
+        Size(MaxUsedFlag, "defaultMaxUsedSpace", "Largest size of the build cache", (c, v) => c with { MaxUsed = v }),
         Size(FreeFlag, "defaultMinFreeSpace", "Free disk space below which the build cache shrinks", (c, v) => c with { Free = v }),
     ];
 
     /// <inheritdoc cref="Worker.EngineSettings.BuildCache"/>
-    internal CacheLimits? Limits => IsLimited ? new(Bytes(Reserved.Length > 0 ? Reserved : Keep), Bytes(Most), Bytes(Free)) : null;
+    internal CacheLimits? Limits => IsLimited ? new(Bytes(Reserved.Length > 0 ? Reserved : Keep), Bytes(MaxUsed), Bytes(Free)) : null;
 
     internal IEnumerable<Problem> Check() =>
-        new (string Flag, string Text)[] { (KeepFlag, Keep), (ReservedFlag, Reserved), (MostFlag, Most), (FreeFlag, Free) }
+        new (string Flag, string Text)[] { (KeepFlag, Keep), (ReservedFlag, Reserved), (MaxUsedFlag, MaxUsed), (FreeFlag, Free) }
             .Where(size => size.Text.Length > 0 && Read(size.Text) is null)
             .Select(size => new Problem(size.Flag, $"'{size.Text}' is not a size such as 20GB"));
 

@@ -5,7 +5,7 @@ public enum SettingKind
 {
     Text,
     Switch,
-    Whole,
+    Integer,
     /// <summary>Text such as <c>6h</c> or <c>1m30s</c>.</summary>
     Duration,
     /// <summary>In the file: <c>["a", "b"]</c>.</summary>

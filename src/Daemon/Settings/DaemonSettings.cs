@@ -141,17 +141,17 @@ public static class DaemonSettings
         {
             HelpName = "url",
         },
-        new("--max-concurrent-downloads", "max-concurrent-downloads", SettingKind.Whole, "Set the max concurrent downloads (default 3)",
-            (o, v) => o with { MostDownloads = Number(v) })
+        new("--max-concurrent-downloads", "max-concurrent-downloads", SettingKind.Integer, "Set the max concurrent downloads (default 3)",
+            (o, v) => o with { MaxDownloads = Number(v) })
         {
             HelpName = "int", IsLive = true,
         },
-        new("--max-concurrent-uploads", "max-concurrent-uploads", SettingKind.Whole,
-            "Set the max concurrent uploads for each push (default 5)", (o, v) => o with { MostUploads = Number(v) })
+        new("--max-concurrent-uploads", "max-concurrent-uploads", SettingKind.Integer,
+            "Set the max concurrent uploads for each push (default 5)", (o, v) => o with { MaxUploads = Number(v) })
         {
             HelpName = "int", IsLive = true,
         },
-        new("--max-download-attempts", "max-download-attempts", SettingKind.Whole,
+        new("--max-download-attempts", "max-download-attempts", SettingKind.Integer,
             "Set the max download attempts for each pull (default 5)", (o, v) => o with { DownloadAttempts = Number(v) })
         {
             HelpName = "int", IsLive = true,
@@ -167,7 +167,7 @@ public static class DaemonSettings
         {
             HelpName = "duration",
         },
-        new("--backup-keep", "backup-keep", SettingKind.Whole, "Number of backups to keep (default 10)",
+        new("--backup-keep", "backup-keep", SettingKind.Integer, "Number of backups to keep (default 10)",
             (o, v) => o with { BackupKeep = Number(v) })
         {
             HelpName = "int",

@@ -5,9 +5,9 @@ namespace Orchestrator.Daemon.Settings;
 
 /// <summary>A key of Docker's <c>daemon.json</c> that orch does not use.</summary>
 /// <param name="Defaults">The values, or a list's items, that say what orch does anyway. An empty value always does.</param>
-/// <param name="Promises">Whether another value promises protection that orch would not give. It is refused then, and not only
+/// <param name="IsSecuritySetting">Whether another value promises protection that orch would not give. It is refused then, and not only
 /// named.</param>
-internal sealed record DockerKey(string Name, string Reason, ImmutableArray<string> Defaults, Func<FileValue, bool>? Promises = null)
+internal sealed record DockerKey(string Name, string Reason, ImmutableArray<string> Defaults, Func<FileValue, bool>? IsSecuritySetting = null)
 {
     internal bool IsDefault(FileValue value) => value.Kind switch
     {

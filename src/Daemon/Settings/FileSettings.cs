@@ -21,14 +21,14 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
     {
         if (FileValue.Read(json, file, problems) is not { } root)
             return None;
-        var reading = new Reading(file, problems);
+        var parser = new Parser(file, problems);
         if (root.Kind != JsonTokenType.StartObject)
-            problems.Add(new($"{file}:{root.Place}", "must be an object: {\"KEY\": VALUE, …}"));
-        reading.Take(root, prefix: "");
-        return new(reading.Settings.ToImmutable(), reading.Unused.ToImmutable());
+            problems.Add(new($"{file}:{root.Position}", "must be an object: {\"KEY\": VALUE, …}"));
+        parser.Take(root, prefix: "");
+        return new(parser.Settings.ToImmutable(), parser.Unused.ToImmutable());
     }
 
-    private sealed class Reading(string file, List<Problem> problems)
+    private sealed class Parser(string file, List<Problem> problems)
     {
         internal ImmutableSortedDictionary<string, FileSetting>.Builder Settings { get; } =
             ImmutableSortedDictionary.CreateBuilder<string, FileSetting>(
@@ -39,11 +39,11 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
         /// <param name="prefix">The keys that lead to this object, each with a dot.</param>
         internal void Take(FileValue from, string prefix)
         {
-            var seen = new Dictionary<string, FilePlace>(StringComparer.Ordinal);
+            var seen = new Dictionary<string, FilePosition>(StringComparer.Ordinal);
             foreach (var member in from.Members)
             {
                 var key = prefix + member.Key;
-                if (!seen.TryAdd(key, member.Place))
+                if (!seen.TryAdd(key, member.Position))
                     Refuse(member, key, $"is set twice, first in line {seen[key].Line}");
                 else if (DaemonSettings.Find(key) is { } setting)
                     Take(member, setting);
@@ -73,7 +73,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
             if (member.Value.Kind == JsonTokenType.Null)
                 return; // as in Docker, the same as no key
             if (Texts(member.Value, setting.Kind) is { } values)
-                Settings[setting.Key] = new(values, $"{file}:{member.Value.Place}");
+                Settings[setting.Key] = new(values, $"{file}:{member.Value.Position}");
             else
                 Refuse(member, setting.Key, $"must be {Form(setting.Kind)}");
         }
@@ -83,13 +83,13 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
             var value = member.Value;
             if (value.Kind == JsonTokenType.Null || key.IsDefault(value))
                 return;
-            if (key.Promises?.Invoke(value) == true)
+            if (key.IsSecuritySetting?.Invoke(value) == true)
                 Refuse(member, key.Name, key.Reason);
             else
-                Unused.Add($"{file}:{member.Place}: {key.Name} has no effect: {key.Reason}");
+                Unused.Add($"{file}:{member.Position}: {key.Name} has no effect: {key.Reason}");
         }
 
-        private void Refuse(FileMember member, string key, string why) => problems.Add(new($"{file}:{member.Place}: {key}", why));
+        private void Refuse(FileMember member, string key, string why) => problems.Add(new($"{file}:{member.Position}: {key}", why));
     }
 
     /// <summary>The texts of a value; null: it does not have the setting's form.</summary>
@@ -97,7 +97,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
     {
         (SettingKind.Text or SettingKind.Duration, JsonTokenType.String) => [value.Text],
         (SettingKind.Switch, JsonTokenType.True or JsonTokenType.False) => [value.Text],
-        (SettingKind.Whole, JsonTokenType.Number) when IsWhole(value.Text) => [value.Text],
+        (SettingKind.Integer, JsonTokenType.Number) when IsInteger(value.Text) => [value.Text],
         (SettingKind.List, JsonTokenType.StartArray) => All(value.Items, i => i.Kind == JsonTokenType.String ? i.Text : null),
         (SettingKind.Pairs, JsonTokenType.StartObject) =>
             All(value.Members, m => m.Value.Kind == JsonTokenType.String ? $"{m.Key}={m.Value.Text}" : null),
@@ -128,14 +128,14 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
     private static FileValue? Inner(FileValue value, string key) =>
         value.Members.FirstOrDefault(m => m.Key.Equals(key, StringComparison.OrdinalIgnoreCase))?.Value;
 
-    internal static bool IsWhole(string text) => int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
+    internal static bool IsInteger(string text) => int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
 
     private static string Form(SettingKind kind) => kind switch
     {
         SettingKind.Text => "text in quotes",
         SettingKind.Duration => "a duration in quotes: \"1h30m\"",
         SettingKind.Switch => "true or false",
-        SettingKind.Whole => "a whole number",
+        SettingKind.Integer => "a whole number",
         SettingKind.List => "a list of texts: [\"…\"]",
         SettingKind.Pairs => "an object whose values are texts in quotes: {\"max-size\": \"10m\"}",
         SettingKind.Pools => "a list of pools: [{\"base\": \"10.0.0.0/8\", \"size\": 24}]",

@@ -6,18 +6,18 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Daemon.Settings;
 
 /// <summary>The line and column of a value in the configuration file, both from 1.</summary>
-internal readonly record struct FilePlace(int Line, int Column)
+internal readonly record struct FilePosition(int Line, int Column)
 {
     public override string ToString() => $"{Line}:{Column}";
 }
 
 /// <summary>A member of an object in the configuration file.</summary>
-internal sealed record FileMember(string Key, FilePlace Place, FileValue Value);
+internal sealed record FileMember(string Key, FilePosition Position, FileValue Value);
 
 /// <summary>A JSON value with its position, which the error messages name.</summary>
 /// <param name="Kind">The token with which it begins.</param>
 /// <param name="Text">A string's or number's text, <c>true</c> or <c>false</c>.</param>
-internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Text = "")
+internal sealed record FileValue(JsonTokenType Kind, FilePosition Position, string Text = "")
 {
     internal ImmutableArray<FileMember> Members { get; private init; } = [];
     internal ImmutableArray<FileValue> Items { get; private init; } = [];
@@ -33,16 +33,16 @@ internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Tex
         try
         {
             var reader = new Utf8JsonReader(json);
-            var places = new Places(json);
+            var positions = new PositionCounter(json);
             reader.Read();
-            var value = Read(ref reader, ref places);
+            var value = Read(ref reader, ref positions);
             reader.Read(); // throws if something follows
             return value;
         }
         catch (JsonException wrong)
         {
-            var place = new FilePlace((int)(wrong.LineNumber ?? 0) + 1, (int)(wrong.BytePositionInLine ?? 0) + 1);
-            problems.Add(new($"{file}:{place}", $"is not valid JSON: {wrong.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}"));
+            var position = new FilePosition((int)(wrong.LineNumber ?? 0) + 1, (int)(wrong.BytePositionInLine ?? 0) + 1);
+            problems.Add(new($"{file}:{position}", $"is not valid JSON: {wrong.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}"));
             return null;
         }
         catch (InvalidOperationException wrong) // a string that is not valid UTF-8
@@ -52,47 +52,47 @@ internal sealed record FileValue(JsonTokenType Kind, FilePlace Place, string Tex
         }
     }
 
-    private static FileValue Read(ref Utf8JsonReader reader, ref Places places)
+    private static FileValue Read(ref Utf8JsonReader reader, ref PositionCounter positions)
     {
-        var place = places.MoveTo((int)reader.TokenStartIndex);
+        var position = positions.MoveTo((int)reader.TokenStartIndex);
         switch (reader.TokenType)
         {
             case JsonTokenType.StartObject:
                 var members = ImmutableArray.CreateBuilder<FileMember>();
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
                 {
-                    var (key, at) = (reader.GetString()!, places.MoveTo((int)reader.TokenStartIndex));
+                    var (key, at) = (reader.GetString()!, positions.MoveTo((int)reader.TokenStartIndex));
                     reader.Read();
-                    members.Add(new(key, at, Read(ref reader, ref places)));
+                    members.Add(new(key, at, Read(ref reader, ref positions)));
                 }
 
-                return new(JsonTokenType.StartObject, place) { Members = members.ToImmutable() };
+                return new(JsonTokenType.StartObject, position) { Members = members.ToImmutable() };
             case JsonTokenType.StartArray:
                 var items = ImmutableArray.CreateBuilder<FileValue>();
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
-                    items.Add(Read(ref reader, ref places));
-                return new(JsonTokenType.StartArray, place) { Items = items.ToImmutable() };
+                    items.Add(Read(ref reader, ref positions));
+                return new(JsonTokenType.StartArray, position) { Items = items.ToImmutable() };
             case JsonTokenType.String:
-                return new(JsonTokenType.String, place, reader.GetString()!);
+                return new(JsonTokenType.String, position, reader.GetString()!);
             default:
-                return new(reader.TokenType, place, Encoding.UTF8.GetString(reader.ValueSpan));
+                return new(reader.TokenType, position, Encoding.UTF8.GetString(reader.ValueSpan));
         }
     }
 
     /// <summary>Counts lines and columns in one pass over the text.</summary>
-    private ref struct Places(ReadOnlySpan<byte> json)
+    private ref struct PositionCounter(ReadOnlySpan<byte> json)
     {
         private readonly ReadOnlySpan<byte> text = json;
-        private FilePlace place = new(1, 1);
+        private FilePosition position = new(1, 1);
         private int at;
 
-        internal FilePlace MoveTo(int offset)
+        internal FilePosition MoveTo(int offset)
         {
             var passed = text[at..offset];
             var line = passed.LastIndexOf((byte)'\n') + 1;
-            var column = (line > 0 ? 1 : place.Column) + Encoding.UTF8.GetCharCount(passed[line..]);
-            (place, at) = (new(place.Line + passed.Count((byte)'\n'), column), offset);
-            return place;
+            var column = (line > 0 ? 1 : position.Column) + Encoding.UTF8.GetCharCount(passed[line..]);
+            (position, at) = (new(position.Line + passed.Count((byte)'\n'), column), offset);
+            return position;
         }
     }
 }

@@ -15,7 +15,7 @@ namespace Orchestrator.Daemon.Settings;
 internal sealed class OptionsCheck(DaemonOptions options)
 {
     /// <summary>The longest path a unix socket can have (unix(7), sun_path with its end).</summary>
-    private const int LongestSocketPath = 107;
+    private const int MaxSocketPathLength = 107;
 
     private readonly List<Problem> problems = [];
 
@@ -31,9 +31,9 @@ internal sealed class OptionsCheck(DaemonOptions options)
             Add("--cgroup-parent", $"'{parent}' must be a path from the cgroup root, such as /orch");
         foreach (var (flag, pools) in new[] { ("--default-addr-pool", options.DefaultAddressPools),
             ("--default-address-pool", options.LocalAddressPools) })
-            Add(flag, pools.Where(p => AddressPools.Parse(p) is null).Select(p => $"'{p}' is not base=10.0.0.0/8,size=24"));
+            Add(flag, pools.Where(p => AddressPoolParser.Parse(p) is null).Select(p => $"'{p}' is not base=10.0.0.0/8,size=24"));
         if (options.Journal is not null)
-            Add("--journal", JournalAddress.Obstacles(options.Journal));
+            Add("--journal", JournalAddress.ProblemsOnThisHost(options.Journal));
         if (options.LogLevel is not ("debug" or "info" or "warn" or "error" or "fatal"))
             Add("--log-level", $"'{options.LogLevel}' is not one of debug, info, warn, error, fatal");
         if (options.LogFormat is not ("text" or "json"))
@@ -77,8 +77,8 @@ internal sealed class OptionsCheck(DaemonOptions options)
         if (Path.IsPathRooted(options.DataRoot)
             && Path.TrimEndingDirectorySeparator(options.DataRoot) == Path.TrimEndingDirectorySeparator(options.ExecRoot))
             Add("--exec-root", "must not be the data root, because its contents are lost at a reboot");
-        if (options.Hosts.Count == 0 && Path.Combine(options.ExecRoot, DaemonOptions.SocketName).Length > LongestSocketPath)
-            Add("--exec-root", $"is too long: a socket's path has at most {LongestSocketPath} bytes");
+        if (options.Hosts.Count == 0 && Path.Combine(options.ExecRoot, DaemonOptions.SocketName).Length > MaxSocketPathLength)
+            Add("--exec-root", $"is too long: a socket's path has at most {MaxSocketPathLength} bytes");
     }
 
     /// <summary>Checks the defaults for containers.</summary>
@@ -110,7 +110,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
         Add("--registry-mirror", options.RegistryMirrors.Select(RegistryPlan.CheckMirror).OfType<string>());
         foreach (var (flag, number) in new[]
         {
-            ("--max-concurrent-downloads", options.MostDownloads), ("--max-concurrent-uploads", options.MostUploads),
+            ("--max-concurrent-downloads", options.MaxDownloads), ("--max-concurrent-uploads", options.MaxUploads),
             ("--max-download-attempts", options.DownloadAttempts),
         })
         {
@@ -165,7 +165,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
             return $"'{host}' is neither unix://PATH nor tcp://ADDRESS:PORT";
         var path = host["unix://".Length..];
         return !Path.IsPathRooted(path) ? $"'{host}': the socket's path must be absolute"
-            : path.Length > LongestSocketPath ? $"'{host}': a socket's path has at most {LongestSocketPath} bytes"
+            : path.Length > MaxSocketPathLength ? $"'{host}': a socket's path has at most {MaxSocketPathLength} bytes"
             : null;
     }
 }

@@ -13,7 +13,7 @@ internal sealed record LoadedSettings(
     ImmutableArray<string> Warnings)
 {
     /// <summary>The certificates for TCP; null if the API does not use it.</summary>
-    internal TlsParts? Tls { get; init; }
+    internal TlsCertificates? Tls { get; init; }
 
     /// <summary>The settings of the export of metrics; null: no export.</summary>
     internal OtlpSettings? Otlp { get; init; }
@@ -44,7 +44,7 @@ internal static class SettingsPlan
         {
             if (!values.TryGetValue(setting.Key, out var given))
                 continue;
-            if (setting.Kind == SettingKind.Whole && !FileSettings.IsWhole(given[0]))
+            if (setting.Kind == SettingKind.Integer && !FileSettings.IsInteger(given[0]))
                 problems.Add(new(setting.Flag, $"'{given[0]}' is not a whole number"));
             else if (setting.Kind == SettingKind.Duration && GoDuration.Parse(given[0]) is null)
                 problems.Add(Locate(new(setting.Flag, $"'{given[0]}' is not a duration: write it as in 6h or 1m30s"), flags, file));

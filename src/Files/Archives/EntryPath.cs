@@ -53,7 +53,7 @@ public static class Whiteouts
     public const string OpaqueName = ".wh..wh..opq";
     public const string OpaqueXattr = "trusted.overlay.opaque";
 
-    public static (WhiteoutKind Kind, string Hidden) Of(string leaf)
+    public static (WhiteoutKind Kind, string Hidden) Parse(string leaf)
     {
         if (leaf == OpaqueName)
             return (WhiteoutKind.Opaque, "");

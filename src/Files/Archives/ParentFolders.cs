@@ -8,8 +8,8 @@ namespace Orchestrator.Files.Archives;
 /// folder follow each other.
 /// </summary>
 /// <param name="find">Opens the directory at a path below the root; returns null if the path does not lead to one.</param>
-/// <param name="nowhere">Returns the error for a path that does not lead to a directory.</param>
-public sealed class ParentFolders(Func<string, SafeFileHandle?> find, Func<string, Exception> nowhere) : IDisposable
+/// <param name="notADirectory">Returns the error for a path that does not lead to a directory.</param>
+public sealed class ParentFolders(Func<string, SafeFileHandle?> find, Func<string, Exception> notADirectory) : IDisposable
 {
     private (string Path, SafeFileHandle Handle)? last;
 
@@ -30,7 +30,7 @@ public sealed class ParentFolders(Func<string, SafeFileHandle?> find, Func<strin
         var made = "";
         foreach (var part in path.Split('/'))
         {
-            using var above = find(made) ?? throw nowhere(made);
+            using var above = find(made) ?? throw notADirectory(made);
             made = made.Length == 0 ? part : $"{made}/{part}";
             if (FileOps.Status(above, part) is null)
             {
@@ -39,7 +39,7 @@ public sealed class ParentFolders(Func<string, SafeFileHandle?> find, Func<strin
             }
         }
 
-        return find(path) ?? throw nowhere(path);
+        return find(path) ?? throw notADirectory(path);
     }
 
     public void Dispose() => last?.Handle.Dispose();

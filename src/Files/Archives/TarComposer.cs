@@ -91,8 +91,8 @@ public sealed class TarComposer(Stream archive)
         if (nanoseconds == 0)
             return seconds.ToString(CultureInfo.InvariantCulture);
         // Before 1970 the fraction counts away from zero in the text and towards the future in the file system.
-        var (sign, whole, fraction) = seconds < 0 ? ("-", -(seconds + 1), 1_000_000_000 - nanoseconds) : ("", seconds, nanoseconds);
-        return $"{sign}{whole}.{fraction:D9}".TrimEnd('0');
+        var (sign, integerPart, fraction) = seconds < 0 ? ("-", -(seconds + 1), 1_000_000_000 - nanoseconds) : ("", seconds, nanoseconds);
+        return $"{sign}{integerPart}.{fraction:D9}".TrimEnd('0');
     }
 
     private static void Text(Stream body, string key, string value)

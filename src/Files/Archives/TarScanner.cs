@@ -14,7 +14,7 @@ namespace Orchestrator.Files.Archives;
 public sealed class TarScanner(Stream archive)
 {
     /// <summary>The limit for all extended headers and long names of one entry.</summary>
-    private const int LongestMeta = 1 << 20;
+    private const int MaxMetaBytes = 1 << 20;
 
     /// <summary>The limit for the global records that have an effect, because every entry gets a copy of them.</summary>
     private const int MaxGlobalBytes = 4 << 10;
@@ -77,7 +77,7 @@ public sealed class TarScanner(Stream archive)
     {
         var name = Text(pax, "path") ?? longName ?? TarHeader.Name(block);
         var kind = Kind(name, pax);
-        size = Whole(pax, "size") ?? size;
+        size = Integer(pax, "size") ?? size;
         if (size < 0)
             throw ImageException.Bad($"the archive is damaged: {name} has a negative size");
         // Links carry a size in some archives but never content (POSIX says ignore it).
@@ -94,8 +94,8 @@ public sealed class TarScanner(Stream archive)
                 ? Text(pax, "linkpath") ?? longLink ?? TarHeader.Text(block.AsSpan(157, 100))
                 : "",
             Mode = (uint)TarHeader.Number(block.AsSpan(100, 8)) & 0xfff,
-            Uid = Id(Whole(pax, "uid") ?? TarHeader.Number(block.AsSpan(108, 8)), name),
-            Gid = Id(Whole(pax, "gid") ?? TarHeader.Number(block.AsSpan(116, 8)), name),
+            Uid = Id(Integer(pax, "uid") ?? TarHeader.Number(block.AsSpan(108, 8)), name),
+            Gid = Id(Integer(pax, "gid") ?? TarHeader.Number(block.AsSpan(116, 8)), name),
             Size = size,
             ModifiedSeconds = seconds,
             ModifiedNanoseconds = nanoseconds,
@@ -135,10 +135,10 @@ public sealed class TarScanner(Stream archive)
 
     private byte[] ReadMeta(long size)
     {
-        if (size is < 0 or > LongestMeta)
-            throw ImageException.Bad($"the archive has an extended header of {size} bytes; at most {LongestMeta} are supported");
-        if ((metaBytes += Math.Max(size, TarHeader.BlockSize)) > LongestMeta)
-            throw ImageException.Bad($"the archive has more than {LongestMeta >> 20} MiB of extended headers for one entry");
+        if (size is < 0 or > MaxMetaBytes)
+            throw ImageException.Bad($"the archive has an extended header of {size} bytes; at most {MaxMetaBytes} are supported");
+        if ((metaBytes += Math.Max(size, TarHeader.BlockSize)) > MaxMetaBytes)
+            throw ImageException.Bad($"the archive has more than {MaxMetaBytes >> 20} MiB of extended headers for one entry");
         var body = new byte[size];
         Exactly(body);
         content = new(Stream.Null, 0);
@@ -175,7 +175,7 @@ public sealed class TarScanner(Stream archive)
     private static string? Text(Dictionary<string, byte[]> pax, string key) =>
         pax.TryGetValue(key, out var value) && value.Length > 0 ? FileNames.Read(value) : null;
 
-    private static long? Whole(Dictionary<string, byte[]> pax, string key)
+    private static long? Integer(Dictionary<string, byte[]> pax, string key)
     {
         if (Text(pax, key) is not { } text)
             return null;

@@ -28,31 +28,31 @@ public static class Conntrack
     /// <summary>
     /// A conntrack entry: the protocol, the original destination port, the source of replies, and whether a reply was seen.
     /// </summary>
-    public readonly record struct Flow(byte Protocol, int AskedPort, IPAddress Answerer, bool Answered);
+    public readonly record struct Flow(byte Protocol, int OriginalPort, IPAddress ReplySource, bool HasReply);
 
     /// <summary>
     /// Removes the IPv4 flows that the predicate selects, so that the rules decide again about the next packet. UDP needs this: a flow that
     /// never pauses would otherwise keep its first backend for ever.
     /// </summary>
-    public static int Forget(NetlinkSocket socket, Predicate<Flow> pick) => Forget(socket, pick, static _ => { });
+    public static int Flush(NetlinkSocket socket, Predicate<Flow> pick) => Flush(socket, pick, static _ => { });
 
     /// <summary>
     /// The same, but only for flows that never had a reply. These are few, while the others may be many, so the kernel selects them if it
     /// can.
     /// </summary>
-    public static int ForgetUnanswered(NetlinkSocket socket, Predicate<Flow> pick) =>
-        Forget(socket, flow => !flow.Answered && pick(flow), Unanswered);
+    public static int FlushUnreplied(NetlinkSocket socket, Predicate<Flow> pick) =>
+        Flush(socket, flow => !flow.HasReply && pick(flow), FilterUnreplied);
 
     /// <summary>
     /// Removes the protocol's flows whose reply source is the address. Use it for many namespaces: to list one namespace's flows, the
     /// kernel searches those of the whole machine under their locks. Here it selects the flows itself, which is a hundred times as fast.
     /// </summary>
-    public static void ForgetTo(NetlinkSocket socket, byte protocol, IPAddress answerer) =>
-        ForgetTo(socket, protocol, answerer, static _ => true, static _ => { });
+    public static void FlushTo(NetlinkSocket socket, byte protocol, IPAddress replySource) =>
+        FlushTo(socket, protocol, replySource, static _ => true, static _ => { });
 
     /// <summary>The same, but only for flows that never had a reply from the address.</summary>
-    public static void ForgetUnansweredTo(NetlinkSocket socket, byte protocol, IPAddress answerer)
-        => ForgetTo(socket, protocol, answerer, static flow => !flow.Answered, Unanswered);
+    public static void FlushUnrepliedTo(NetlinkSocket socket, byte protocol, IPAddress replySource)
+        => FlushTo(socket, protocol, replySource, static flow => !flow.HasReply, FilterUnreplied);
 
     /// <summary>
     /// Returns those of the addresses to which flows of the calling thread's namespace may lead. The kernel searches its whole table for
@@ -70,15 +70,15 @@ public static class Conntrack
         return addresses.Where(address => listed.Contains($"src={address} ", StringComparison.Ordinal));
     }
 
-    private static void ForgetTo(NetlinkSocket socket, byte protocol, IPAddress answerer, Predicate<Flow> pick, Action<NetlinkBatch> filter)
+    private static void FlushTo(NetlinkSocket socket, byte protocol, IPAddress replySource, Predicate<Flow> pick, Action<NetlinkBatch> filter)
     {
         var forget = new NetlinkBatch();
-        forget.Begin($"forget tracked connections to {answerer}", Delete, NetlinkFlags.Request);
+        forget.Begin($"forget tracked connections to {replySource}", Delete, NetlinkFlags.Request);
         forget.UInt32(FamilyIpv4);
         using (forget.Open(TupleReply, flagged: true))
         {
             using (forget.Open(1, flagged: true))
-                forget.Attribute(1, answerer);
+                forget.Attribute(1, replySource);
             using (forget.Open(2, flagged: true))
                 forget.Attribute8(1, protocol);
         }
@@ -92,10 +92,10 @@ public static class Conntrack
         if (error.Errno != Errno.EINVAL)
             throw error;
         // An older kernel, which only accepts complete tuples.
-        Forget(socket, flow => flow.Protocol == protocol && flow.Answerer.Equals(answerer) && pick(flow));
+        Flush(socket, flow => flow.Protocol == protocol && flow.ReplySource.Equals(replySource) && pick(flow));
     }
 
-    private static void Unanswered(NetlinkBatch request)
+    private static void FilterUnreplied(NetlinkBatch request)
     {
         request.AttributeBig32(Status, 0);
         request.AttributeBig32(StatusMask, SeenReply);
@@ -117,7 +117,7 @@ public static class Conntrack
         return count;
     }
 
-    private static int Forget(NetlinkSocket socket, Predicate<Flow> pick, Action<NetlinkBatch> filter)
+    private static int Flush(NetlinkSocket socket, Predicate<Flow> pick, Action<NetlinkBatch> filter)
     {
         var list = new NetlinkBatch();
         list.Begin("list tracked connections", Get, NetlinkFlags.Request | NetlinkFlags.Dump);
@@ -149,8 +149,8 @@ public static class Conntrack
     {
         original = default;
         var (protocol, port) = ((byte)0, 0);
-        IPAddress? answerer = null;
-        var answered = false;
+        IPAddress? replySource = null;
+        var hasReply = false;
         var attributes = new NetlinkReader(body);
         while (attributes.NextAttribute(out var type, out var value))
         {
@@ -163,14 +163,14 @@ public static class Conntrack
             }
             else if (type == TupleReply && Find(Find(value, 1), 1) is { Length: 4 } source)
             {
-                answerer = new IPAddress(source);
+                replySource = new IPAddress(source);
             }
             else if (type == Status && value.Length == 4)
             {
-                answered = (BinaryPrimitives.ReadUInt32BigEndian(value) & SeenReply) != 0;
+                hasReply = (BinaryPrimitives.ReadUInt32BigEndian(value) & SeenReply) != 0;
             }
         }
 
-        return answerer is null || original.IsEmpty ? null : new Flow(protocol, port, answerer, answered);
+        return replySource is null || original.IsEmpty ? null : new Flow(protocol, port, replySource, hasReply);
     }
 }

@@ -118,12 +118,12 @@ public sealed class NetlinkBatch
     /// Opens an attribute that contains attributes until the returned scope is disposed. nf_tables wants a flag on such attributes, the
     /// old ones of rtnetlink have none.
     /// </summary>
-    public Nest Open(ushort type, bool flagged = false)
+    public NestedScope Open(ushort type, bool flagged = false)
     {
         nests.Push(length);
         UInt16(0);
         UInt16((ushort)(type | (flagged ? Nested : 0)));
-        return new Nest(this);
+        return new NestedScope(this);
     }
 
     private void Close()
@@ -148,7 +148,7 @@ public sealed class NetlinkBatch
     }
 
     /// <summary>Closes its attribute when disposed.</summary>
-    public readonly struct Nest(NetlinkBatch batch) : IDisposable
+    public readonly struct NestedScope(NetlinkBatch batch) : IDisposable
     {
         public void Dispose() => batch.Close();
     }

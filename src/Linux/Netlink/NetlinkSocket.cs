@@ -40,7 +40,7 @@ public sealed partial class NetlinkSocket : IDisposable
     private const ushort FlagAckAttributes = 0x200;
     private const ushort ErrorText = 1;
 
-    private const int LongestAnswer = 64 * 1024;
+    private const int MaxReplyLength = 64 * 1024;
     private const int MaxDumpAttempts = 5;
 
     private readonly SafeFileHandle fd;
@@ -85,11 +85,11 @@ public sealed partial class NetlinkSocket : IDisposable
 
     /// <summary>
     /// Sends the requests and throws the first error, described by the request's operation. Errors with a number in
-    /// <paramref name="forgiven"/> are ignored.
+    /// <paramref name="ignoredErrors"/> are ignored.
     /// </summary>
-    public void Execute(NetlinkBatch batch, params ReadOnlySpan<int> forgiven)
+    public void Execute(NetlinkBatch batch, params ReadOnlySpan<int> ignoredErrors)
     {
-        if (!batch.IsEmpty && Exchange(batch, static _ => { }, forgiven) is { } error)
+        if (!batch.IsEmpty && Exchange(batch, static _ => { }, ignoredErrors) is { } error)
             throw error;
     }
 
@@ -160,17 +160,17 @@ public sealed partial class NetlinkSocket : IDisposable
             : throw LinuxException.Last("bind netlink socket");
     }
 
-    private LinuxException? Exchange(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> forgiven = default) =>
+    private LinuxException? Exchange(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> ignoredErrors = default) =>
         send(fd, MemoryMarshal.GetReference(batch.Bytes), (nuint)batch.Bytes.Length, 0) == -1
             ? LinuxException.Last($"{batch.Operation(1)}: netlink send")
-            : Read(batch, receiver, forgiven);
+            : Read(batch, receiver, ignoredErrors);
 
-    private LinuxException? Read(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> forgiven)
+    private LinuxException? Read(NetlinkBatch batch, Receive receiver, ReadOnlySpan<int> ignoredErrors)
     {
-        var receive = ArrayPool<byte>.Shared.Rent(LongestAnswer);
+        var receive = ArrayPool<byte>.Shared.Rent(MaxReplyLength);
         try
         {
-            return Answers(batch, receive, receiver, forgiven);
+            return ReadReplies(batch, receive, receiver, ignoredErrors);
         }
         finally
         {
@@ -178,7 +178,7 @@ public sealed partial class NetlinkSocket : IDisposable
         }
     }
 
-    private LinuxException? Answers(NetlinkBatch batch, byte[] receive, Receive receiver, ReadOnlySpan<int> forgiven)
+    private LinuxException? ReadReplies(NetlinkBatch batch, byte[] receive, Receive receiver, ReadOnlySpan<int> ignoredErrors)
     {
         LinuxException? first = null;
         while (true)
@@ -198,7 +198,7 @@ public sealed partial class NetlinkSocket : IDisposable
             while (reader.NextMessage(out var message))
             {
                 if (message.Type is MessageError or MessageDone)
-                    first ??= ReadError(batch, message) is { } error && !forgiven.Contains(error.Errno) ? error : null;
+                    first ??= ReadError(batch, message) is { } error && !ignoredErrors.Contains(error.Errno) ? error : null;
                 else
                     receiver(message);
             }

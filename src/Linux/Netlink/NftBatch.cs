@@ -23,7 +23,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     private const uint SetMap = 8;
     private const uint SetTimeout = 0x10;
     private const uint SetDynamic = 0x20;
-    private const uint MostRemembered = 65536;
+    private const uint MaxDynamicSetSize = 65536;
     internal const uint TimeoutObject = 7;
     private const uint TypeProtocol = 12;
     private const uint TypePort = 13;
@@ -127,14 +127,14 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     public void AddAddressPortSet(string name) => AddSet(name, 0, (TypeIpv4 << 12) | (TypeProtocol << 6) | TypePort, 12);
 
     /// <summary>A set of IPv4 addresses that rules fill. Each element expires after the timeout.</summary>
-    public void AddAddressMemory(string name, TimeSpan time) => AddSet(name, SetTimeout | SetDynamic, TypeIpv4, 4, time);
+    public void AddDynamicAddressSet(string name, TimeSpan time) => AddSet(name, SetTimeout | SetDynamic, TypeIpv4, 4, time);
 
     /// <summary>The same for addresses with a port.</summary>
-    public void AddAddressPortMemory(string name, TimeSpan time) =>
+    public void AddDynamicAddressPortSet(string name, TimeSpan time) =>
         AddSet(name, SetTimeout | SetDynamic, (TypeIpv4 << 6) | TypePort, 8, time);
 
     /// <summary>The same for pairs of links.</summary>
-    public void AddLinkPairMemory(string name, TimeSpan time) =>
+    public void AddDynamicLinkPairSet(string name, TimeSpan time) =>
         AddSet(name, SetTimeout | SetDynamic, (TypeLinkIndex << 6) | TypeLinkIndex, 8, time);
 
     /// <summary>A set of IPv4 addresses.</summary>
@@ -293,7 +293,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         if (timeout is { } time)
         {
             using (batch.Open(9, flagged: true))
-                batch.AttributeBig32(1, MostRemembered);
+                batch.AttributeBig32(1, MaxDynamicSetSize);
             batch.AttributeBig64(11, (ulong)time.TotalMilliseconds);
         }
 

@@ -99,7 +99,7 @@ public static class NftDump
     }
 
     /// <summary>The addresses in a set whose elements expire, each with its remaining time.</summary>
-    public static IReadOnlyList<(IPAddress Address, TimeSpan Left)> Remembered(
+    public static IReadOnlyList<(IPAddress Address, TimeSpan Left)> DynamicElements(
         NetlinkSocket socket, NftFamily family, string table, string set)
     {
         var batch = new NetlinkBatch();
@@ -171,9 +171,9 @@ public static class NftDump
         return new NftChainInfo(family, table, name, hook, policy);
     }
 
-    private static NftHook? Hook(ReadOnlySpan<byte> nest)
+    private static NftHook? Hook(ReadOnlySpan<byte> nested)
     {
-        var attributes = new NetlinkReader(nest);
+        var attributes = new NetlinkReader(nested);
         while (attributes.NextAttribute(out var type, out var value))
         {
             if (type == 1 && value.Length == 4)

@@ -57,7 +57,7 @@ public readonly partial struct NftExpressions
 
     /// <summary>
     /// The packet leaves by the link by which it came. nf_tables cannot compare two registers, so the rule puts the pair (input, input)
-    /// into the set, and looks up the pair (input, output). See <see cref="NftBatch.AddLinkPairMemory"/>.
+    /// into the set, and looks up the pair (input, output). See <see cref="NftBatch.AddDynamicLinkPairSet"/>.
     /// </summary>
     public void OutputIsInput(string set)
     {

@@ -368,7 +368,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         return new ExpressionScope(batch.Open(2, flagged: true), element);
     }
 
-    private readonly struct ExpressionScope(NetlinkBatch.Nest data, NetlinkBatch.Nest element) : IDisposable
+    private readonly struct ExpressionScope(NetlinkBatch.NestedScope data, NetlinkBatch.NestedScope element) : IDisposable
     {
         public void Dispose()
         {

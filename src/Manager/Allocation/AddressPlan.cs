@@ -66,7 +66,7 @@ internal static class AddressPlan
 
         // Only a task that got all its addresses takes any.
         foreach (var attachment in attachments.Where(a => a.Addresses.Count > 0))
-            pools.Of(state.Networks[attachment.NetworkId]).Take();
+            pools.For(state.Networks[attachment.NetworkId]).Take();
         return (attachments, null);
     }
 }

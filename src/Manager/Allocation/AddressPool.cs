@@ -24,7 +24,7 @@ internal sealed class AddressPool
     /// <summary>The subnets that the addresses are in. Empty if the network has none yet.</summary>
     internal IEnumerable<Ipv4Subnet> Subnets => subnets;
 
-    internal static AddressPool Of(Network network, ClusterState state)
+    internal static AddressPool Build(Network network, ClusterState state)
     {
         var pool = new AddressPool([.. Held(network.Id, state)]);
         foreach (var config in network.Ipam.Config)

@@ -16,17 +16,17 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
     /// <summary>Commands that have to come before any that uses an address from here.</summary>
     internal IEnumerable<Command> Changed => changed.Values;
 
-    internal AddressPool Of(Network network)
+    internal AddressPool For(Network network)
     {
         if (!pools.TryGetValue(network.Id, out var pool))
-            pools[network.Id] = pool = AddressPool.Of(Movable(network), state);
+            pools[network.Id] = pool = AddressPool.Build(Movable(network), state);
         return pool;
     }
 
     /// <summary>Returns the network's next free address in CIDR form, which is not taken yet, or why there is none.</summary>
     internal (string? Address, string? Problem) Next(Network network)
     {
-        var pool = Of(network);
+        var pool = For(network);
         if (pool.Peek() is { } address)
             return (address, null);
         return Widen(network, pool) is { } problem ? (null, $"network {network.Name} {problem}") : (pool.Peek(), null);
@@ -39,12 +39,12 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
     private Network Movable(Network network)
     {
         var have = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>().ToList();
-        if (have.Count == 0 || !ChosenRanges.Are(state.Swarm!, network) || !have.Exists((free ??= FreeRanges.Of(state)).IsUsed)
+        if (have.Count == 0 || !ChosenRanges.Are(state.Swarm!, network) || !have.Exists((free ??= FreeRanges.Build(state)).IsUsed)
             || state.Tasks.Values.Any(
                 t => AddressPool.HoldsAddresses(t) && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Count > 0))
             || state.Attachments.Values.Any(a => a.Container.NetworkId == network.Id) || free.TakeUnused() is not { } other)
             return network;
-        var moved = new AllocateNetwork(network.Id, [NetworkPlan.Gated(new(), other)]) { At = now };
+        var moved = new AllocateNetwork(network.Id, [NetworkPlan.WithGateway(new(), other)]) { At = now };
         changed[network.Id] = moved;
         return network with { Ipam = network.Ipam with { Config = moved.Config } };
     }
@@ -59,9 +59,9 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
         var ranges = ClusterCapabilities.MultipleRanges;
         if (ranges.ListOutdated(state.Nodes.Values) is { } outdated)
             return $"has no free address: it gets more when every node runs orch {ranges.Release} or later; upgrade {outdated}";
-        if ((free ??= FreeRanges.Of(state)).TakeAfter(have) is not { } more)
+        if ((free ??= FreeRanges.Build(state)).TakeAfter(have) is not { } more)
             return "has no free address, and the default address pools are used up";
-        var config = NetworkPlan.Gated(new(), more);
+        var config = NetworkPlan.WithGateway(new(), more);
         pool.Widen(config);
         var before = changed.GetValueOrDefault(network.Id) is AllocateNetwork wider ? wider.Config : network.Ipam.Config;
         changed[network.Id] = new AllocateNetwork(network.Id, [.. before, config]) { At = now };

@@ -29,9 +29,9 @@ internal static class AttachmentPlan
             return Refused($"network {container.NetworkId} not found");
         if (Attachment.Refuse(network) is { } refusal)
             return Refused(refusal);
-        var pool = pools.Of(network);
+        var pool = pools.For(network);
         if (container.Address.Length > 0 && pool.Subnets.Any())
-            return Wanted(state, network, pool, container.Address);
+            return TakeRequested(state, network, pool, container.Address);
         var (free, problem) = pools.Next(network);
         if (free is null)
             return Refused(problem!);
@@ -39,7 +39,7 @@ internal static class AttachmentPlan
         return new() { Address = free.Split('/')[0] };
     }
 
-    private static AttachedAddress Wanted(ClusterState state, Network network, AddressPool pool, string address)
+    private static AttachedAddress TakeRequested(ClusterState state, Network network, AddressPool pool, string address)
     {
         if (Ipv4Subnet.ParseAddress(address) is not { } number || !pool.Subnets.Any(s => s.Contains(number)))
             return Refused($"address {address} is not in {string.Join(" or ", pool.Subnets)}, the subnet of network {network.Name}");

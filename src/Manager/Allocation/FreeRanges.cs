@@ -18,7 +18,7 @@ internal sealed class FreeRanges(Swarm swarm, IEnumerable<Ipv4Subnet> taken, IEn
     private readonly List<Ipv4Subnet> used = [.. used.Distinct()];
     private readonly List<Ipv4Subnet> near = [.. near.Distinct()];
 
-    internal static FreeRanges Of(ClusterState state)
+    internal static FreeRanges Build(ClusterState state)
     {
         var hosts = state.Nodes.Values.SelectMany(n => new[] { n.Status.Addr, n.DataPathAddr })
             .Where(a => Ipv4Subnet.ParseAddress(a) is not null).Distinct(StringComparer.Ordinal).ToList();
@@ -28,7 +28,7 @@ internal sealed class FreeRanges(Swarm swarm, IEnumerable<Ipv4Subnet> taken, IEn
                 .Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>(),
             state.Nodes.Values.SelectMany(n => n.Description?.UsedRanges ?? []).Select(r => Ipv4Subnet.Parse(r.Subnet))
                 .Concat(hosts.Select(a => Ipv4Subnet.Parse(a + "/32"))).OfType<Ipv4Subnet>(),
-            hosts.Select(a => Ipv4Subnet.Around(a + Neighbourhood)).OfType<Ipv4Subnet>());
+            hosts.Select(a => Ipv4Subnet.FromHostAddress(a + Neighbourhood)).OfType<Ipv4Subnet>());
     }
 
     internal bool IsUsed(Ipv4Subnet subnet) => used.Exists(u => u.Overlaps(subnet));

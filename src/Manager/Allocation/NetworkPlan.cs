@@ -12,24 +12,24 @@ internal static class NetworkPlan
             return Decision.Nothing;
         var commands = new List<Command>();
         FreeRanges? ranges = null;
-        var tunnels = state.Networks.Values.Concat(state.LeavingNetworks.Values).Select(VxlanId.Of).OfType<int>().ToHashSet();
+        var tunnels = state.Networks.Values.Concat(state.LeavingNetworks.Values).Select(VxlanId.From).OfType<int>().ToHashSet();
         foreach (var network in state.Networks.Values.OrderByDescending(n => n.Ingress))
         {
-            var (given, tunnel) = (network.Ipam.Config, VxlanId.Of(network));
+            var (given, tunnel) = (network.Ipam.Config, VxlanId.From(network));
             if (given.Count > 0 && given.All(c => !string.IsNullOrEmpty(c.Subnet) && !string.IsNullOrEmpty(c.Gateway))
                 && tunnel is not null)
                 continue;
             IReadOnlyList<IpamConfig> settled =
             [
                 .. given.Select(c => (Config: c, Subnet: Ipv4Subnet.Parse(c.Subnet))).Where(c => c.Subnet is not null)
-                    .Select(c => Gated(c.Config, c.Subnet!.Value))
+                    .Select(c => WithGateway(c.Config, c.Subnet!.Value))
                     .Select(c => network.Ingress ? c : ChosenRanges.AskedFor(c)),
             ];
             if (settled.Count == 0)
             {
-                if ((ranges ??= FreeRanges.Of(state)).Take() is not { } chosen)
+                if ((ranges ??= FreeRanges.Build(state)).Take() is not { } chosen)
                     continue; // the pools are used up, which AddressPlan reports for every task that waits
-                settled = [Gated(given is [var only, ..] ? only : new(), chosen)];
+                settled = [WithGateway(given is [var only, ..] ? only : new(), chosen)];
             }
 
             tunnel ??= Enumerable.Range(VxlanId.First, VxlanId.Last - VxlanId.First + 1).First(id => !tunnels.Contains(id));
@@ -39,8 +39,8 @@ internal static class NetworkPlan
 
         if (state.LeavingNetworks.Count > 0)
         {
-            var standing = state.Tasks.Values.SelectMany(t => t.NetworksAttachments).Select(a => a.NetworkId).ToHashSet();
-            var gone = state.LeavingNetworks.Keys.Where(id => !standing.Contains(id)).ToList();
+            var inUse = state.Tasks.Values.SelectMany(t => t.NetworksAttachments).Select(a => a.NetworkId).ToHashSet();
+            var gone = state.LeavingNetworks.Keys.Where(id => !inUse.Contains(id)).ToList();
             if (gone.Count > 0)
                 commands.Add(new DeleteNetworks(gone) { At = now });
         }
@@ -49,7 +49,7 @@ internal static class NetworkPlan
     }
 
     /// <summary>The range with its gateway, which is the first address that is not reserved unless another was requested.</summary>
-    internal static IpamConfig Gated(IpamConfig config, Ipv4Subnet subnet)
+    internal static IpamConfig WithGateway(IpamConfig config, Ipv4Subnet subnet)
     {
         var reserved = (config.AuxiliaryAddresses?.Values ?? []).ToHashSet(StringComparer.Ordinal);
         var first = Enumerable.Range(1, reserved.Count + 1).Select(i => Ipv4Subnet.Format(subnet.Address + (uint)i))

@@ -36,7 +36,7 @@ internal static class VirtualAddressPlan
                 continue; // one of the host's own networks
             if (pools.Next(network).Address is not { } address)
                 continue;
-            pools.Of(network).Take();
+            pools.For(network).Take();
             addresses.Add(new() { NetworkId = id, Addr = address });
         }
 

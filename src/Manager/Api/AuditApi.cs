@@ -8,21 +8,21 @@ namespace Orchestrator.Manager.Api;
 /// <summary>
 /// <c>GET /orch/audit</c>: the changes that clients made to the cluster, in the form of <c>GET /events</c> and with its parameters.
 /// </summary>
-internal sealed class AuditApi(ClusterDoor door)
+internal sealed class AuditApi(ClusterAccess access)
 {
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/audit", ListAsync);
 
     private async Task ListAsync(ApiRequest request)
     {
-        var now = door.Now;
-        var (since, until) = (request.Moment("since", now), request.Moment("until", now));
+        var now = access.Now;
+        var (since, until) = (request.Timestamp("since", now), request.Timestamp("until", now));
         if (since > until)
             throw new ApiException(400, $"since ({since:O}) cannot be after until ({until:O})");
         var filter = new EventFilter(request.Filters(EventFilter.Known));
-        await door.FreshAsync(request.Stop);
-        var trail = door.State.Audit.Records;
+        await access.FreshAsync(request.Stop);
+        var trail = access.State.Audit.Records;
         var lines = await request.LinesAsync();
-        foreach (var message in trail.Where(r => !(r.At < since) && !(r.At > until)).Select(Message).Where(filter.Wants))
+        foreach (var message in trail.Where(r => !(r.At < since) && !(r.At > until)).Select(Message).Where(filter.Matches))
             await lines.WriteAsync(message, request.Stop);
     }
 

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/orch/swarm/backup</c> and <c>/orch/swarm/restore</c>.</summary>
-internal sealed class BackupApi(ISwarmNode node, ClusterDoor door)
+internal sealed class BackupApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
     {
@@ -16,8 +16,8 @@ internal sealed class BackupApi(ISwarmNode node, ClusterDoor door)
 
     private async Task BackUpAsync(ApiRequest request)
     {
-        var wanted = await request.WholeBodyAsync<SwarmBackupRequest>();
-        var file = await SwarmBackup.MakeAsync(door.Manager, new(wanted.Passphrase, wanted.Key), door.Now, request.Stop);
+        var wanted = await request.StrictBodyAsync<SwarmBackupRequest>();
+        var file = await SwarmBackup.MakeAsync(access.Manager, new(wanted.Passphrase, wanted.Key), access.Now, request.Stop);
         request.Http.Response.ContentType = "application/octet-stream";
         request.Http.Response.ContentLength = file.Length;
         await request.Http.Response.Body.WriteAsync(file, request.Stop);
@@ -25,7 +25,7 @@ internal sealed class BackupApi(ISwarmNode node, ClusterDoor door)
 
     private async Task RestoreAsync(ApiRequest request)
     {
-        request.BodyLimit = BackupFile.MostBytes / 3 * 4 + (1 << 20); // base64, and the other members
-        await request.ReplyAsync(await node.RestoreAsync(await request.WholeBodyAsync<SwarmRestoreRequest>(), request.Stop));
+        request.BodyLimit = BackupFile.MaxBytes / 3 * 4 + (1 << 20); // base64, and the other members
+        await request.ReplyAsync(await node.RestoreAsync(await request.StrictBodyAsync<SwarmRestoreRequest>(), request.Stop));
     }
 }

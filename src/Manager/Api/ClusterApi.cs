@@ -18,22 +18,22 @@ public static class ClusterApi
     public static void Map(ApiRouter router, ISwarmNode node, ClusterApiHost at, TimeProvider time, ILoggerFactory logs)
     {
         var (host, pin) = at;
-        var door = new ClusterDoor(node, time);
-        router.MapFault(ClusterDoor.Translate);
-        new SwarmApi(node, door).Map(router);
-        new BackupApi(node, door).Map(router);
-        new HealthApi(node, door).Map(router);
-        var routes = new ClusterRoutes(router, door);
-        new NodeApi(door).Map(routes);
-        new ServiceApi(door, pin).Map(routes);
+        var access = new ClusterAccess(node, time);
+        router.MapFault(ClusterAccess.Translate);
+        new SwarmApi(node, access).Map(router);
+        new BackupApi(node, access).Map(router);
+        new HealthApi(node, access).Map(router);
+        var routes = new ClusterRoutes(router, access);
+        new NodeApi(access).Map(routes);
+        new ServiceApi(access, pin).Map(routes);
         var logged = new LoggedTasks();
-        new LogApi(door, logged, time, logs.CreateLogger("Orchestrator.Manager.Api.LogApi")).Map(routes);
-        new TaskApi(door, logged).Map(routes);
-        new NetworkApi(door, host).Map(new ClusterRoutes(router, door, orStale: true));
-        new PayloadApi(door).Map(routes);
-        new StackApi(door, host).Map(routes);
-        new WatchApi(door, time).Map(routes);
-        new AuditApi(door).Map(router);
-        new RegistryApi(door).Map(routes);
+        new LogApi(access, logged, time, logs.CreateLogger("Orchestrator.Manager.Api.LogApi")).Map(routes);
+        new TaskApi(access, logged).Map(routes);
+        new NetworkApi(access, host).Map(new ClusterRoutes(router, access, orStale: true));
+        new PayloadApi(access).Map(routes);
+        new StackApi(access, host).Map(routes);
+        new WatchApi(access, time).Map(routes);
+        new AuditApi(access).Map(router);
+        new RegistryApi(access).Map(routes);
     }
 }

@@ -13,7 +13,7 @@ public static class ClusterEvents
         await foreach (var change in cluster.WatchAsync(stop))
         {
             failures.Follow(change);
-            if (Of(change) is { } message)
+            if (FromChange(change) is { } message)
                 publish(message);
             if (change is { Lagged: false, Before: Node before, After: Node after })
             {
@@ -37,7 +37,7 @@ public static class ClusterEvents
     }
 
     /// <summary>Returns null for changes that Docker has no event for (tasks) and for those that an operator does not see.</summary>
-    internal static EventMessage? Of(StateChange change)
+    internal static EventMessage? FromChange(StateChange change)
     {
         if (change.Lagged)
             return null;

@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Api;
 /// </summary>
 /// <param name="orStale">True for routes that also serve this host's own objects: without a leader they use the state as it was last
 /// known.</param>
-internal sealed class ClusterRoutes(ApiRouter router, ClusterDoor door, bool orStale = false)
+internal sealed class ClusterRoutes(ApiRouter router, ClusterAccess access, bool orStale = false)
 {
     internal void Map(string method, string template, ApiHandler handler)
     {
@@ -23,8 +23,8 @@ internal sealed class ClusterRoutes(ApiRouter router, ClusterDoor door, bool orS
     {
         try
         {
-            if (!orStale || door.StateOrNone is not null)
-                await door.FreshAsync(request.Stop);
+            if (!orStale || access.StateOrNone is not null)
+                await access.FreshAsync(request.Stop);
         }
         catch (ClusterUnavailableException) when (orStale)
         {

@@ -10,18 +10,18 @@ namespace Orchestrator.Manager.Api;
 public sealed class HealthApi
 {
     private readonly ISwarmNode node;
-    private readonly ClusterDoor door;
+    private readonly ClusterAccess access;
 
-    internal HealthApi(ISwarmNode node, ClusterDoor door) => (this.node, this.door) = (node, door);
+    internal HealthApi(ISwarmNode node, ClusterAccess access) => (this.node, this.access) = (node, access);
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", request =>
     {
-        var health = Of(door.Manager) with { Backups = node.Backups, Nodes = NodeHealth.FromNodes(door.State.Nodes.Values) };
+        var health = Build(access.Manager) with { Backups = node.Backups, Nodes = NodeHealth.FromNodes(access.State.Nodes.Values) };
         return request.ReplyAsync(health, health.Problem.Length == 0 ? 200 : 503);
     });
 
     /// <summary>The health as this manager sees it.</summary>
-    public static HealthReply Of(RunningManager manager)
+    public static HealthReply Build(RunningManager manager)
     {
         var view = manager.Managers.View;
         var voters = view.Members.Where(m => m.Votes).ToList();

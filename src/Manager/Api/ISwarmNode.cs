@@ -13,7 +13,7 @@ public interface ISwarmNode
     RunningManager? Manager { get; }
 
     /// <summary>The reason why no manager runs here, and what to do about it: the text of the 503 response.</summary>
-    string Obstacle { get; }
+    string NoManagerReason { get; }
 
     /// <summary>The state of this node's scheduled backups; null if it makes none.</summary>
     BackupReport? Backups => null;
@@ -53,7 +53,7 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
     public required IManagers Managers { get; init; }
 
     /// <summary>Null if the journal is on a database server and not on this host's disk.</summary>
-    public JournalRoom? Room { get; init; }
+    public JournalSpaceGuard? SpaceGuard { get; init; }
 
     /// <summary>Returns why writes wait for the journal's server; null: they do not.</summary>
     public Func<string?> JournalProblem { get; init; } = () => null;

@@ -10,32 +10,32 @@ namespace Orchestrator.Manager.Api;
 /// <c>/services/{id}/logs</c> and <c>/tasks/{id}/logs</c>: the output of tasks. With <c>details</c>, each line names its task.
 /// </summary>
 /// <param name="sent">Gets every task whose lines were sent.</param>
-internal sealed class LogApi(ClusterDoor door, LoggedTasks sent, TimeProvider time, ILogger log)
+internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvider time, ILogger log)
 {
     internal void Map(ClusterRoutes router)
     {
         router.Map("GET", "/services/{id}/logs", r =>
         {
-            var service = ClusterFind.Service(door.State, r.Argument("id"));
-            return AnswerAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, t => t.ServiceId == service.Id);
+            var service = ClusterLookup.Service(access.State, r.Argument("id"));
+            return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, t => t.ServiceId == service.Id);
         });
         router.Map("GET", "/tasks/{id}/logs", r =>
         {
-            var task = ClusterFind.Task(door.State, r.Argument("id"));
-            return AnswerAsync(r, task.Spec.ContainerSpec?.Tty ?? false, t => t.Id == task.Id);
+            var task = ClusterLookup.Task(access.State, r.Argument("id"));
+            return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, t => t.Id == task.Id);
         });
     }
 
-    private async Task AnswerAsync(ApiRequest request, bool tty, Func<ServiceTask, bool> wanted)
+    private async Task RespondAsync(ApiRequest request, bool tty, Func<ServiceTask, bool> wanted)
     {
-        var manager = door.Manager;
+        var manager = access.Manager;
         var query = request.LogQuery(time.GetUtcNow());
         var details = request.Flag("details");
         var frames = await request.LogAsync(tty ? LogFraming.Raw : LogFraming.Multiplexed, request.Flag("timestamps"));
         var missing = new ConcurrentQueue<string>();
         var lines = query.Follow
             ? new LogFollower(manager.Cluster, manager.Logs, wanted, query, new(time, log)).ReadAsync(request.Stop)
-            : PastAsync(manager, wanted, query, missing, request.Stop);
+            : ReadExistingAsync(manager, wanted, query, missing, request.Stop);
         await frames.WriteAllAsync(lines, Write, request.Stop);
         if (!missing.IsEmpty)
             await frames.WriteErrorAsync($"Error grabbing logs: {LogText.Incomplete(missing)}", request.Stop);
@@ -56,17 +56,17 @@ internal sealed class LogApi(ClusterDoor door, LoggedTasks sent, TimeProvider ti
         new("com.docker.swarm.task.id", task.Id.Value),
     ]);
 
-    private IAsyncEnumerable<TaskLine> PastAsync(
+    private IAsyncEnumerable<TaskLine> ReadExistingAsync(
         RunningManager manager, Func<ServiceTask, bool> wanted, LogQuery query, ConcurrentQueue<string> missing, CancellationToken stop) =>
         LogMerge.ByTimeAsync(
             [.. manager.Cluster.Current.Tasks.Values.Where(t => LogText.HasLog(t) && wanted(t))
-                .Select(t => OfTaskAsync(manager, t, query, missing, stop))], stop);
+                .Select(t => ReadTaskAsync(manager, t, query, missing, stop))], stop);
 
     /// <summary>
     /// If this task's log cannot be read, the others are still sent and the reason follows after them. A task that was deleted in the
     /// meantime is no reason.
     /// </summary>
-    private async IAsyncEnumerable<TaskLine> OfTaskAsync(
+    private async IAsyncEnumerable<TaskLine> ReadTaskAsync(
         RunningManager manager, ServiceTask task, LogQuery query, ConcurrentQueue<string> missing,
         [EnumeratorCancellation] CancellationToken stop)
     {

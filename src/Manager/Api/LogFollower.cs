@@ -13,7 +13,7 @@ namespace Orchestrator.Manager.Api;
 internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<ServiceTask, bool> wanted, LogQuery query, LoopServices services)
 {
     /// <summary>The delay before a node that did not respond is asked again.</summary>
-    private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly TimeProvider time = services.Time;
     private readonly ILogger log = services.Log;
@@ -44,13 +44,13 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<Service
             await using var changes = cluster.WatchAsync(leaving).GetAsyncEnumerator(leaving);
             var change = changes.MoveNextAsync();
             Begin(cluster.Current.Tasks.Values, query, leaving);
-            var whole = query with { Tail = null }; // of a task that starts during the call, every line is new
+            var withoutTail = query with { Tail = null }; // of a task that starts during the call, every line is new
             while (await change)
             {
                 if (changes.Current.Lagged)
-                    Begin(cluster.Current.Tasks.Values, whole, leaving);
+                    Begin(cluster.Current.Tasks.Values, withoutTail, leaving);
                 else if (changes.Current.After is ServiceTask task)
-                    Begin([task], whole, leaving);
+                    Begin([task], withoutTail, leaving);
                 change = changes.MoveNextAsync();
             }
 
@@ -83,15 +83,15 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<Service
     {
         try
         {
-            var place = new LogPlace(from);
+            var cursor = new LogCursor(from);
             var reported = false;
             while (true)
             {
                 try
                 {
-                    await foreach (var record in logs.ReadAsync(task, place.Next(), leaving))
+                    await foreach (var record in logs.ReadAsync(task, cursor.Next(), leaving))
                     {
-                        if (!place.Passes(record))
+                        if (!cursor.Passes(record))
                             continue;
                         reported = false;
                         await lines.Writer.WriteAsync(new(task, record), leaving);
@@ -110,7 +110,7 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<Service
                         return;
                 }
 
-                await Task.Delay(AskAgain, time, leaving);
+                await Task.Delay(RetryDelay, time, leaving);
                 if (!cluster.Current.Tasks.ContainsKey(task.Id) || !cluster.Current.Nodes.ContainsKey(task.NodeId))
                     return;
             }

@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Api;
 internal sealed class LoggedTasks
 {
     /// <summary>Beyond this number, the tasks that were remembered first are forgotten.</summary>
-    private const int Most = 4096;
+    private const int Capacity = 4096;
 
     private readonly Lock guard = new();
     private readonly Dictionary<TaskId, ServiceTask> known = [];
@@ -22,7 +22,7 @@ internal sealed class LoggedTasks
             if (!known.TryAdd(task.Id, task))
                 return;
             order.Enqueue(task.Id);
-            if (order.Count > Most)
+            if (order.Count > Capacity)
                 known.Remove(order.Dequeue());
         }
     }

@@ -12,10 +12,10 @@ internal static class MtuWarning
     /// <summary>
     /// One warning for each network that requests more than this host's tunnels carry; other hosts are assumed to have the same limit.
     /// </summary>
-    internal static async Task<IReadOnlyList<string>> OfAsync(
+    internal static async Task<IReadOnlyList<string>> BuildAsync(
         IHostNetworks host, IEnumerable<NetworkCreateRequest> networks, CancellationToken stop)
     {
-        var asked = networks.Select(n => (n.Name, Mtu: NetworkMtu.Of(n.Options))).Where(n => n.Mtu is not null).ToList();
+        var asked = networks.Select(n => (n.Name, Mtu: NetworkMtu.FromOptions(n.Options))).Where(n => n.Mtu is not null).ToList();
         if (asked.Count == 0 || await host.TunnelMtuAsync(stop) is not { } largest)
             return [];
         return [.. asked.Where(n => n.Mtu > largest).Select(n =>

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/networks</c>: the cluster's networks and this host's own in one list.</summary>
-internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
+internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
 {
     private static readonly string[] KnownFilters = ["dangling", "driver", "id", "label", "name", "scope", "type"];
 
@@ -38,7 +38,7 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
 
     /// <summary>Whether a service, a task or a manually attached container uses the network.</summary>
     internal static bool IsUsed(ClusterState state, NetworkId id) =>
-        ClusterFind.VisibleServices(state).Any(s => s.Spec.TaskTemplate.Networks.Concat(s.Spec.Networks).Any(n => n.Target == id.Value))
+        ClusterLookup.VisibleServices(state).Any(s => s.Spec.TaskTemplate.Networks.Concat(s.Spec.Networks).Any(n => n.Target == id.Value))
         || state.Tasks.Values.Any(t => t.Status.State <= TaskState.Running && t.NetworksAttachments.Any(a => a.NetworkId == id))
         || state.Attachments.Values.Any(a => a.Container.NetworkId == id);
 
@@ -46,13 +46,13 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
         network is { Scope: "local", Name: "bridge" or "host" or "none" } || network.Ingress;
 
     private async Task<IReadOnlyList<Network>> AllAsync(CancellationToken stop) =>
-        [.. door.StateOrNone?.Networks.Values.Select(ChosenRanges.Shown) ?? await host.ListStandingAsync(stop),
+        [.. access.StateOrNone?.Networks.Values.Select(ChosenRanges.Shown) ?? await host.ListExistingAsync(stop),
             .. await host.ListAsync(stop)];
 
     private async Task<Network> FindAsync(string reference, string? scope, CancellationToken stop)
     {
         var all = await AllAsync(stop);
-        return ClusterFind.Network(scope is null or "" ? all : all.Where(n => n.Scope == scope), reference)
+        return ClusterLookup.Network(scope is null or "" ? all : all.Where(n => n.Scope == scope), reference)
             ?? (scope == "swarm" ? PredefinedNetworks.Find(reference) : null)
             ?? throw new ApiException(404, $"network {reference} not found");
     }
@@ -66,7 +66,7 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
 
     private async Task<Func<NetworkId, bool>> UsedAsync(CancellationToken stop)
     {
-        var state = door.StateOrNone;
+        var state = access.StateOrNone;
         var onHost = new HashSet<NetworkId>();
         foreach (var network in await host.ListAsync(stop))
         {
@@ -81,7 +81,7 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
     {
         var network = await FindAsync(request.Argument("id"), request.Query("scope"), request.Stop);
         var here = await host.ContainersAsync(network.Id, request.Stop);
-        var state = door.StateOrNone;
+        var state = access.StateOrNone;
         await request.ReplyAsync(network with
         {
             Containers = state is null ? here : WithAttached(state, network, here),
@@ -117,7 +117,7 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
     {
         var wanted = await request.BodyAsync<NetworkCreateRequest>();
         var ofCluster = wanted.Driver == "overlay" || wanted.Scope == "swarm";
-        var state = ofCluster ? door.State : door.StateOrNone; // for a cluster's network a missing manager is reported before anything else
+        var state = ofCluster ? access.State : access.StateOrNone; // for a cluster's network a missing manager is reported before anything else
         if (wanted.Name.Length == 0)
             throw new ApiException(400, "a network needs a name", [new Problem("Name", "a network needs a name")]);
         if (PredefinedNetworks.IsReserved(wanted.Name))
@@ -125,13 +125,13 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
         if ((state?.Networks.Values.Any(n => n.Name == wanted.Name) ?? false)
             || (await host.ListAsync(request.Stop)).Any(n => n.Name == wanted.Name))
             throw new ApiException(409, $"network with name {wanted.Name} already exists");
-        var id = ofCluster ? new NetworkId(ClusterDoor.NewId()) : await host.CreateAsync(wanted, request.Stop);
+        var id = ofCluster ? new NetworkId(ClusterAccess.NewId()) : await host.CreateAsync(wanted, request.Stop);
         List<string> warnings = [];
         if (ofCluster)
         {
-            warnings.AddRange(HostRanges.Warn(door.State, wanted));
-            await door.ProposeAsync(new CreateNetwork(id, wanted) { At = door.Now }, request);
-            warnings.AddRange(await MtuWarning.OfAsync(host, [wanted], request.Stop));
+            warnings.AddRange(HostRanges.Warn(access.State, wanted));
+            await access.ProposeAsync(new CreateNetwork(id, wanted) { At = access.Now }, request);
+            warnings.AddRange(await MtuWarning.BuildAsync(host, [wanted], request.Stop));
         }
 
         await request.ReplyAsync(new NetworkCreateReply { Id = id.Value, Warning = string.Join('\n', warnings) }, 201);
@@ -155,8 +155,8 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
     /// A worker knows only those of the cluster's networks that exist on it. It passes on any other name, and the managers are asked when
     /// the container connects.
     /// </summary>
-    private async Task<string> NameAsync(ApiRequest request) => door.StateOrNone is null
-        ? ClusterFind.Network(await AllAsync(request.Stop), request.Argument("id"))?.Name ?? request.Argument("id")
+    private async Task<string> NameAsync(ApiRequest request) => access.StateOrNone is null
+        ? ClusterLookup.Network(await AllAsync(request.Stop), request.Argument("id"))?.Name ?? request.Argument("id")
         : (await FindAsync(request.Argument("id"), scope: null, request.Stop)).Name;
 
     private async Task RemoveAsync(ApiRequest request)
@@ -168,7 +168,7 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
     private async Task RemoveAsync(Network network, ApiRequest request)
     {
         if (network.Scope == "swarm")
-            await door.ProposeAsync(new RemoveNetwork(network.Id) { At = door.Now }, request);
+            await access.ProposeAsync(new RemoveNetwork(network.Id) { At = access.Now }, request);
         else if (IsBuiltIn(network))
             throw new ApiException(403, $"{network.Name} is a pre-defined network and cannot be removed");
         else
@@ -179,13 +179,13 @@ internal sealed class NetworkApi(ClusterDoor door, IHostNetworks host)
     {
         var filters = request.Filters("label", "label!", "until");
         var until = filters["until"] is [var text]
-            ? ApiTimes.Parse(text, door.Now) ?? throw new ApiException(400, $"invalid filter 'until={text}'")
+            ? ApiTimes.Parse(text, access.Now) ?? throw new ApiException(400, $"invalid filter 'until={text}'")
             : (DateTimeOffset?)null;
         var used = await UsedAsync(request.Stop);
         var removed = new List<string>();
         foreach (var network in await AllAsync(request.Stop))
         {
-            var isClusters = network.Scope == "swarm" && door.StateOrNone is null; // a worker cannot remove the cluster's networks
+            var isClusters = network.Scope == "swarm" && access.StateOrNone is null; // a worker cannot remove the cluster's networks
             if (isClusters || IsBuiltIn(network) || used(network.Id) || !filters.Labels("label", network.Labels) || network.Created > until
                 || filters["label!"].Any(l => ApiFilters.HasLabel(network.Labels, l)))
             {

@@ -11,7 +11,7 @@ internal static class NetworkServices
         var tasks = state.Tasks.Values
             .Where(t => t.Status.State == TaskState.Running && t.NetworksAttachments.Any(a => a.NetworkId == network))
             .ToLookup(t => t.ServiceId);
-        return ClusterFind.VisibleServices(state)
+        return ClusterLookup.VisibleServices(state)
             .Select(s => (Service: s, Vip: s.Endpoint.VirtualIps.FirstOrDefault(v => v.NetworkId == network)?.Addr))
             .Where(s => s.Vip is not null || tasks.Contains(s.Service.Id))
             .ToDictionary(

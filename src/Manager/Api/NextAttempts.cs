@@ -14,12 +14,12 @@ internal sealed class NextAttempts(ClusterState state)
             if (field is not null)
                 return field;
             var services = state.Tasks.Values.Where(RestartRule.EndedByItself).Select(t => t.ServiceId).ToHashSet();
-            return field = state.Tasks.Values.Where(t => services.Contains(t.ServiceId)).ToLookup(PlaceOf);
+            return field = state.Tasks.Values.Where(t => services.Contains(t.ServiceId)).ToLookup(SlotKey);
         }
     }
 
     /// <summary>Returns the task with the time of the next attempt, or with the reason why there is none.</summary>
-    internal ServiceTask Of(ServiceTask task)
+    internal ServiceTask Annotate(ServiceTask task)
     {
         if (!state.Services.TryGetValue(task.ServiceId, out var service) || service.PendingDelete || task.DesiredState > TaskState.Shutdown
             || task.JobIteration != service.JobStatus?.JobIteration)
@@ -28,7 +28,7 @@ internal sealed class NextAttempts(ClusterState state)
             return task.DesiredState == TaskState.Ready && task.NotBefore is { } due ? At(task, due) : task;
         if (!RestartRule.EndedByItself(task) || RestartRule.IsDone(task))
             return task;
-        var slot = Slots[PlaceOf(task)].OrderBy(t => t.CreatedAt).ThenBy(t => t.Id).ToList();
+        var slot = Slots[SlotKey(task)].OrderBy(t => t.CreatedAt).ThenBy(t => t.Id).ToList();
         if (slot[^1].Id != task.Id)
             return task;
         if (RestartRule.WantsAnother(task, slot, task.UpdatedAt))
@@ -44,6 +44,6 @@ internal sealed class NextAttempts(ClusterState state)
         task with { Status = task.Status with { NextAttempt = task.Status.NextAttempt ?? next } };
 
     /// <summary>Tasks of a global service have no slot number; their node distinguishes them.</summary>
-    private static (ServiceId, int, NodeId) PlaceOf(ServiceTask task) =>
+    private static (ServiceId, int, NodeId) SlotKey(ServiceTask task) =>
         (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : default);
 }

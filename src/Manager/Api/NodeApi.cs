@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/nodes</c>: the hosts of the cluster.</summary>
-internal sealed class NodeApi(ClusterDoor door)
+internal sealed class NodeApi(ClusterAccess access)
 {
     internal static readonly string[] KnownFilters = ["id", "label", "membership", "name", "node.label", "role"];
 
@@ -13,7 +13,7 @@ internal sealed class NodeApi(ClusterDoor door)
     {
         router.Map("GET", "/nodes", ListAsync);
         router.Map("GET", "/nodes/{id}",
-            r => r.ReplyAsync(Shown(Told(ClusterFind.Node(door.State, r.Argument("id"))), door.Manager.Managers.View)));
+            r => r.ReplyAsync(Shown(WithAdvice(ClusterLookup.Node(access.State, r.Argument("id"))), access.Manager.Managers.View)));
         router.Map("POST", "/nodes/{id}/update", UpdateAsync);
         router.Map("DELETE", "/nodes/{id}", RemoveAsync);
     }
@@ -40,40 +40,40 @@ internal sealed class NodeApi(ClusterDoor door)
             {
                 Member = null, // only Raft uses it
                 Leader = view.Leader == node.Id,
-                Reachability = view.Of(node.Id) switch
+                Reachability = view.Find(node.Id) switch
                 {
                     // Gossip reports "unreachable" as soon as any manager misses this one. While there is a leader, the leader's view
                     // counts.
-                    { Reachable: true } when view.Leader is null && view.SightOf(node.Id) is { State: SightState.Unreachable } =>
+                    { Reachable: true } when view.Leader is null && view.StatusOf(node.Id) is { State: MemberState.Unreachable } =>
                         Reachability.Unreachable,
                     { Reachable: true } => Reachability.Reachable,
                     { Reachable: false } => Reachability.Unreachable,
                     null => Reachability.Unknown, // it has not been admitted yet
                 },
-                Seen = view.SightOf(node.Id)?.Shown,
+                GossipStatus = view.StatusOf(node.Id)?.Shown,
             },
         };
 
     /// <summary>Adds what the node's operator has to do. Docker's clients know no conditions, but they show the message.</summary>
-    private Node Told(Node node)
+    private Node WithAdvice(Node node)
     {
         var message = string.Join(
-            "; ", node.Status.Conditions.Select(c => c.Message).Prepend(HostRanges.Tell(door.State, node)).OfType<string>());
+            "; ", node.Status.Conditions.Select(c => c.Message).Prepend(HostRanges.DescribeConflicts(access.State, node)).OfType<string>());
         return message.Length == 0 ? node : node with { Status = node.Status with { Message = node.Status.Message ?? message } };
     }
 
     private Task ListAsync(ApiRequest request)
     {
-        var view = door.Manager.Managers.View;
-        var found = Filter(door.State, request.Filters(KnownFilters));
-        return request.ReplyAsync<IReadOnlyList<Node>>([.. found.Select(n => Shown(Told(n), view))]);
+        var view = access.Manager.Managers.View;
+        var found = Filter(access.State, request.Filters(KnownFilters));
+        return request.ReplyAsync<IReadOnlyList<Node>>([.. found.Select(n => Shown(WithAdvice(n), view))]);
     }
 
     private async Task UpdateAsync(ApiRequest request)
     {
         var version = request.Number("version");
         var wanted = await request.BodyAsync<NodeUpdateRequest>();
-        var node = ClusterFind.Node(door.State, request.Argument("id"));
+        var node = ClusterLookup.Node(access.State, request.Argument("id"));
         var spec = new NodeSpec
         {
             Name = wanted.Name,
@@ -81,14 +81,14 @@ internal sealed class NodeApi(ClusterDoor door)
             Role = wanted.Role ?? node.Spec.Role,
             Availability = wanted.Availability ?? node.Spec.Availability,
         };
-        await door.ProposeAsync(new UpdateNode(node.Id, version, spec) { At = door.Now }, request);
+        await access.ProposeAsync(new UpdateNode(node.Id, version, spec) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        var node = ClusterFind.Node(door.State, request.Argument("id"));
-        await door.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = door.Now }, request);
+        var node = ClusterLookup.Node(access.State, request.Argument("id"));
+        await access.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }
 }

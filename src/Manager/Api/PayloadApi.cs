@@ -5,24 +5,24 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/secrets</c> and <c>/configs</c>. Clients can send a secret's data, but no response contains it.</summary>
-internal sealed class PayloadApi(ClusterDoor door)
+internal sealed class PayloadApi(ClusterAccess access)
 {
     internal void Map(ClusterRoutes router)
     {
         Map(router, "secret", new PayloadCalls<Secret, SecretSpec>
         {
-            Of = s => s.Secrets.Values,
+            All = s => s.Secrets.Values,
             Shown = Masked,
-            Create = (id, spec) => new CreateSecret(id, spec) { At = door.Now },
-            Update = (id, version, spec) => new UpdateSecret(id, version, spec) { At = door.Now },
-            Remove = id => new RemoveSecret(id) { At = door.Now },
+            Create = (id, spec) => new CreateSecret(id, spec) { At = access.Now },
+            Update = (id, version, spec) => new UpdateSecret(id, version, spec) { At = access.Now },
+            Remove = id => new RemoveSecret(id) { At = access.Now },
         });
         Map(router, "config", new PayloadCalls<Config, ConfigSpec>
         {
-            Of = s => s.Configs.Values,
-            Create = (id, spec) => new CreateConfig(id, spec) { At = door.Now },
-            Update = (id, version, spec) => new UpdateConfigLabels(id, version, spec) { At = door.Now },
-            Remove = id => new RemoveConfig(id) { At = door.Now },
+            All = s => s.Configs.Values,
+            Create = (id, spec) => new CreateConfig(id, spec) { At = access.Now },
+            Update = (id, version, spec) => new UpdateConfigLabels(id, version, spec) { At = access.Now },
+            Remove = id => new RemoveConfig(id) { At = access.Now },
         });
     }
 
@@ -45,16 +45,16 @@ internal sealed class PayloadApi(ClusterDoor door)
         var path = $"/{noun}s";
         router.Map("GET", path, r =>
         {
-            var all = calls.Of(door.State);
+            var all = calls.All(access.State);
             return r.ReplyAsync<IReadOnlyList<T>>([.. Filter(all, r.Filters("id", "label", "name", "names")).Select(calls.Shown)]);
         });
         router.Map("GET", path + "/{id}", r => r.ReplyAsync(calls.Shown(Find(r))));
         router.Map("POST", $"{path}/create", async r =>
         {
-            _ = door.Manager;
+            _ = access.Manager;
             var spec = await r.BodyAsync<TSpec>();
-            var id = ClusterDoor.NewId();
-            await door.ProposeAsync(calls.Create(id, spec), r);
+            var id = ClusterAccess.NewId();
+            await access.ProposeAsync(calls.Create(id, spec), r);
             await r.ReplyAsync(new CreatedReply { Id = id }, 201);
         });
         router.Map("POST", path + "/{id}/update", async r =>
@@ -62,23 +62,23 @@ internal sealed class PayloadApi(ClusterDoor door)
             var found = Find(r);
             var version = r.Number("version");
             var spec = await r.BodyAsync<TSpec>();
-            await door.ProposeAsync(calls.Update(found.Id, version, spec), r);
+            await access.ProposeAsync(calls.Update(found.Id, version, spec), r);
             await r.ReplyAsync(200);
         });
         router.Map("DELETE", path + "/{id}", async r =>
         {
             var found = Find(r);
-            await door.ProposeAsync(calls.Remove(found.Id), r);
+            await access.ProposeAsync(calls.Remove(found.Id), r);
             await r.ReplyAsync(204);
         });
 
-        T Find(ApiRequest request) => ObjectLookup.Find(calls.Of(door.State), request.Argument("id"), noun, p => p.Id, p => p.Content.Name);
+        T Find(ApiRequest request) => ObjectLookup.Find(calls.All(access.State), request.Argument("id"), noun, p => p.Id, p => p.Content.Name);
     }
 
     /// <summary>The operations that differ between secrets and configs.</summary>
     private sealed class PayloadCalls<T, TSpec>
     {
-        internal required Func<ClusterState, IEnumerable<T>> Of { get; init; }
+        internal required Func<ClusterState, IEnumerable<T>> All { get; init; }
 
         /// <summary>The object as clients see it.</summary>
         internal Func<T, T> Shown { get; init; } = payload => payload;

@@ -6,17 +6,17 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/orch/registry</c>: the settings, images and tokens of the cluster's registry.</summary>
-internal sealed class RegistryApi(ClusterDoor door)
+internal sealed class RegistryApi(ClusterAccess access)
 {
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/registry", r => r.ReplyAsync(Status(door.State)));
-        router.Map("PUT", "/orch/registry", async r => await SetAsync(r, await r.WholeBodyAsync<RegistrySpec>()));
+        router.Map("GET", "/orch/registry", r => r.ReplyAsync(Status(access.State)));
+        router.Map("PUT", "/orch/registry", async r => await SetAsync(r, await r.StrictBodyAsync<RegistrySpec>()));
         router.Map("DELETE", "/orch/registry", r => SetAsync(r, null));
-        router.Map("GET", "/orch/registry/images", r => r.ReplyAsync(Images(door.State, r.Query("repository"))));
+        router.Map("GET", "/orch/registry/images", r => r.ReplyAsync(Images(access.State, r.Query("repository"))));
         router.Map("DELETE", "/orch/registry/images/{name*}", RemoveAsync);
         router.Map("GET", "/orch/registry/tokens",
-            r => r.ReplyAsync<IReadOnlyList<RegistryToken>>([.. (door.State.Registry?.Tokens ?? []).Select(t => t with { Hash = "" })]));
+            r => r.ReplyAsync<IReadOnlyList<RegistryToken>>([.. (access.State.Registry?.Tokens ?? []).Select(t => t with { Hash = "" })]));
         router.Map("POST", "/orch/registry/tokens", CreateTokenAsync);
         router.Map("DELETE", "/orch/registry/tokens/{id}", RemoveTokenAsync);
     }
@@ -28,7 +28,7 @@ internal sealed class RegistryApi(ClusterDoor door)
         Repositories = state.Repositories.Count,
         Tags = state.Repositories.Values.Sum(r => r.Tags.Count),
         Manifests = state.Repositories.Values.Sum(r => r.Manifests.Count),
-        Size = RegistryContent.Of(state).Sum(b => b.Size),
+        Size = RegistryContent.Blobs(state).Sum(b => b.Size),
     };
 
     /// <summary>Every tag, and every manifest that neither a tag nor an index leads to.</summary>
@@ -49,12 +49,12 @@ internal sealed class RegistryApi(ClusterDoor door)
     private static RegistryTag Shown(Repository repository, string tag, RegistryManifest manifest) => new()
     {
         Repository = repository.Name, Tag = tag, Digest = manifest.Digest,
-        Size = RegistryContent.Whole(repository, manifest).Sum(b => b.Size), PushedAt = manifest.PushedAt,
+        Size = RegistryContent.AllBlobs(repository, manifest).Sum(b => b.Size), PushedAt = manifest.PushedAt,
     };
 
     private async Task SetAsync(ApiRequest request, RegistrySpec? spec)
     {
-        await door.ProposeAsync(new SetRegistry(spec) { At = door.Now }, request);
+        await access.ProposeAsync(new SetRegistry(spec) { At = access.Now }, request);
         await request.ReplyAsync(204);
     }
 
@@ -65,9 +65,9 @@ internal sealed class RegistryApi(ClusterDoor door)
         var end = at >= 0 ? at : name.LastIndexOf(':') is var colon && colon > name.LastIndexOf('/') ? colon : -1;
         if (end < 0)
             throw new ApiException(400, $"'{name}' names a whole repository: add :TAG or @DIGEST");
-        var before = door.State.Repositories.GetValueOrDefault(name[..end]);
-        await door.ProposeAsync(new RemoveManifest(name[..end], name[(end + 1)..], Whole: true) { At = door.Now }, request);
-        var after = door.State.Repositories.GetValueOrDefault(name[..end]);
+        var before = access.State.Repositories.GetValueOrDefault(name[..end]);
+        await access.ProposeAsync(new RemoveManifest(name[..end], name[(end + 1)..], Cascade: true) { At = access.Now }, request);
+        var after = access.State.Repositories.GetValueOrDefault(name[..end]);
         await request.ReplyAsync(new RegistryRemoveReply
         {
             Untagged = [.. (before?.Tags.Keys ?? []).Except(after?.Tags.Keys ?? [], StringComparer.Ordinal)
@@ -78,16 +78,16 @@ internal sealed class RegistryApi(ClusterDoor door)
 
     private async Task CreateTokenAsync(ApiRequest request)
     {
-        var wanted = await request.WholeBodyAsync<RegistryToken>();
+        var wanted = await request.StrictBodyAsync<RegistryToken>();
         var secret = RegistryTokens.Write(RandomNumberGenerator.GetBytes(24));
-        var token = wanted with { Id = ClusterDoor.NewId()[..12], Hash = RegistryTokens.Hash(secret) };
-        await door.ProposeAsync(new CreateRegistryToken(token) { At = door.Now }, request);
+        var token = wanted with { Id = ClusterAccess.NewId()[..12], Hash = RegistryTokens.Hash(secret) };
+        await access.ProposeAsync(new CreateRegistryToken(token) { At = access.Now }, request);
         await request.ReplyAsync(new RegistryTokenReply { Id = token.Id, Token = secret }, 201);
     }
 
     private async Task RemoveTokenAsync(ApiRequest request)
     {
-        await door.ProposeAsync(new RemoveRegistryToken(request.Argument("id")) { At = door.Now }, request);
+        await access.ProposeAsync(new RemoveRegistryToken(request.Argument("id")) { At = access.Now }, request);
         await request.ReplyAsync(204);
     }
 }

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>The changes that a swarm update requests.</summary>
-internal sealed record SecurityWish(SwarmSpec Spec)
+internal sealed record SecurityRequest(SwarmSpec Spec)
 {
     /// <summary>Replace the token for workers.</summary>
     public bool WorkerToken { get; init; }
@@ -26,16 +26,16 @@ internal static class SecurityPlan
     /// <param name="random">Returns the requested number of random bytes.</param>
     /// <exception cref="ApiException">The CA in the request cannot be used.</exception>
     internal static SetSecurity? Plan(
-        ClusterSecurity security, SwarmSpec before, SecurityWish wish, DateTimeOffset now, Func<int, byte[]> random)
+        ClusterSecurity security, SwarmSpec before, SecurityRequest requested, DateTimeOffset now, Func<int, byte[]> random)
     {
-        var wanted = wish.Spec;
+        var wanted = requested.Spec;
         var next = security;
-        if (wish.WorkerToken)
+        if (requested.WorkerToken)
             next = next with { WorkerSecret = JoinToken.NewSecret(random(17)) };
-        if (wish.ManagerToken)
+        if (requested.ManagerToken)
             next = next with { ManagerSecret = JoinToken.NewSecret(random(17)) };
         var locked = wanted.EncryptionConfig.AutoLockManagers;
-        if (locked && (wish.UnlockKey || security.UnlockKey is null))
+        if (locked && (requested.UnlockKey || security.UnlockKey is null))
             next = next with { UnlockKey = random(32) };
         else if (!locked && security.UnlockKey is not null)
             next = next with { UnlockKey = null };

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/services</c>: creates, lists, updates and removes the cluster's services.</summary>
-internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
+internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
 {
     internal static readonly string[] KnownFilters = ["id", "label", "mode", "name", "runtime"];
 
@@ -23,7 +23,7 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
     {
         filters.Check("mode", "replicated", "global", "replicated-job", "global-job");
         filters.Check("runtime", "container", "plugin");
-        return [.. ClusterFind.VisibleServices(state).Where(s =>
+        return [.. ClusterLookup.VisibleServices(state).Where(s =>
             filters.Any("id", id => s.Id.Value.StartsWith(id, StringComparison.Ordinal))
             && filters.Any("name", name => s.Spec.Name.StartsWith(name, StringComparison.Ordinal))
             && filters.Labels("label", s.Spec.Labels)
@@ -81,7 +81,7 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
 
     private Task ListAsync(ApiRequest request)
     {
-        var state = door.State;
+        var state = access.State;
         var found = Filter(state, request.Filters(KnownFilters));
         if (request.Flag("status"))
         {
@@ -94,18 +94,18 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
 
     private Task InspectAsync(ApiRequest request)
     {
-        var service = ClusterFind.Service(door.State, request.Argument("id"));
+        var service = ClusterLookup.Service(access.State, request.Argument("id"));
         return request.ReplyAsync(request.Flag("insertDefaults") ? service with { Spec = ServiceDefaults.Fill(service.Spec) } : service);
     }
 
     private async Task CreateAsync(ApiRequest request)
     {
-        _ = door.Manager; // a missing manager is reported before any problem of the body
+        _ = access.Manager; // a missing manager is reported before any problem of the body
         var spec = await request.BodyAsync<ServiceSpec>();
         if (spec.Name.Length == 0)
-            spec = spec with { Name = FreeName(door.State) };
-        var id = new ServiceId(ClusterDoor.NewId());
-        await door.ProposeAsync(new CreateService(id, spec) { At = door.Now, Registry = Credentials(request, spec) }, request);
+            spec = spec with { Name = FreeName(access.State) };
+        var id = new ServiceId(ClusterAccess.NewId());
+        await access.ProposeAsync(new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec) }, request);
         await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = Warnings(spec) }, 201);
     }
 
@@ -113,12 +113,12 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
     private static string FreeName(ClusterState state)
     {
         var taken = state.Services.Values.Select(s => s.Spec.Name).ToHashSet(StringComparer.Ordinal);
-        return NamePlan.Free(() => RandomNumberGenerator.GetInt32(int.MaxValue), name => !taken.Contains(name));
+        return NamePlan.Generate(() => RandomNumberGenerator.GetInt32(int.MaxValue), name => !taken.Contains(name));
     }
 
     private async Task UpdateAsync(ApiRequest request)
     {
-        var service = ClusterFind.Service(door.State, request.Argument("id"));
+        var service = ClusterLookup.Service(access.State, request.Argument("id"));
         var version = request.Number("version");
         var rollback = request.Query("rollback") switch
         {
@@ -134,12 +134,12 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
                 400, $"query parameter 'registryAuthFrom' must be 'spec' or 'previous-spec', not '{other}'"),
         };
         var spec = await request.BodyAsync<ServiceSpec>();
-        var login = door.State.RegistryLogins.GetValueOrDefault(service.Id);
+        var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var credentials = Credentials(request, spec) ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
         if (!rollback && spec.TaskTemplate.ForceUpdate != service.Spec.TaskTemplate.ForceUpdate)
             spec = await PinAsync(
                 spec, credentials ?? login?.For(service, spec.TaskTemplate)?.Credentials ?? RegistryAuth.Anonymous, request.Stop);
-        await door.ProposeAsync(new UpdateService(service.Id, version, spec, rollback) { At = door.Now, Registry = credentials }, request);
+        await access.ProposeAsync(new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials }, request);
         await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : Warnings(spec) });
     }
 
@@ -164,8 +164,8 @@ internal sealed class ServiceApi(ClusterDoor door, PinImage pin)
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        var service = ClusterFind.Service(door.State, request.Argument("id"));
-        await door.ProposeAsync(new RemoveService(service.Id) { At = door.Now }, request);
+        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        await access.ProposeAsync(new RemoveService(service.Id) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }
 }

@@ -9,7 +9,7 @@ public static class ServiceImages
     /// <summary>
     /// The images of every service, of the spec that a rollback brings back, and of every task that runs by an older spec.
     /// </summary>
-    public static IReadOnlyCollection<string> Of(ClusterState state)
+    public static IReadOnlyCollection<string> Collect(ClusterState state)
     {
         var services = state.Services.Values.Where(s => !s.PendingDelete)
             .SelectMany(s => new[] { s.Spec.TaskTemplate, s.PreviousSpec?.TaskTemplate });

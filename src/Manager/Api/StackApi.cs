@@ -7,15 +7,15 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/orch/stacks</c>: services, networks, secrets and configs under one name, deployed in one log entry.</summary>
-internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
+internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
 {
     /// <summary>The request holds the data of the stack's secrets and configs, each up to a megabyte.</summary>
-    private const long MostStackBytes = 32 << 20;
+    private const long MaxStackBytes = 32 << 20;
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/stacks", r => r.ReplyAsync(List(door.State)));
-        router.Map("GET", "/orch/stacks/{name}", r => r.ReplyAsync(Inspect(door.State, r.Argument("name"))));
+        router.Map("GET", "/orch/stacks", r => r.ReplyAsync(List(access.State)));
+        router.Map("GET", "/orch/stacks/{name}", r => r.ReplyAsync(Inspect(access.State, r.Argument("name"))));
         router.Map("PUT", "/orch/stacks/{name}", DeployAsync);
         router.Map("POST", "/orch/stacks/{name}/preview", PreviewAsync);
         router.Map("DELETE", "/orch/stacks/{name}", RemoveAsync);
@@ -23,7 +23,7 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
 
     internal static IReadOnlyList<StackSummary> List(ClusterState state)
     {
-        var services = ClusterFind.VisibleServices(state).Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
+        var services = ClusterLookup.VisibleServices(state).Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var networks = state.Networks.Values.Select(n => Stack(n.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var secrets = state.Secrets.Values.Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var configs = state.Configs.Values.Select(c => Stack(c.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
@@ -73,7 +73,7 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
     private static string? Stack(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 
     private static IEnumerable<Service> ServicesOf(ClusterState state, string name) =>
-        ClusterFind.VisibleServices(state).Where(s => Stack(s.Spec.Labels) == name);
+        ClusterLookup.VisibleServices(state).Where(s => Stack(s.Spec.Labels) == name);
 
     private static IEnumerable<Network> NetworksOf(ClusterState state, string name) =>
         state.Networks.Values.Where(n => Stack(n.Labels) == name);
@@ -85,8 +85,8 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
     {
         var warnings = new List<string>();
         var deploy = await ReadAsync(request, warnings);
-        var outcome = Unchanging(door.State, deploy) ?? await door.ProposeAsync(deploy, request);
-        warnings.AddRange(await MtuWarning.OfAsync(host, deploy.Spec.Networks, request.Stop));
+        var outcome = Unchanging(access.State, deploy) ?? await access.ProposeAsync(deploy, request);
+        warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
         await request.ReplyAsync((outcome.Stack ?? new StackReply()) with { Warnings = warnings });
     }
 
@@ -95,18 +95,18 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
     {
         var warnings = new List<string>();
         var deploy = await ReadAsync(request, warnings);
-        var state = door.State;
+        var state = access.State;
         if (Preflight.Check(state, deploy) is { } refusal)
-            throw ClusterDoor.Refused(refusal);
-        var foreseen = Applying.Foresee(state, deploy);
-        if (foreseen.Outcome.Refusal is { } refused)
-            throw ClusterDoor.Refused(refused);
+            throw ClusterAccess.Refused(refusal);
+        var dryRun = CommandApplier.DryRun(state, deploy);
+        if (dryRun.Outcome.Refusal is { } refused)
+            throw ClusterAccess.Refused(refused);
         await request.ReplyAsync(new StackPreview
         {
-            Changes = foreseen.Outcome.Stack?.Changes ?? [],
+            Changes = dryRun.Outcome.Stack?.Changes ?? [],
             Warnings = warnings,
             Before = Find(state, deploy.Name),
-            After = Find(foreseen.State, deploy.Name),
+            After = Find(dryRun.State, deploy.Name),
         });
     }
 
@@ -114,22 +114,22 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
     private async Task<DeployStack> ReadAsync(ApiRequest request, List<string> warnings)
     {
         var name = request.Argument("name");
-        _ = door.Manager;
-        request.BodyLimit = MostStackBytes;
-        var spec = await request.WholeBodyAsync<StackSpec>();
-        await door.FreshAsync(request.Stop);
-        warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(door.State, n)));
-        List<Node> nodes = [.. door.State.Nodes.Values];
+        _ = access.Manager;
+        request.BodyLimit = MaxStackBytes;
+        var spec = await request.StrictBodyAsync<StackSpec>();
+        await access.FreshAsync(request.Stop);
+        warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(access.State, n)));
+        List<Node> nodes = [.. access.State.Nodes.Values];
         spec = spec with { Services = [.. spec.Services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
         return new DeployStack(
             name,
             spec,
-            [.. spec.Networks.Select(_ => new NetworkId(ClusterDoor.NewId()))],
-            [.. spec.Services.Select(_ => new ServiceId(ClusterDoor.NewId()))])
+            [.. spec.Networks.Select(_ => new NetworkId(ClusterAccess.NewId()))],
+            [.. spec.Services.Select(_ => new ServiceId(ClusterAccess.NewId()))])
         {
-            At = door.Now,
-            SecretIds = [.. spec.Secrets.Select(_ => ClusterDoor.NewId())],
-            ConfigIds = [.. spec.Configs.Select(_ => ClusterDoor.NewId())],
+            At = access.Now,
+            SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
+            ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
             Registries = Credentials(request, spec),
         };
     }
@@ -154,13 +154,13 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
     /// </summary>
     private static Outcome? Unchanging(ClusterState state, DeployStack deploy) =>
         Preflight.Check(state, deploy) is null
-            && Applying.Foresee(state, deploy) is { Outcome: { Refusal: null } outcome, Changes.IsEmpty: true } applied
+            && CommandApplier.DryRun(state, deploy) is { Outcome: { Refusal: null } outcome, Changes.IsEmpty: true } applied
         && ReferenceEquals(applied.State.RegistryLogins, state.RegistryLogins) ? outcome : null;
 
     private async Task RemoveAsync(ApiRequest request)
     {
         var name = request.Argument("name");
-        var state = door.State;
+        var state = access.State;
         Service[] services = [.. ServicesOf(state, name)];
         Network[] networks = [.. NetworksOf(state, name)];
         StoredPayload[] payloads = [.. PayloadsOf(state.Secrets.Values, name), .. PayloadsOf(state.Configs.Values, name)];
@@ -169,22 +169,22 @@ internal sealed class StackApi(ClusterDoor door, IHostNetworks host)
         var changes = new List<StackChange>();
         foreach (var service in services)
         {
-            await door.ProposeAsync(new RemoveService(service.Id) { At = door.Now }, request);
+            await access.ProposeAsync(new RemoveService(service.Id) { At = access.Now }, request);
             changes.Add(new StackChange("service", service.Spec.Name, service.Id.Value, StackAction.Removed));
         }
 
         foreach (var payload in payloads)
         {
             Command remove = payload is Secret
-                ? new RemoveSecret(payload.Id) { At = door.Now }
-                : new RemoveConfig(payload.Id) { At = door.Now };
-            await door.ProposeAsync(remove, request);
+                ? new RemoveSecret(payload.Id) { At = access.Now }
+                : new RemoveConfig(payload.Id) { At = access.Now };
+            await access.ProposeAsync(remove, request);
             changes.Add(new StackChange(payload.Noun, payload.Content.Name, payload.Id, StackAction.Removed));
         }
 
         foreach (var network in networks)
         {
-            await door.ProposeAsync(new RemoveNetwork(network.Id) { At = door.Now }, request);
+            await access.ProposeAsync(new RemoveNetwork(network.Id) { At = access.Now }, request);
             changes.Add(new StackChange("network", network.Name, network.Id.Value, StackAction.Removed));
         }
 

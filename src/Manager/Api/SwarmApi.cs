@@ -7,7 +7,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/swarm</c>: this node's cluster.</summary>
-internal sealed class SwarmApi(ISwarmNode node, ClusterDoor door)
+internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
     {
@@ -29,9 +29,9 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterDoor door)
 
     private async Task InspectAsync(ApiRequest request)
     {
-        await door.FreshAsync(request.Stop);
-        var state = door.State;
-        var swarm = state.Swarm ?? throw new ApiException(503, ClusterDoor.NoManager);
+        await access.FreshAsync(request.Stop);
+        var state = access.State;
+        var swarm = state.Swarm ?? throw new ApiException(503, ClusterAccess.NoManager);
         await request.ReplyAsync(state.Security is not { } security ? swarm : security.Show(swarm)! with
         {
             JoinTokens = new() { Worker = security.Token(NodeRole.Worker).Reveal(), Manager = security.Token(NodeRole.Manager).Reveal() },
@@ -53,9 +53,9 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterDoor door)
 
     private async Task UnlockKeyAsync(ApiRequest request)
     {
-        await door.FreshAsync(request.Stop);
+        await access.FreshAsync(request.Stop);
         await request.ReplyAsync(
-            new UnlockKeyReply { UnlockKey = door.State.Security?.UnlockKey is { } key ? UnlockKeyText.Write(key) : "" });
+            new UnlockKeyReply { UnlockKey = access.State.Security?.UnlockKey is { } key ? UnlockKeyText.Write(key) : "" });
     }
 
     private async Task LeaveAsync(ApiRequest request)
@@ -66,25 +66,25 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterDoor door)
 
     private async Task UpdateAsync(ApiRequest request)
     {
-        await door.FreshAsync(request.Stop);
+        await access.FreshAsync(request.Stop);
         var spec = await request.BodyAsync<SwarmSpec>();
-        var state = door.State;
-        var before = state.Swarm?.Spec ?? throw new ApiException(503, ClusterDoor.NoManager);
-        var wish = new SecurityWish(spec)
+        var state = access.State;
+        var before = state.Swarm?.Spec ?? throw new ApiException(503, ClusterAccess.NoManager);
+        var requested = new SecurityRequest(spec)
         {
             WorkerToken = request.Flag("rotateWorkerToken"),
             ManagerToken = request.Flag("rotateManagerToken"),
             UnlockKey = request.Flag("rotateManagerUnlockKey"),
         };
         var change = state.Security is { } security
-            ? SecurityPlan.Plan(security, before, wish, door.Now, RandomNumberGenerator.GetBytes)
+            ? SecurityPlan.Plan(security, before, requested, access.Now, RandomNumberGenerator.GetBytes)
             : null;
         var kept = spec with
         {
             CaConfig = spec.CaConfig with { SigningCaKey = null }, // the key is stored with the cluster's secrets instead
             Dispatcher = Dispatcher(state, before.Dispatcher, spec.Dispatcher),
         };
-        await door.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = door.Now, Security = change }, request);
+        await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
         await request.ReplyAsync(200);
     }
 
@@ -96,6 +96,6 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterDoor door)
         if (next is null || next == old)
             return wanted with { NodeLostAfter = before.NodeLostAfter };
         var problems = ClusterCapabilities.NodeLossTimeout.Check(state.Nodes.Values, "Dispatcher.NodeLostAfter");
-        return problems.Count == 0 ? wanted : throw ClusterDoor.Refused(new(RefusalKind.Invalid, [.. problems]));
+        return problems.Count == 0 ? wanted : throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems]));
     }
 }

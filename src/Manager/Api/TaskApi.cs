@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/tasks</c>: the tasks of the cluster's services, whether they wait, run or have ended.</summary>
 /// <param name="logged">Tasks that clients may ask for although they have been deleted.</param>
-internal sealed class TaskApi(ClusterDoor door, LoggedTasks logged)
+internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
 {
     internal static readonly string[] KnownFilters = ["_up-to-date", "desired-state", "id", "label", "name", "node", "runtime", "service"];
 
@@ -52,8 +52,8 @@ internal sealed class TaskApi(ClusterDoor door, LoggedTasks logged)
     };
 
     private static TaskNetwork? NetworkOf(ClusterState state, NetworkAttachment attachment) =>
-        state.Networks.TryGetValue(attachment.NetworkId, out var network) ? TaskNetwork.Of(ChosenRanges.Shown(network))
-        : PredefinedNetworks.Find(attachment.NetworkId.Value) is { } predefined ? TaskNetwork.Of(predefined)
+        state.Networks.TryGetValue(attachment.NetworkId, out var network) ? TaskNetwork.From(ChosenRanges.Shown(network))
+        : PredefinedNetworks.Find(attachment.NetworkId.Value) is { } predefined ? TaskNetwork.From(predefined)
         : attachment.Network;
 
     /// <summary>
@@ -97,17 +97,17 @@ internal sealed class TaskApi(ClusterDoor door, LoggedTasks logged)
 
     private Task ListAsync(ApiRequest request)
     {
-        var manager = door.Manager;
+        var manager = access.Manager;
         var state = manager.Cluster.Current;
         var attempts = new NextAttempts(state);
         return request.ReplyAsync<IReadOnlyList<ServiceTask>>(
-            [.. Filter(state, request.Filters(KnownFilters), manager.Self).Select(t => Shown(state, attempts.Of(t)))]);
+            [.. Filter(state, request.Filters(KnownFilters), manager.Self).Select(t => Shown(state, attempts.Annotate(t)))]);
     }
 
     private Task InspectAsync(ApiRequest request)
     {
-        var (state, id) = (door.State, request.Argument("id"));
-        var task = !state.Tasks.ContainsKey(new(id)) && logged.Find(id) is { } deleted ? deleted : ClusterFind.Task(state, id);
-        return request.ReplyAsync(Shown(state, new NextAttempts(state).Of(task)));
+        var (state, id) = (access.State, request.Argument("id"));
+        var task = !state.Tasks.ContainsKey(new(id)) && logged.Find(id) is { } deleted ? deleted : ClusterLookup.Task(state, id);
+        return request.ReplyAsync(Shown(state, new NextAttempts(state).Annotate(task)));
     }
 }

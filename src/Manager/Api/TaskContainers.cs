@@ -20,7 +20,7 @@ public enum TaskNaming
 public static class TaskContainers
 {
     /// <summary>Shorter prefixes are not taken for ids: they may well be the name of an image or a network.</summary>
-    private const int ShortestBeginning = 4;
+    private const int MinPrefixLength = 4;
 
     /// <summary>
     /// Finds it by the full container id, task id or task name, which never come to mean another task. Null if there is no such task or it
@@ -49,15 +49,15 @@ public static class TaskContainers
         if (name.Length == 0)
             return null;
         List<ServiceTask> called = [.. state.Tasks.Values.Where(
-            t => IsCalled(t, name) || (naming == TaskNaming.Any && t.Id.Value == name))];
-        return called.Count > 0 ? OfOneName(called, name) : ByBeginning(state, name, naming);
+            t => HasName(t, name) || (naming == TaskNaming.Any && t.Id.Value == name))];
+        return called.Count > 0 ? ChooseByName(called, name) : ByPrefix(state, name, naming);
     }
 
     /// <summary>
     /// Whether it has the form <c>NAME.SLOT</c> or <c>NAME.SLOT.ID</c>, which only tasks' names have. For such a name, a node that cannot
     /// ask a manager responds with the reason.
     /// </summary>
-    public static bool LooksLikeTask(string reference)
+    public static bool HasTaskNameForm(string reference)
     {
         var parts = reference.TrimStart('/').Split('.');
         if (reference.AsSpan().ContainsAny(':', '@'))
@@ -71,13 +71,13 @@ public static class TaskContainers
     /// not.
     /// </summary>
     public static bool MayName(string reference) =>
-        LooksLikeTask(reference) || (reference.Length == 25 && IsClusterId(reference))
-            || (reference.Length >= ShortestBeginning && reference.All(char.IsAsciiHexDigitLower));
+        HasTaskNameForm(reference) || (reference.Length == 25 && IsClusterId(reference))
+            || (reference.Length >= MinPrefixLength && reference.All(char.IsAsciiHexDigitLower));
 
-    private static bool IsCalled(ServiceTask task, string name) =>
+    private static bool HasName(ServiceTask task, string name) =>
         name.StartsWith(task.ServiceName, StringComparison.Ordinal) && (TaskText.ShortName(task) == name || TaskText.Name(task) == name);
 
-    private static ServiceTask OfOneName(List<ServiceTask> called, string name)
+    private static ServiceTask ChooseByName(List<ServiceTask> called, string name)
     {
         List<ServiceTask> running = [.. called.Where(
             t => HasContainer(t) && t.DesiredState <= TaskState.Running && t.Status.State == TaskState.Running)];
@@ -93,11 +93,11 @@ public static class TaskContainers
         throw new ApiException(409, $"task {TaskText.Name(task)} has no container: it is {task.Status.State.ToString().ToLowerInvariant()}{(why is { Length: > 0 } ? $" ({why})" : "")}");
     }
 
-    private static ServiceTask? ByBeginning(ClusterState state, string name, TaskNaming naming)
+    private static ServiceTask? ByPrefix(ClusterState state, string name, TaskNaming naming)
     {
         var hex = name.All(char.IsAsciiHexDigitLower);
         var id = naming == TaskNaming.Any && IsClusterId(name);
-        if (name.Length < ShortestBeginning || (!hex && !id))
+        if (name.Length < MinPrefixLength || (!hex && !id))
             return null;
         List<ServiceTask> begun =
         [

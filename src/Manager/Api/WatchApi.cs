@@ -9,19 +9,19 @@ namespace Orchestrator.Manager.Api;
 /// one response of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
 /// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks.
 /// </summary>
-internal sealed class WatchApi(ClusterDoor door, TimeProvider time)
+internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
 {
     /// <summary>The minimum time between two lines of a response. Changes that come faster are sent together.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MinSendInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The interval at which a watch checks that this node is still a manager: a demoted one gets no more changes.</summary>
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RolePollInterval = TimeSpan.FromSeconds(2);
 
     internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", WatchAsync);
 
     private async Task WatchAsync(ApiRequest request)
     {
-        var manager = door.Manager;
+        var manager = access.Manager;
         var filters = new WatchFilters(
             Filters(request, "services", ServiceApi.KnownFilters), Filters(request, "tasks", TaskApi.KnownFilters), Filters(
                 request, "nodes", NodeApi.KnownFilters), request.Flag("brief"));
@@ -29,7 +29,7 @@ internal sealed class WatchApi(ClusterDoor door, TimeProvider time)
             throw new ApiException(400, "name what to watch: at least one of the query parameters 'services', 'tasks' and 'nodes' is required, each with filters or {}");
 
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(request.Stop);
-        var changes = new Pulse();
+        var changes = new AsyncSignal();
         var following = FollowAsync(manager.Cluster, changes, leaving.Token);
         try
         {
@@ -42,31 +42,31 @@ internal sealed class WatchApi(ClusterDoor door, TimeProvider time)
         }
     }
 
-    private async Task SendAsync(ApiRequest request, RunningManager manager, WatchFilters filters, Pulse changes, CancellationToken stop)
+    private async Task SendAsync(ApiRequest request, RunningManager manager, WatchFilters filters, AsyncSignal changes, CancellationToken stop)
     {
         JsonLines? lines = null;
         WatchedState? known = null;
         var next = Task.CompletedTask;
-        while (door.Runs(manager))
+        while (access.Runs(manager))
         {
             if (next.IsCompleted)
                 next = changes.NextAsync(stop); // begins before the state is read, so no change falls between the two
             var state = WatchPlan.Select(manager.Cluster.Current, filters, manager.Self, manager.Managers.View);
             lines ??= await request.LinesAsync();
-            if (WatchPlan.Between(known, state) is { } news)
-                await lines.WriteAsync(news, stop);
+            if (WatchPlan.Between(known, state) is { } update)
+                await lines.WriteAsync(update, stop);
             known = state;
-            await Task.Delay(Pause, time, stop);
-            await Task.WhenAny(next, Task.Delay(Look, time, stop));
+            await Task.Delay(MinSendInterval, time, stop);
+            await Task.WhenAny(next, Task.Delay(RolePollInterval, time, stop));
         }
     }
 
-    private static async Task FollowAsync(ICluster cluster, Pulse changes, CancellationToken stop)
+    private static async Task FollowAsync(ICluster cluster, AsyncSignal changes, CancellationToken stop)
     {
         try
         {
             await foreach (var _ in cluster.WatchAsync(stop))
-                changes.Beat();
+                changes.NotifyAll();
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

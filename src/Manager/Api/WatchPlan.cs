@@ -49,7 +49,7 @@ internal static class WatchPlan
             var attempts = new NextAttempts(state);
             foreach (var task in TaskApi.Filter(state, filters.Tasks, self))
             {
-                var timed = attempts.Of(task);
+                var timed = attempts.Annotate(task);
                 objects[task.Id.Value] = new(
                     () => Shown(state, timed, filters.Brief), task, ReferenceEquals(timed, task) ? null : timed.Status);
             }

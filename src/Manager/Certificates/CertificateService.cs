@@ -116,7 +116,7 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
     private IssueReply Certify(ClusterState state, NodeId id, byte[] signingRequest)
     {
         if (!state.Nodes.TryGetValue(id, out var node))
-            throw new RpcException(RpcStatus.PermissionDenied, PeerGate.Removed(id));
+            throw new RpcException(RpcStatus.PermissionDenied, RevocationCheck.Removed(id));
         var security = Security(state);
         var role = node.ManagerStatus is null ? NodeRole.Worker : NodeRole.Manager;
         try
@@ -132,7 +132,7 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
                 CertificatePem = certificate.ExportCertificatePem() + "\n"
                     + (security.Rotation is { } rotation ? rotation.CrossSignedPem + "\n" : ""),
                 RootsPem = security.TrustedRootsPem,
-                Managers = ManagerPeers.Of(state),
+                Managers = ManagerPeers.From(state),
             };
         }
         catch (CryptographicException damaged)

@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Certificates;
 /// <summary>Completes a CA rotation when every node uses a certificate from the new root. Runs while this manager leads.</summary>
 internal sealed class RotationLoop(Cluster cluster, RandomFill random, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan Again = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     internal async Task RunAsync(CancellationToken stop)
     {
@@ -16,7 +16,7 @@ internal sealed class RotationLoop(Cluster cluster, RandomFill random, TimeProvi
             var state = cluster.Current;
             try
             {
-                if (RotationPlan.Of(state) is { } plan)
+                if (RotationPlan.Build(state) is { } plan)
                 {
                     if (plan.Waiting.IsEmpty)
                     {
@@ -32,7 +32,7 @@ internal sealed class RotationLoop(Cluster cluster, RandomFill random, TimeProvi
             }
             catch (ClusterUnavailableException)
             {
-                await Task.Delay(Again, time, stop); // this manager does not lead at the moment
+                await Task.Delay(RetryDelay, time, stop); // this manager does not lead at the moment
             }
 
             await cluster.NewerThanAsync(state, StateParts.Members, stop);

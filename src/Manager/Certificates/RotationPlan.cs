@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Certificates;
 internal sealed record RotationPlan(ImmutableArray<NodeId> Waiting)
 {
     /// <summary>Null when no rotation is under way.</summary>
-    internal static RotationPlan? Of(ClusterState state)
+    internal static RotationPlan? Build(ClusterState state)
     {
         if (state.Security is not { Rotation: not null } security)
             return null;

@@ -25,7 +25,7 @@ internal static class AssignmentPlan
     /// <summary>The next message, or null if nothing has changed. The first message contains everything.</summary>
     /// <param name="held">Tasks that are to stop, but that the node has to keep running for now.</param>
     internal static (Assignments? Message, SentState Sent) Plan(
-        EndpointMap cluster, NodeId node, string session, SentState sent, WithdrawalPlan held)
+        EndpointMap cluster, NodeId node, string session, SentState sent, DeregistrationPlan held)
     {
         var state = cluster.State;
         // A task that has ended stays assigned until it is deleted from the state: its container is kept for its logs.
@@ -45,7 +45,7 @@ internal static class AssignmentPlan
         if (payloads.More)
             return PayloadsAlone(payloads, session, sent);
         var first = !sent.Complete;
-        var managers = ManagerPeers.Of(state);
+        var managers = ManagerPeers.From(state);
         var managersChanged = !managers.AsSpan().SequenceEqual(sent.Managers.AsSpan());
         var role = Role(state, node) ?? sent.Role;
         var roots = NewRoots(sent.Security, state.Security);
@@ -109,7 +109,7 @@ internal static class AssignmentPlan
     private static ImmutableArray<Network> Networks(ClusterState state, List<ServiceTask> tasks, NodeId node) =>
     [
         .. tasks.SelectMany(t => t.NetworksAttachments).Select(a => a.NetworkId)
-            .Concat(AttachedPlan.Of(state, node).Select(a => a.Container.NetworkId)).Distinct().Order()
+            .Concat(AttachedPlan.OnNode(state, node).Select(a => a.Container.NetworkId)).Distinct().Order()
             .Select(id => state.Networks.GetValueOrDefault(id) ?? state.LeavingNetworks.GetValueOrDefault(id)).OfType<Network>(),
     ];
 
@@ -134,7 +134,7 @@ internal static class AssignmentPlan
     {
         Task = task,
         OthersListen = task.Spec.Networks.Count > 0 && task.Status.State < TaskState.Running
-            ? cluster.Listened.Value.GetValueOrDefault(task.ServiceId, [])
+            ? cluster.ListeningPorts.Value.GetValueOrDefault(task.ServiceId, [])
             : [],
         ServiceLabels = cluster.State.Services.TryGetValue(task.ServiceId, out var service)
             ? service.Spec.Labels

@@ -13,12 +13,12 @@ internal static class AttachedPlan
         var changed = reported.Containers.Where(c => !IsKnown(state.Attachments.GetValueOrDefault(Attachment.KeyOf(reported.NodeId, c)), c))
             .ToList();
         var there = reported.Containers.Select(c => Attachment.KeyOf(reported.NodeId, c)).ToHashSet(StringComparer.Ordinal);
-        var gone = Of(state, reported.NodeId).Select(a => a.Key).Where(key => !there.Contains(key)).ToList();
+        var gone = OnNode(state, reported.NodeId).Select(a => a.Key).Where(key => !there.Contains(key)).ToList();
         return changed.Count + gone.Count == 0 ? null : new(reported.NodeId) { Containers = changed, Gone = gone, At = now };
     }
 
     /// <summary>The addresses for the node's containers; null while some of them still wait for theirs.</summary>
-    internal static IReadOnlyList<AttachedAddress>? Answer(ClusterState state, AttachRequest reported)
+    internal static IReadOnlyList<AttachedAddress>? Addresses(ClusterState state, AttachRequest reported)
     {
         var given = reported.Containers.Select(c => state.Attachments.GetValueOrDefault(Attachment.KeyOf(reported.NodeId, c))).ToList();
         return given.Exists(a => a is { IsWaiting: true })
@@ -39,7 +39,7 @@ internal static class AttachedPlan
         };
     }
 
-    internal static IEnumerable<Attachment> Of(ClusterState state, NodeId node) => state.Attachments.Values.Where(a => a.NodeId == node);
+    internal static IEnumerable<Attachment> OnNode(ClusterState state, NodeId node) => state.Attachments.Values.Where(a => a.NodeId == node);
 
     /// <summary>False for a container that was refused an address, so that it is tried again.</summary>
     private static bool IsKnown(Attachment? known, AttachedContainer container) =>

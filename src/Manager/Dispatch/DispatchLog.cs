@@ -15,7 +15,7 @@ internal static partial class DispatchLog
     public static partial void ReportsDropped(this ILogger log, int count, string reason);
 
     [LoggerMessage(4, LogLevel.Warning, "This manager did not run for {Seconds:0.0} s: this time does not count as silence of the nodes")]
-    public static partial void StoodStill(this ILogger log, double seconds);
+    public static partial void Stalled(this ILogger log, double seconds);
 
     [LoggerMessage(
         6, LogLevel.Error, "Node {Node} reported that task {Task} is {State}, which could not be applied; the node will report it again")]

@@ -23,11 +23,11 @@ internal sealed class Dispatcher : IDispatcher
     private readonly TimeProvider time;
     private readonly ILogger log;
     private readonly SessionTable sessions;
-    private readonly SharedEndpoints endpoints = new();
-    private readonly Registration registration;
+    private readonly EndpointMapCache endpoints = new();
+    private readonly NodeRegistrar registration;
     private readonly ReportWriter reports;
-    private readonly HeartbeatWatch watch;
-    private readonly Withdrawals withdrawals;
+    private readonly HeartbeatMonitor watch;
+    private readonly DeferredStops deferredStops;
 
     internal Dispatcher(Cluster cluster, DispatcherOptions options, TimeProvider time, ILogger log)
     {
@@ -39,7 +39,7 @@ internal sealed class Dispatcher : IDispatcher
         registration = new(cluster, sessions, time);
         reports = new(cluster, sessions.NotLeading, time, log);
         watch = new(cluster, sessions, time, log);
-        withdrawals = new(sessions, time, log);
+        deferredStops = new(sessions, time, log);
     }
 
     /// <summary>The sessions of the nodes.</summary>
@@ -80,7 +80,7 @@ internal sealed class Dispatcher : IDispatcher
             await session.BeginAsync(() => cluster.FreshAsync(session.Ended), stop);
             await registration.RegisterAsync(session, stop);
             log.SessionOpened(node, session.Id);
-            var held = WithdrawalPlan.None;
+            var held = DeregistrationPlan.None;
             while (true)
             {
                 var state = cluster.Current;
@@ -91,8 +91,8 @@ internal sealed class Dispatcher : IDispatcher
                     continue;
                 }
 
-                var map = endpoints.Of(state);
-                held = withdrawals.Next(map, node, sent, held);
+                var map = endpoints.For(state);
+                held = deferredStops.Next(map, node, sent, held);
                 (var message, sent) = AssignmentPlan.Plan(map, node, session.Id, sent, held);
                 if (message is { Partial: true })
                 {
@@ -105,7 +105,7 @@ internal sealed class Dispatcher : IDispatcher
                 if (message is not null)
                     yield return message;
                 if (!await session.NewerAsync(
-                    cluster, state, held == WithdrawalPlan.None ? null : ends => withdrawals.OverAsync(held, map, node, ends), stop))
+                    cluster, state, held == DeregistrationPlan.None ? null : ends => deferredStops.OverAsync(held, map, node, ends), stop))
                     yield break;
             }
         }
@@ -150,7 +150,7 @@ internal sealed class Dispatcher : IDispatcher
             while (true)
             {
                 var state = cluster.Current;
-                if (AttachedPlan.Answer(state, request) is { } addresses)
+                if (AttachedPlan.Addresses(state, request) is { } addresses)
                     return new() { Addresses = addresses, Sequence = await session.SentAsync(state, ends.Token) };
                 await cluster.NewerThanAsync(state, StateParts.Members | StateParts.Work, ends.Token);
             }

@@ -12,32 +12,32 @@ namespace Orchestrator.Manager.Dispatch;
 internal sealed record EndpointMap(ClusterState State, EndpointTable Endpoints, Placements Placements, RegistryTable? Registry)
 {
     /// <summary>The ports on which the tasks of each service listen. Found when the first task is sent for this state.</summary>
-    internal required Lazy<ImmutableDictionary<ServiceId, IReadOnlyList<string>>> Listened { get; init; }
+    internal required Lazy<ImmutableDictionary<ServiceId, IReadOnlyList<string>>> ListeningPorts { get; init; }
 
     /// <param name="before">The tables of an earlier state, which are used again if nothing has changed.</param>
-    internal static EndpointMap Of(ClusterState state, EndpointMap? before = null) =>
+    internal static EndpointMap Build(ClusterState state, EndpointMap? before = null) =>
         before is not null && !state.Differs(before.State, StateParts.Members | StateParts.Work)
             ? before with { State = state }
-            : new(state, EndpointPlan.Whole(state), OverlayPlan.Whole(state), RegistryTablePlan.Of(state, before))
+            : new(state, EndpointPlan.BuildAll(state), OverlayPlan.BuildAll(state), RegistryTablePlan.Build(state, before))
             {
-                Listened = new(() => ListenedPlan.Whole(state)),
+                ListeningPorts = new(() => ListeningPortsPlan.BuildAll(state)),
             };
 }
 
 /// <summary>One session builds the tables of a state, and the others that woke for the same state wait for them.</summary>
-internal sealed class SharedEndpoints
+internal sealed class EndpointMapCache
 {
-    private readonly Lock looking = new();
-    private EndpointMap? seen;
+    private readonly Lock guard = new();
+    private EndpointMap? cached;
 
-    internal EndpointMap Of(ClusterState state)
+    internal EndpointMap For(ClusterState state)
     {
-        lock (looking)
+        lock (guard)
         {
             // A session that lags behind must not replace newer tables.
-            if (seen is not null && seen.State.Index > state.Index)
-                return EndpointMap.Of(state);
-            return seen = EndpointMap.Of(state, seen);
+            if (cached is not null && cached.State.Index > state.Index)
+                return EndpointMap.Build(state);
+            return cached = EndpointMap.Build(state, cached);
         }
     }
 }

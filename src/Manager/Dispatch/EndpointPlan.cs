@@ -14,25 +14,25 @@ internal static class EndpointPlan
     /// <summary>
     /// The part of the cluster's table that a node gets: every ingress port, and the names and virtual addresses on its networks.
     /// </summary>
-    internal static EndpointTable Part(EndpointTable whole, ulong version, Node? node, IReadOnlySet<NetworkId> networks) => new()
+    internal static EndpointTable Part(EndpointTable all, ulong version, Node? node, IReadOnlySet<NetworkId> networks) => new()
     {
         Version = version,
         Ports = node is not null && !ClusterCapabilities.PortsOnOneAddress.IsSupportedBy(node)
-            ? [.. whole.Ports.Where(p => p.HostIp is null)]
-            : whole.Ports,
-        Names = [.. whole.Names.Where(n => networks.Contains(n.NetworkId))],
-        VirtualAddresses = [.. whole.VirtualAddresses.Where(v => networks.Contains(v.NetworkId))],
+            ? [.. all.Ports.Where(p => p.HostIp is null)]
+            : all.Ports,
+        Names = [.. all.Names.Where(n => networks.Contains(n.NetworkId))],
+        VirtualAddresses = [.. all.VirtualAddresses.Where(v => networks.Contains(v.NetworkId))],
     };
 
     /// <summary>The cluster's table: every ingress port and every name.</summary>
-    internal static EndpointTable Whole(ClusterState state)
+    internal static EndpointTable BuildAll(ClusterState state)
     {
         var ports = new List<PublishedEndpoint>();
         var virtuals = new List<VirtualEndpoint>();
         var names = new SortedDictionary<(NetworkId Network, string Name), SortedSet<string>>(
             Comparer<(NetworkId Network, string Name)>.Create(
             static (a, b) => a.Network.CompareTo(b.Network) is var order and not 0 ? order : string.CompareOrdinal(a.Name, b.Name)));
-        var byService = state.Tasks.Values.Where(t => Answers(t) && IsReady(state, t.NodeId)).ToLookup(t => t.ServiceId);
+        var byService = state.Tasks.Values.Where(t => Serves(t) && IsReady(state, t.NodeId)).ToLookup(t => t.ServiceId);
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var tasks = byService[service.Id].OrderBy(t => t.Slot).ThenBy(t => t.Id).ToList();
@@ -124,7 +124,7 @@ internal static class EndpointPlan
     }
 
     /// <summary>The task runs, is meant to run and is healthy. An unhealthy task gets no more connections before it is stopped.</summary>
-    private static bool Answers(ServiceTask task) =>
+    private static bool Serves(ServiceTask task) =>
         task is { Status: { State: TaskState.Running, Err: null }, DesiredState: TaskState.Running };
 
     private static bool IsReady(ClusterState state, NodeId node) =>

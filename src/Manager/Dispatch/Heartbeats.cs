@@ -7,16 +7,16 @@ namespace Orchestrator.Manager.Dispatch;
 internal sealed class Heartbeats
 {
     /// <summary>A node is down after this many periods without a heartbeat.</summary>
-    internal const int Missed = 3;
+    internal const int MaxMissed = 3;
 
     /// <summary>The maximum number of heartbeats that a leader should get in a second, from all nodes together.</summary>
-    internal const int MostPerSecond = 500;
+    internal const int MaxPerSecond = 500;
 
     /// <summary>
     /// The longest time that a node needs to find a new leader after the period in which it notices that the old one is gone: 2 s in which
     /// the old one does not answer, and the search among the others.
     /// </summary>
-    private static readonly TimeSpan Search = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan LeaderSearchTime = TimeSpan.FromSeconds(4);
 
     private readonly Dictionary<NodeId, TimeSpan> deadlines = [];
 
@@ -25,17 +25,17 @@ internal sealed class Heartbeats
     /// </summary>
     internal static TimeSpan Period(TimeSpan wanted, int nodes)
     {
-        var least = TimeSpan.FromSeconds((double)nodes / MostPerSecond);
-        return wanted > least ? wanted : least;
+        var min = TimeSpan.FromSeconds((double)nodes / MaxPerSecond);
+        return wanted > min ? wanted : min;
     }
 
     /// <summary>
     /// The grace period in which a new leader waits for nodes that it has not heard from. A live node has opened its session by then, so
     /// that a change of leader moves no task.
     /// </summary>
-    internal static TimeSpan Grace(TimeSpan period) => (period * 2) + Search;
+    internal static TimeSpan Grace(TimeSpan period) => (period * 2) + LeaderSearchTime;
 
-    internal void Heard(NodeId node, TimeSpan now, TimeSpan period) => deadlines[node] = now + (period * Missed);
+    internal void Heard(NodeId node, TimeSpan now, TimeSpan period) => deadlines[node] = now + (period * MaxMissed);
 
     /// <summary>Gives a node that has no session yet until then to open one.</summary>
     internal void Expect(NodeId node, TimeSpan until) => deadlines.TryAdd(node, until);
@@ -52,7 +52,7 @@ internal sealed class Heartbeats
     }
 
     /// <summary>Extends all deadlines by a time in which this manager did not run and could not receive heartbeats.</summary>
-    internal void Excuse(TimeSpan asleep)
+    internal void Extend(TimeSpan asleep)
     {
         foreach (var node in deadlines.Keys.ToList())
             deadlines[node] += asleep;

@@ -35,17 +35,17 @@ internal static class OverlayPlan
     private const int ProbedPeers = 2;
 
     /// <summary>The part that a node gets.</summary>
-    /// <param name="standing">The networks that the node's tasks use.</param>
-    internal static OverlayTable Part(Placements all, NodeId node, IReadOnlyCollection<Network> standing)
+    /// <param name="inUse">The networks that the node's tasks use.</param>
+    internal static OverlayTable Part(Placements all, NodeId node, IReadOnlyCollection<Network> inUse)
     {
         var here = new OverlayTable
         {
-            Address = all.DataAddresses.GetValueOrDefault(node) ?? "", Port = all.Port, Networks = Tunnels(standing),
+            Address = all.DataAddresses.GetValueOrDefault(node) ?? "", Port = all.Port, Networks = Tunnels(inUse),
         };
         if (here.Address.Length == 0 || all.DataAddresses.Count == 1)
             return here; // a node that no tunnel reaches, or a cluster of one
-        var networks = standing.Select(n => n.Id).ToHashSet();
-        var encrypts = standing.Any(n => NetworkEncryption.IsOn(n.Options));
+        var networks = inUse.Select(n => n.Id).ToHashSet();
+        var encrypts = inUse.Any(n => NetworkEncryption.IsOn(n.Options));
         return here with
         {
             Peers = [.. all.DataAddresses.Values.Where(a => a != here.Address).Distinct()],
@@ -57,7 +57,7 @@ internal static class OverlayPlan
         };
     }
 
-    internal static Placements Whole(ClusterState state)
+    internal static Placements BuildAll(ClusterState state)
     {
         var addresses = state.Nodes.Values.Select(n => KeyValuePair.Create(n.Id, DataAddress(n)!)).Where(n => n.Value is not null)
             .ToImmutableSortedDictionary();
@@ -95,9 +95,9 @@ internal static class OverlayPlan
         ? Enumerable.Range(at + 1, Math.Min(ProbedPeers, ring.Count - 1)).Select(next => ring[next % ring.Count])
         : [];
 
-    private static IReadOnlyList<OverlayNetwork> Tunnels(IReadOnlyCollection<Network> standing) =>
-        [.. standing.Select(
-            n => VxlanId.Of(n) is { } id ? new OverlayNetwork(n.Id, id) { Encrypted = NetworkEncryption.IsOn(n.Options) } : null)
+    private static IReadOnlyList<OverlayNetwork> Tunnels(IReadOnlyCollection<Network> inUse) =>
+        [.. inUse.Select(
+            n => VxlanId.From(n) is { } id ? new OverlayNetwork(n.Id, id) { Encrypted = NetworkEncryption.IsOn(n.Options) } : null)
             .OfType<OverlayNetwork>()];
 
     /// <summary>The node's address for tunnels, which use IPv4 between hosts; null if it has none.</summary>

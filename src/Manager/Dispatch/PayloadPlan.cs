@@ -15,7 +15,7 @@ internal sealed record PayloadPlan(
     IReadOnlyList<string> Removed, bool More)
 {
     /// <summary>A quarter of the longest message: base64 adds a third, and the tasks need space, too.</summary>
-    internal const int MostBytes = 16 << 20;
+    internal const int MaxBytes = 16 << 20;
 
     internal bool IsEmpty => Secrets.Count + Configs.Count + Logins.Count + Removed.Count == 0;
 
@@ -29,7 +29,7 @@ internal sealed record PayloadPlan(
             return new([], [], [], [], false);
         var secrets = Ids(specs.SelectMany(s => s.Secrets).Select(r => r.SecretId));
         var configs = Ids(specs.SelectMany(s => s.Configs).Select(r => r.ConfigId));
-        var left = MostBytes;
+        var left = MaxBytes;
         var more = false;
         return new(
             Take(secrets.Except(sent).Select(id => state.Secrets.GetValueOrDefault(id))),

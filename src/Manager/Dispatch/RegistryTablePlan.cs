@@ -9,7 +9,7 @@ internal static class RegistryTablePlan
 {
     /// <param name="before">Its table is returned again if the content is the same, so that nodes are not sent it again.</param>
     /// <returns>Null if the registry was never used.</returns>
-    internal static RegistryTable? Of(ClusterState state, EndpointMap? before)
+    internal static RegistryTable? Build(ClusterState state, EndpointMap? before)
     {
         if (state.Registry is not { } setup)
             return null;
@@ -28,7 +28,7 @@ internal static class RegistryTablePlan
     private static RegistryNode Node(Node node) => new()
     {
         Id = node.Id,
-        Hosts = RegistryHosts.Of(node),
+        Hosts = RegistryHosts.For(node),
         Address = node.ClusterAddr ?? node.ManagerStatus?.Addr ?? "",
         Up = node.Status.State == NodeState.Ready,
     };

@@ -11,7 +11,7 @@ namespace Orchestrator.Manager.Dispatch;
 /// <param name="notLeading">Makes the error for reports that arrive when the term of leadership has ended.</param>
 internal sealed class ReportWriter(Cluster cluster, Func<RpcException> notLeading, TimeProvider time, ILogger log)
 {
-    private readonly Mailbox<PendingReport> reports = new(1024, WhenFull.Wait);
+    private readonly Mailbox<PendingReport> reports = new(1024, OverflowPolicy.Wait);
 
     /// <summary>Completes when the report is stored.</summary>
     internal async Task StoreAsync(TaskStatusReport report, CancellationToken stop)

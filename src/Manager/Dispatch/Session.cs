@@ -12,7 +12,7 @@ namespace Orchestrator.Manager.Dispatch;
 internal sealed class Session(string id, SessionRequest request, CancellationTokenSource end) : IDisposable
 {
     private readonly Lock guard = new();
-    private readonly Pulse sentMore = new();
+    private readonly AsyncSignal sentMore = new();
     private volatile LastSent? lastSent;
     private volatile SessionRequest request = request;
     private bool disposed;
@@ -25,7 +25,7 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
     internal SessionRequest Request => request;
 
     /// <summary>The node's description has changed and is not stored yet. Protected by the session table's lock.</summary>
-    internal bool HasOffer { get; set; }
+    internal bool HasNewDescription { get; set; }
 
     /// <summary>The endpoint table that the node has applied. Protected by the session table's lock.</summary>
     internal EndpointProgress Progress { get; } = new();
@@ -33,16 +33,16 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
     /// <summary>Protected by the session table's lock.</summary>
     internal ConditionThrottle Conditions { get; } = new(request.Conditions);
 
-    internal void Offer(NodeDescription now)
+    internal void SetDescription(NodeDescription now)
     {
         request = request with { Description = now };
-        HasOffer = true;
+        HasNewDescription = true;
     }
 
-    internal void Offer(IReadOnlyList<NodeCondition> now)
+    internal void SetDescription(IReadOnlyList<NodeCondition> now)
     {
         request = request with { Conditions = now };
-        HasOffer = true;
+        HasNewDescription = true;
     }
 
     /// <summary>Does work without which the session cannot begin. Its failures tell the agent what to do.</summary>
@@ -76,7 +76,7 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
     internal void Sent(ClusterState state, ulong sequence)
     {
         lastSent = new(state, sequence);
-        sentMore.Beat();
+        sentMore.NotifyAll();
     }
 
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     private readonly Lock guard = new();
     private readonly Dictionary<NodeId, Session> open = [];
     private readonly Heartbeats heartbeats = new();
-    private readonly Pulse progressed = new();
+    private readonly AsyncSignal progressed = new();
     private readonly long began = time.GetTimestamp();
     private CancellationToken? running;
 
@@ -48,7 +48,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     }
 
     /// <summary>The heartbeats that this manager has received.</summary>
-    internal Counter Beats { get; } = new();
+    internal Counter HeartbeatCount { get; } = new();
 
     /// <summary>The earliest heartbeat deadline of any node. Null: no node is expected.</summary>
     internal TimeSpan? NextDeadline
@@ -131,20 +131,20 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         {
             var session = Get(heartbeat.NodeId, heartbeat.SessionId);
             heartbeats.Heard(heartbeat.NodeId, Now, period);
-            Beats.Add();
+            HeartbeatCount.Add();
             if (session.Progress.Applied(heartbeat.Endpoints))
-                progressed.Beat();
+                progressed.NotifyAll();
             if (heartbeat.Description is { } offered)
-                session.Offer(offered);
+                session.SetDescription(offered);
             if (conditions is not null)
                 session.Conditions.Report(conditions, Now);
 
             // Compared at every heartbeat, so that conditions are also stored after a failed write, or when the last manager was upgraded.
             var state = cluster.Current;
             if (state.Nodes.TryGetValue(heartbeat.NodeId, out var node)
-                && session.Conditions.Take(node.Status.Conditions, Now) is { } due && Registration.StoresConditions(state))
-                session.Offer(due);
-            return session.HasOffer;
+                && session.Conditions.Take(node.Status.Conditions, Now) is { } due && NodeRegistrar.StoresConditions(state))
+                session.SetDescription(due);
+            return session.HasNewDescription;
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     {
         lock (guard)
         {
-            heartbeats.Excuse(asleep);
+            heartbeats.Extend(asleep);
             var late = heartbeats.TakeLate(now);
             foreach (var node in late)
             {
@@ -177,12 +177,12 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     }
 
     /// <summary>Returns the sessions whose node's description has changed since the last call.</summary>
-    internal IReadOnlyList<Session> TakeOffers()
+    internal IReadOnlyList<Session> TakeChangedDescriptions()
     {
         lock (guard)
         {
-            List<Session> changed = [.. open.Values.Where(s => s.HasOffer)];
-            changed.ForEach(s => s.HasOffer = false);
+            List<Session> changed = [.. open.Values.Where(s => s.HasNewDescription)];
+            changed.ForEach(s => s.HasNewDescription = false);
             return changed;
         }
     }
@@ -203,7 +203,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         lock (guard)
         {
             if (session.Progress.Sent(state.Index, message?.Endpoints is null ? null : message.Sequence))
-                progressed.Beat();
+                progressed.NotifyAll();
         }
     }
 

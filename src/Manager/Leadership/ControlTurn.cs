@@ -25,7 +25,7 @@ internal static class ControlTurn
     /// The order matters: a replacement that has completed takes over before it is retired, ended tasks are retired before tasks are
     /// counted, and counted before they are replaced. Tasks get addresses before nodes.
     /// </summary>
-    internal static readonly ImmutableArray<Room> Rooms =
+    internal static readonly ImmutableArray<Reconciler> Reconcilers =
     [
         new("losses", LossPlan.Plan),
         new("restarts", RestartPlan.Plan),
@@ -42,39 +42,39 @@ internal static class ControlTurn
         new("attachments", (state, now, _) => AttachmentPlan.Plan(state, now), Allocated.Addresses),
         new("addresses", (state, now, _) => AddressPlan.Plan(state, now), Allocated.Addresses),
         new("virtual addresses", (state, now, _) => VirtualAddressPlan.Plan(state, now), Allocated.VirtualAddresses),
-        new("placement", Place, Allocated.Places),
+        new("placement", Schedule, Allocated.Nodes),
     ];
 
     /// <summary>
     /// Evicts old tasks only when the scheduler has nothing left to do: every task has a node, or the reason why it has none.
     /// </summary>
-    private static Decision Place(ClusterState state, DateTimeOffset now, IdSource ids)
+    private static Decision Schedule(ClusterState state, DateTimeOffset now, IdSource ids)
     {
         var placed = SchedulePlan.Plan(state, now);
         return placed.Commands.Count > 0
             ? placed
-            : RoomPlan.Plan(state, now, ids, services => UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
+            : UpdateEvictionPlan.Plan(state, now, ids, services => UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
     }
 
-    /// <param name="fence">Handles exceptions of reconcilers and of their commands. Without it the caller gets them.</param>
-    /// <param name="rooms">By default all of them.</param>
+    /// <param name="quarantine">Handles exceptions of reconcilers and of their commands. Without it the caller gets them.</param>
+    /// <param name="reconcilers">By default all of them.</param>
     internal static Decision Plan(
-        ClusterState state, DateTimeOffset now, IdSource ids, Fence? fence = null, IReadOnlyList<Room>? rooms = null)
+        ClusterState state, DateTimeOffset now, IdSource ids, Quarantine? quarantine = null, IReadOnlyList<Reconciler>? reconcilers = null)
     {
         if (state.Swarm is null)
             return Decision.Nothing;
         var steps = new List<Command>();
         DateTimeOffset? wake = null;
-        foreach (var room in rooms ?? Rooms)
+        foreach (var reconciler in reconcilers ?? Reconcilers)
         {
-            var decision = fence is null ? room.Plan(state, now, ids) : fence.Plan(room, state, now, ids);
+            var decision = quarantine is null ? reconciler.Plan(state, now, ids) : quarantine.Plan(reconciler, state, now, ids);
             wake = Decision.Earlier(wake, decision.WakeAt);
             foreach (var command in decision.Commands)
             {
                 // A command without effect is not worth an entry, and would be planned again and again.
-                var applied = Applying.Foresee(state, command);
+                var applied = CommandApplier.DryRun(state, command);
                 if (applied.Fault is { } fault)
-                    (fence ?? throw fault).Work.Bear($"{command.GetType().Name} of {room.Name}", fault);
+                    (quarantine ?? throw fault).Work.ReportFailure($"{command.GetType().Name} of {reconciler.Name}", fault);
                 if (applied.Changes.IsEmpty && applied.State.LeavingNetworks == state.LeavingNetworks
                     && applied.State.Attachments == state.Attachments)
                     continue;

@@ -29,7 +29,7 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
     internal bool IsFilled => HasLive || IsFinished;
 
     /// <summary>For a job, only tasks of the present run count: <see cref="JobPlan"/> removes those of earlier ones.</summary>
-    internal static IReadOnlyList<Slot> Of(Service service, IEnumerable<ServiceTask> tasks)
+    internal static IReadOnlyList<Slot> ForService(Service service, IEnumerable<ServiceTask> tasks)
     {
         var global = service.Spec.Mode.IsGlobal;
         return
@@ -44,7 +44,7 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
     internal static IEnumerable<ServiceSlots> All(ClusterState state)
     {
         var byService = state.Tasks.Values.ToLookup(t => t.ServiceId);
-        return state.Services.Values.Where(s => !s.PendingDelete).Select(s => new ServiceSlots(s, Of(s, byService[s.Id]))
+        return state.Services.Values.Where(s => !s.PendingDelete).Select(s => new ServiceSlots(s, ForService(s, byService[s.Id]))
         {
             Former = s.Spec.Mode.IsJob ? byService[s.Id].Where(t => t.JobIteration != s.JobStatus?.JobIteration) : [],
         });
@@ -68,9 +68,9 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
     internal static TaskState FirstDesired(string? waits, Service service, Slot? slot) =>
         slot is not null && slot.Tasks.Any(t => !TaskSteps.IsGone(t) && IsExclusive(service, t)) ? TaskState.Ready : FirstDesired(waits);
 
-    internal NewTask Replacement(
-        Service service, TaskId id, TaskState desired, DateTimeOffset? notBefore = null, TaskRelief? relief = null) =>
-        new(id, service.Id, service.SpecVersion.Index, Number, Node, desired, notBefore, relief);
+    internal NewTask CreateTask(
+        Service service, TaskId id, TaskState desired, DateTimeOffset? notBefore = null, TaskReplacement? replaces = null) =>
+        new(id, service.Id, service.SpecVersion.Index, Number, Node, desired, notBefore, replaces);
 
     /// <summary>Whether the task, if it has ended by itself, is followed by another one.</summary>
     internal bool WantsAnother(ServiceTask task, DateTimeOffset at) => RestartRule.WantsAnother(task, Tasks, at);
@@ -80,11 +80,11 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
         task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !WantsAnother(task, task.UpdatedAt);
 
     /// <summary>The live task that was created to replace this one.</summary>
-    internal ServiceTask? ReliefOf(ServiceTask task) => Live.FirstOrDefault(t => t.Relief?.TaskId == task.Id);
+    internal ServiceTask? ReplacementOf(ServiceTask task) => Live.FirstOrDefault(t => t.Replaces?.TaskId == task.Id);
 
     /// <summary>The live task that this one is to replace.</summary>
-    internal ServiceTask? RelievedBy(ServiceTask task) =>
-        task.Relief is { } relief ? Live.FirstOrDefault(t => t.Id == relief.TaskId) : null;
+    internal ServiceTask? ReplacedBy(ServiceTask task) =>
+        task.Replaces is { } replaces ? Live.FirstOrDefault(t => t.Id == replaces.TaskId) : null;
 
     /// <summary>The new task that an update has already started beside this old one.</summary>
     internal ServiceTask? SuccessorOf(Service service, ServiceTask task) => ReferenceEquals(task.Spec, service.Spec.TaskTemplate)

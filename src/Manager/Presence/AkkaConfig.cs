@@ -5,7 +5,7 @@ namespace Orchestrator.Manager.Presence;
 /// <summary>Akka's settings that differ from its defaults. Settings are separated by line breaks, never by commas.</summary>
 internal static class AkkaConfig
 {
-    internal static Config Of(string release) => ConfigurationFactory.ParseString(
+    internal static Config Build(string release) => ConfigurationFactory.ParseString(
         $$"""
         akka {
           loggers = []

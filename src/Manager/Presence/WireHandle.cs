@@ -9,11 +9,11 @@ namespace Orchestrator.Manager.Presence;
 /// <summary>An Akka association over one connection. Each ends with the other, and Akka connects again by itself.</summary>
 internal sealed class WireHandle : AssociationHandle
 {
-    private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(1);
-    private readonly Wire wire;
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
+    private readonly FrameConnection wire;
     private readonly ILogger log;
 
-    internal WireHandle(Address local, Address remote, Wire wire, ILogger log) : base(local, remote)
+    internal WireHandle(Address local, Address remote, FrameConnection wire, ILogger log) : base(local, remote)
     {
         this.wire = wire;
         this.log = log;
@@ -26,7 +26,7 @@ internal sealed class WireHandle : AssociationHandle
     public override bool Write(ByteString payload) => wire.TryWrite(payload.Memory);
 
 #pragma warning disable CS0672 // the base class' own way to close
-    public override void Disassociate() => wire.Close(Farewell);
+    public override void Disassociate() => wire.Close(CloseTimeout);
 #pragma warning restore CS0672
 
     private async Task RunAsync()
@@ -44,7 +44,7 @@ internal sealed class WireHandle : AssociationHandle
             catch (Exception lost) when (!LoopWork.EndsProcess(lost))
             {
                 // Whatever ended the call, Akka has to learn of it, or it would wait for two minutes.
-                log.WireLost(wire.Peer.ToString(), lost.Message);
+                log.ConnectionLost(wire.Peer.ToString(), lost.Message);
             }
         }
 
@@ -55,7 +55,7 @@ internal sealed class WireHandle : AssociationHandle
     {
         while (await wire.ReadAsync() is { } frame)
         {
-            if (FrameClaim.Read(frame) is { } claim && claim != wire.Peer.ToString())
+            if (HandshakeOrigin.Read(frame) is { } claim && claim != wire.Peer.ToString())
                 throw new InvalidDataException($"{wire.Peer} claims to be {claim}");
             listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(frame)));
         }

@@ -9,20 +9,20 @@ namespace Orchestrator.Manager.Presence;
 /// <param name="dial">Throws if the incarnation cannot be reached, or is over.</param>
 /// <param name="stop">Ends all connections.</param>
 internal sealed class WireSetup(
-    ManagerLife self, Func<ManagerLife, CancellationToken, Task<Wire>> dial, ILogger log, CancellationToken stop) : Setup
+    Incarnation self, Func<Incarnation, CancellationToken, Task<FrameConnection>> dial, ILogger log, CancellationToken stop) : Setup
 {
-    private readonly TaskCompletionSource<Func<Wire, Task>> accept = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Func<FrameConnection, Task>> accept = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    internal ManagerLife Self => self;
+    internal Incarnation Self => self;
 
     internal ILogger Log => log;
 
     internal CancellationToken Stop => stop;
 
-    internal Task<Wire> DialAsync(ManagerLife life) => dial(life, stop);
+    internal Task<FrameConnection> DialAsync(Incarnation incarnation) => dial(incarnation, stop);
 
     /// <summary>Hands over a call from another incarnation. Completes when the connection has ended.</summary>
-    internal async Task AcceptAsync(Wire wire) => await (await accept.Task.WaitAsync(wire.Ending))(wire);
+    internal async Task AcceptAsync(FrameConnection wire) => await (await accept.Task.WaitAsync(wire.Ending))(wire);
 
-    internal void Serve(Func<Wire, Task> handler) => accept.TrySetResult(handler);
+    internal void Serve(Func<FrameConnection, Task> handler) => accept.TrySetResult(handler);
 }

@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Presence;
 /// </summary>
 internal sealed class WireTransport : Transport
 {
-    internal const int MostBytes = 1 << 20;
+    internal const int MaxBytes = 1 << 20;
     private readonly WireSetup setup;
 
     /// <remarks>Akka calls it by reflection.</remarks>
@@ -19,7 +19,7 @@ internal sealed class WireTransport : Transport
         System = system;
         Config = config;
         SchemeIdentifier = "wire";
-        MaximumPayloadBytes = MostBytes;
+        MaximumPayloadBytes = MaxBytes;
         setup = system.Settings.Setup.Get<WireSetup>().Value;
     }
 
@@ -39,11 +39,11 @@ internal sealed class WireTransport : Transport
 
     public override async Task<AssociationHandle> Associate(Address remote)
     {
-        if (ManagerLife.Parse(remote.Host) is not { } life)
+        if (Incarnation.Parse(remote.Host) is not { } incarnation)
             throw new InvalidAssociationException($"{remote} is not the address of a manager");
         try
         {
-            return new WireHandle(AddressOf(setup.Self), remote, await setup.DialAsync(life), setup.Log);
+            return new WireHandle(AddressOf(setup.Self), remote, await setup.DialAsync(incarnation), setup.Log);
         }
         catch (Exception lost) when (lost is not InvalidAssociationException)
         {
@@ -54,5 +54,5 @@ internal sealed class WireTransport : Transport
     /// <summary>The connections end together with their incarnation.</summary>
     public override Task<bool> Shutdown() => Task.FromResult(true);
 
-    private Address AddressOf(ManagerLife life) => new(SchemeIdentifier, System.Name, life.ToString(), 1);
+    private Address AddressOf(Incarnation incarnation) => new(SchemeIdentifier, System.Name, incarnation.ToString(), 1);
 }

@@ -20,7 +20,7 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
 
     /// <summary>Limits renewals: a demoted node is refused with every new certificate, until it learns of its demotion.</summary>
-    private static readonly TimeSpan BetweenRenewals = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MinRenewalInterval = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider time = services.Time;
     private readonly ILogger log = services.Log;
@@ -81,24 +81,24 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
         }
     }
 
-    private bool MayRenew => renewed is not { } last || time.GetElapsedTime(last) >= BetweenRenewals;
+    private bool MayRenew => renewed is not { } last || time.GetElapsedTime(last) >= MinRenewalInterval;
 
-    private bool Votes => managers.View.Of(request.NodeId) is { Votes: true };
+    private bool Votes => managers.View.Find(request.NodeId) is { Votes: true };
 
     /// <remarks>
     /// A demotion revokes the manager's certificate. A node that was promoted again before it heard of the demotion still uses that one.
     /// </remarks>
-    private async Task AskAsync(TimeSpan patience, CancellationToken stop)
+    private async Task AskAsync(TimeSpan timeout, CancellationToken stop)
     {
         try
         {
-            await leader.CallAsync((control, token) => control.AdmitAsync(request, token), patience, stop);
+            await leader.CallAsync((control, token) => control.AdmitAsync(request, token), timeout, stop);
         }
         catch (RpcException refused) when (refused.Status == RpcStatus.PermissionDenied && MayRenew)
         {
             renewed = time.GetTimestamp();
             await Renew(stop);
-            await leader.CallAsync((control, token) => control.AdmitAsync(request, token), patience, stop);
+            await leader.CallAsync((control, token) => control.AdmitAsync(request, token), timeout, stop);
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ControlService(Cluster cluster, IManagers managers, NodeId
             throw new RpcException(RpcStatus.InvalidArgument, $"this manager does not know the command: {unknown.Message}", unknown);
         }
 
-        if (command is LeaderCommand or InitSwarm or BeginAnew || command.RequestId is not { Length: > 0 })
+        if (command is LeaderCommand or InitSwarm or ForceNewCluster || command.RequestId is not { Length: > 0 })
             throw new RpcException(RpcStatus.PermissionDenied, $"the command {command.GetType().Name} cannot be sent by another manager");
         var outcome = await LedAsync(() => cluster.ProposeAsLeaderAsync(request.Command, command, stop));
         return new() { Outcome = JsonSerializer.SerializeToUtf8Bytes(outcome, StateJson.Outcome) };
@@ -43,7 +43,7 @@ internal sealed class ControlService(Cluster cluster, IManagers managers, NodeId
         await LedAsync(async () =>
         {
             // Two member numbers of one node must never both vote, so the old one is removed first.
-            var former = MemberNumber.Of(caller, status.Member);
+            var former = MemberNumber.For(caller, status.Member);
             if (former != member && managers.View.Members.Any(m => m.Key == former))
             {
                 log.Replaces(caller.Value, $"{former.Value:x}");
@@ -53,7 +53,7 @@ internal sealed class ControlService(Cluster cluster, IManagers managers, NodeId
             var address = request.Address.Length > 0 ? request.Address : status.Addr;
             if (status.Addr != address || former != member)
                 await cluster.ProposeAsLeaderAsync(new SetManager(caller, address, request.Member) { At = time.GetUtcNow() }, stop);
-            if (MemberNumber.Of(caller, RequireWanted().Member) != member)
+            if (MemberNumber.For(caller, RequireWanted().Member) != member)
                 throw new ManagersException($"node {caller} asked at the same time to be admitted with another member number: try again");
             await managers.AddAsync(member, stop);
             return true;
@@ -73,7 +73,7 @@ internal sealed class ControlService(Cluster cluster, IManagers managers, NodeId
             var outcome = await LedAsync(() => cluster.ProposeAsLeaderAsync(new LeaveNode(caller) { At = time.GetUtcNow() }, stop));
             if (outcome.Refusal is { } refusal)
                 throw new RpcException(RpcStatus.FailedPrecondition, refusal.Message);
-            log.SaidFarewell(caller.Value);
+            log.NodeLeaving(caller.Value);
         }
 
         // Responds to a manager only after it has left the Raft group: from then on the others do not miss its vote.

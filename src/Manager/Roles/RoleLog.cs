@@ -20,7 +20,7 @@ internal static partial class RoleLog
     public static partial void Admitted(this ILogger log, string node);
 
     [LoggerMessage(6, LogLevel.Information, "Node {Node} is leaving the cluster")]
-    public static partial void SaidFarewell(this ILogger log, string node);
+    public static partial void NodeLeaving(this ILogger log, string node);
 
     [LoggerMessage(7, LogLevel.Information, "This manager was admitted to the Raft group")]
     public static partial void IsAdmitted(this ILogger log);

@@ -24,11 +24,11 @@ internal static class RolePlan
         ManagerMember? remove = null;
         foreach (var node in state.Nodes.Values)
         {
-            var member = view.Of(node.Id);
+            var member = view.Find(node.Id);
             if (node.Spec.Role == NodeRole.Manager)
             {
                 if (node.ManagerStatus is null && node.Status.State != NodeState.Ready)
-                    waits.Add($"node {node.Id} becomes a manager when it is ready; it is {Words(node.Status.State)}");
+                    waits.Add($"node {node.Id} becomes a manager when it is ready; it is {Describe(node.Status.State)}");
                 else if (Address(node) is { } address && address != node.ManagerStatus?.Addr)
                     commands.Add(new SetManager(node.Id, address) { At = now });
             }
@@ -64,7 +64,7 @@ internal static class RolePlan
         };
         if (leaves is not { } id || !state.Nodes.TryGetValue(id, out var node) || node.Spec.Role != NodeRole.Manager)
             return null;
-        return view.Members.Length > 1 && view.Of(id) is { } member && !view.HasQuorumWithout(member.Key)
+        return view.Members.Length > 1 && view.Find(id) is { } member && !view.HasQuorumWithout(member.Key)
             ? new(RefusalKind.Conflict, [new("Role", NoQuorum(id.Value))])
             : null;
     }
@@ -78,7 +78,7 @@ internal static class RolePlan
     private static string NoQuorum(string node) =>
         $"manager {node} is needed for a majority, because too few of the other managers can be reached; bring an unreachable manager back, or demote that one first";
 
-    private static string Words(NodeState state) => state switch
+    private static string Describe(NodeState state) => state switch
     {
         NodeState.Down => "down",
         NodeState.Disconnected => "disconnected",

@@ -28,7 +28,7 @@ internal sealed class Candidate(Node node, NetworkFit networks)
 
     internal int TasksOf(ServiceId service) => byService.GetValueOrDefault(service);
 
-    internal bool HasHostPort(PortConfig port) => hostPorts.Meets(port);
+    internal bool HasHostPort(PortConfig port) => hostPorts.ConflictsWith(port);
 
     /// <summary>Counts a task. One that has to stop keeps its resources until it has ended, but no longer counts for the spread.</summary>
     internal void Add(ServiceTask task)
@@ -56,7 +56,7 @@ internal sealed class Candidate(Node node, NetworkFit networks)
         byService[task.ServiceId] = TasksOf(task.ServiceId) - 1;
     }
 
-    internal static List<Candidate> Of(ClusterState state)
+    internal static List<Candidate> BuildAll(ClusterState state)
     {
         var networks = new NetworkFit(state);
         var candidates = state.Nodes.Values.Select(n => new Candidate(n, networks)).ToList();

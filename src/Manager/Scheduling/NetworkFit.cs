@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.Scheduling;
 internal sealed class NetworkFit(ClusterState state)
 {
     private readonly Dictionary<(NodeId, NetworkId), bool> judged = [];
-    private HashSet<(NodeId, NetworkId)>? standing;
+    private HashSet<(NodeId, NetworkId)>? inUse;
 
     internal bool Has(Node node, NetworkId network) =>
         judged.TryGetValue((node.Id, network), out var known) ? known : judged[(node.Id, network)] = Judge(node, network);
@@ -26,10 +26,10 @@ internal sealed class NetworkFit(ClusterState state)
             return true; // one of the host's own networks
         var isFree = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
             .All(subnet => HostRanges.Against(node, subnet) is null);
-        return isFree || (standing ??= Standing()).Contains((node.Id, id));
+        return isFree || (inUse ??= NetworksInUse()).Contains((node.Id, id));
     }
 
-    private HashSet<(NodeId, NetworkId)> Standing() =>
+    private HashSet<(NodeId, NetworkId)> NetworksInUse() =>
     [
         .. state.Tasks.Values.Where(t => t.RunningSince is not null)
             .SelectMany(t => t.NetworksAttachments, (t, a) => (t.NodeId, a.NetworkId)),

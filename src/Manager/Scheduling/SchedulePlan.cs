@@ -17,7 +17,7 @@ internal static class SchedulePlan
             .OrderBy(t => t.CreatedAt).ThenBy(t => t.ServiceId).ThenBy(t => t.Slot).ThenBy(t => t.Id).ToList();
         if (waiting.Count == 0)
             return Decision.Nothing;
-        var candidates = Candidate.Of(state);
+        var candidates = Candidate.BuildAll(state);
         var placed = new List<TaskPlacement>();
         var explained = new List<TaskExplanation>();
         var affinity = new VolumeAffinity(state, now);

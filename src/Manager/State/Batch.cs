@@ -11,13 +11,13 @@ internal static class Batch
     /// </summary>
     /// <exception cref="ClusterUnavailableException">As <see cref="Cluster.ProposeAsync"/>.</exception>
     internal static async Task<ImmutableArray<T>> ProposeAsync<T>(
-        Cluster cluster, ImmutableArray<T> pieces, Func<ImmutableArray<T>, Command> entry, CancellationToken stop)
+        Cluster cluster, ImmutableArray<T> operations, Func<ImmutableArray<T>, Command> entry, CancellationToken stop)
     {
-        if ((await cluster.ProposeAsync(entry(pieces), stop)).Refusal is not { IsFault: true })
+        if ((await cluster.ProposeAsync(entry(operations), stop)).Refusal is not { IsFault: true })
             return [];
-        if (pieces.Length == 1)
-            return pieces;
-        var half = pieces.Length / 2;
-        return [.. await ProposeAsync(cluster, pieces[..half], entry, stop), .. await ProposeAsync(cluster, pieces[half..], entry, stop)];
+        if (operations.Length == 1)
+            return operations;
+        var half = operations.Length / 2;
+        return [.. await ProposeAsync(cluster, operations[..half], entry, stop), .. await ProposeAsync(cluster, operations[half..], entry, stop)];
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ChangeBroadcast
             foreach (var watcher in watchers)
             {
                 foreach (var change in applied.Changes)
-                    watcher.Offer(new(applied.State, change.Kind, change.Before, change.After));
+                    watcher.Enqueue(new(applied.State, change.Kind, change.Before, change.After));
             }
 
             Wake(applied.State);
@@ -136,7 +136,7 @@ internal sealed class ChangeBroadcast
         internal Channel<StateChange> Buffer { get; } = Channel.CreateBounded<StateChange>(
             new BoundedChannelOptions(BufferedChanges) { SingleReader = true });
 
-        internal void Offer(StateChange change)
+        internal void Enqueue(StateChange change)
         {
             if (!Buffer.Writer.TryWrite(change))
                 Lag();

@@ -14,17 +14,17 @@ namespace Orchestrator.Manager.State;
 /// </summary>
 /// <param name="process">A random number that tells this process's log entries from those of others.</param>
 /// <param name="log">Reports entries that could not be applied.</param>
-/// <param name="step">Applies one command; by default <see cref="Applying.Step"/>.</param>
-internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? step = null) : ICluster, IReplicatedMachine
+/// <param name="step">Applies one command; by default <see cref="CommandApplier.Step"/>.</param>
+internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? step = null) : ICluster, IStateMachine
 {
     private readonly ConcurrentDictionary<ulong, Waiter> waiting = new();
     private readonly ChangeBroadcast broadcast = new();
     private volatile ClusterState current = ClusterState.Empty;
-    private volatile JudgedRules? judged;
+    private volatile CachedRules? cachedRules;
     private IProposer? proposer;
-    private Forwarding? forwarding;
+    private LeaderForwarder? forwarding;
     private Func<ClusterState, Command, Refusal?>? guard;
-    private Func<ImmutableArray<ManagerSight>> sights = static () => ManagerSight.None;
+    private Func<ImmutableArray<MemberStatus>> memberStatuses = static () => MemberStatus.None;
     private ulong proposals;
     private ulong requests;
     private long faults;
@@ -41,36 +41,36 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
     internal long Refusals => Interlocked.Read(ref refusals);
 
     /// <summary>Sets the log to propose to. Cluster and log need each other, so it cannot be set in the constructor.</summary>
-    internal void ProposeThrough(IProposer door) => proposer = door;
+    internal void ProposeThrough(IProposer target) => proposer = target;
 
     /// <summary>Sets how commands reach the leader. Without it, commands fail while this manager does not lead.</summary>
-    internal void ForwardThrough(Forwarding door) => forwarding = door;
+    internal void ForwardThrough(LeaderForwarder target) => forwarding = target;
 
     /// <summary>Sets what the leader refuses for reasons outside of the state, such as managers that cannot be reached.</summary>
     internal void GuardBy(Func<ClusterState, Command, Refusal?> refuse) => guard = refuse;
 
     /// <summary>Sets where the leader learns which releases the managers run at this moment, in addition to what the state says.</summary>
-    internal void HeedReleases(Func<ImmutableArray<ManagerSight>> seen) => sights = seen;
+    internal void SetReleaseSource(Func<ImmutableArray<MemberStatus>> seen) => memberStatuses = seen;
 
     public Task<Outcome> ProposeAsync(Command command, CancellationToken stop)
     {
-        if (forwarding is not { } door || command is LeaderCommand)
+        if (forwarding is not { } target || command is LeaderCommand)
             return ProposeAsLeaderAsync(command, stop);
         if (Preflight.Check(current, command) is { } refusal)
             return Task.FromResult(new Outcome(current.Index, refusal));
         var id = command.RequestId ?? string.Create(CultureInfo.InvariantCulture, $"{process:x}-{Interlocked.Increment(ref requests):x}");
-        return door.ProposeAsync(command with { RequestId = id }, stop);
+        return target.ProposeAsync(command with { RequestId = id }, stop);
     }
 
     public async Task<ClusterState> FreshAsync(CancellationToken stop)
     {
-        if (forwarding is { } door)
-            await door.FreshAsync(stop);
+        if (forwarding is { } target)
+            await target.FreshAsync(stop);
         return current;
     }
 
     /// <summary>Completes when this node's state is at the index or past it.</summary>
-    internal Task ReachAsync(ulong index, CancellationToken stop) =>
+    internal Task WaitForIndexAsync(ulong index, CancellationToken stop) =>
         current.Index >= index ? Task.CompletedTask : broadcast.WantedAsync(() => current, state => state.Index >= index, stop);
 
     /// <summary>As <see cref="ProposeAsync"/>, but never forwarded to another manager.</summary>
@@ -106,7 +106,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         var seen = current;
         if ((Preflight.Check(seen, command) ?? guard?.Invoke(seen, command)) is { } refusal)
             return new(seen.Index, refusal);
-        var door = proposer ?? throw new ClusterUnavailableException("this node is not part of a cluster: run \"orch swarm init\" first");
+        var target = proposer ?? throw new ClusterUnavailableException("this node is not part of a cluster: run \"orch swarm init\" first");
         var number = Interlocked.Increment(ref proposals);
         var tag = new ProposalTag(process, number);
         command = command with { Rules = RulesInForce(seen) };
@@ -114,7 +114,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         waiting[number] = waiter;
         try
         {
-            await door.ProposeAsync(
+            await target.ProposeAsync(
                 json is { } bytes ? EntryCodec.Write(tag, bytes.Span, command.Rules) : EntryCodec.Write(tag, command), stop);
 
             // The proposal completes after Apply, which has set the outcome already.
@@ -129,9 +129,9 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
     /// <summary>Every write calls this. Computing the result reads every node, and nodes seldom change.</summary>
     private int RulesInForce(ClusterState state)
     {
-        var now = sights();
-        if (judged is not { } known || !ReferenceEquals(known.Nodes, state.Nodes) || known.Sights != now)
-            judged = known = new(state.Nodes, now, ApplyRules.InForce(state, now));
+        var now = memberStatuses();
+        if (cachedRules is not { } known || !ReferenceEquals(known.Nodes, state.Nodes) || known.Statuses != now)
+            cachedRules = known = new(state.Nodes, now, ApplyRules.InForce(state, now));
         return known.Rules;
     }
 
@@ -151,10 +151,10 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
     {
         var tag = EntryCodec.ReadTag(entry.Span);
         var waiter = tag.Process == process ? waiting.GetValueOrDefault(tag.Number) : null;
-        var (command, unreadable) = waiter?.AsRead is { } known ? (known, null) : EntryReading.Read(index, entry);
+        var (command, unreadable) = waiter?.AsRead is { } known ? (known, null) : EntryParser.Read(index, entry);
         var applied = command is null
-            ? Applying.Refuse(current, index, "an entry that cannot be read", unreadable!)
-            : Applying.Run(current, index, command, step);
+            ? CommandApplier.Refuse(current, index, "an entry that cannot be read", unreadable!)
+            : CommandApplier.Run(current, index, command, step);
         if (applied.Fault is { } fault)
         {
             Interlocked.Increment(ref faults);
@@ -177,7 +177,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         broadcast.Restored(restored);
     }
 
-    private sealed record JudgedRules(ImmutableSortedDictionary<NodeId, Node> Nodes, ImmutableArray<ManagerSight> Sights, int Rules);
+    private sealed record CachedRules(ImmutableSortedDictionary<NodeId, Node> Nodes, ImmutableArray<MemberStatus> Statuses, int Rules);
 
     /// <param name="asRead">The command as read from the entry's JSON. Null if the entry was written from a command object, which may hold
     /// more than its JSON.</param>

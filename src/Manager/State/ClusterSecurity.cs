@@ -50,7 +50,7 @@ public sealed record ClusterSecurity
     internal JoinToken Token(NodeRole role)
     {
         using var root = X509Certificate2.CreateFromPem(RootPem);
-        return JoinToken.Of(root, role == NodeRole.Manager ? ManagerSecret : WorkerSecret);
+        return JoinToken.Create(root, role == NodeRole.Manager ? ManagerSecret : WorkerSecret);
     }
 
     /// <summary>The role that a token allows a node to join as; null if the token is not one of this cluster's.</summary>
@@ -66,7 +66,7 @@ public sealed record ClusterSecurity
     internal TlsInfo Desired()
     {
         using var issuing = X509Certificate2.CreateFromPem(Rotation?.NextPem ?? RootPem);
-        var issuer = CertificateIssuer.Of(issuing);
+        var issuer = CertificateIssuer.From(issuing);
         return new() { TrustRoot = TrustedRootsPem, CertIssuerSubject = issuer.Subject, CertIssuerPublicKey = issuer.PublicKey };
     }
 

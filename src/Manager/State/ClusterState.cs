@@ -57,7 +57,7 @@ public sealed record ClusterState
     public ImmutableSortedDictionary<string, Repository> Repositories { get; init; } = Repository.None;
 
     /// <summary>The outcomes of the newest commands that carried a request id.</summary>
-    public RequestMemory Requests { get; init; } = RequestMemory.Empty;
+    public IdempotencyCache Requests { get; init; } = IdempotencyCache.Empty;
 
     /// <summary>The newest changes by clients.</summary>
     public AuditTrail Audit { get; init; } = AuditTrail.Empty;

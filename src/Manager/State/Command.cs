@@ -50,7 +50,7 @@ namespace Orchestrator.Manager.State;
 [JsonDerivedType(typeof(ConfirmNodeTls), "node-tls")]
 [JsonDerivedType(typeof(SetManager), "node-manager")]
 [JsonDerivedType(typeof(LeaveNode), "node-leave")]
-[JsonDerivedType(typeof(BeginAnew), "swarm-begin-anew")]
+[JsonDerivedType(typeof(ForceNewCluster), "swarm-begin-anew")]
 public abstract record Command
 {
     /// <summary>The proposer's clock; becomes CreatedAt and UpdatedAt.</summary>
@@ -102,7 +102,7 @@ internal sealed record LeaveNode(NodeId Id) : Command;
 /// </summary>
 /// <param name="Address">The remaining manager's present address, <c>host:port</c>.</param>
 /// <param name="Member">Its member number, which stays the same, as its journal does. Null: derived from its node's id.</param>
-public sealed record BeginAnew(NodeId Self, string Address, ulong? Member = null) : Command;
+public sealed record ForceNewCluster(NodeId Self, string Address, ulong? Member = null) : Command;
 
 internal sealed record CreateService(ServiceId Id, ServiceSpec Spec) : Command
 {

@@ -5,7 +5,7 @@ namespace Orchestrator.Manager.State;
 /// <summary>Finds conflicts between networks' subnets and the address ranges that hosts use themselves.</summary>
 internal static class HostRanges
 {
-    private const int MostNamed = 3;
+    private const int MaxNamed = 3;
 
     /// <summary>The host's own range that overlaps the subnet; null if the host has reported none.</summary>
     internal static UsedRange? Against(Node node, Ipv4Subnet subnet) =>
@@ -14,9 +14,9 @@ internal static class HostRanges
     /// <summary>
     /// For the operator of a node: which of the cluster's networks its host cannot have, and what to do; null: it can have all.
     /// </summary>
-    internal static string? Tell(ClusterState state, Node node)
+    internal static string? DescribeConflicts(ClusterState state, Node node)
     {
-        var told = state.Networks.Values.OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
+        var conflicts = state.Networks.Values.OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
             .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
                 .Select(subnet => Against(node, subnet)).FirstOrDefault(used => used is not null)))
             .Where(found => found.Used is not null
@@ -28,7 +28,7 @@ internal static class HostRanges
                     ? "scale its services to 0 and back, and it gets another subnet"
                     : "create it again with another subnet"))
             .ToList();
-        return told.Count == 0 ? null : string.Join("; ", told);
+        return conflicts.Count == 0 ? null : string.Join("; ", conflicts);
     }
 
     /// <summary>One problem for each requested subnet that is free on no node.</summary>
@@ -56,8 +56,8 @@ internal static class HostRanges
             var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet))).Where(a => a.Used is not null).ToList();
             if (against.Count == 0)
                 continue;
-            var named = against.Take(MostNamed).Select(a => $"on {a.Hostname} it overlaps {a.Used!.By}");
-            var more = against.Count > MostNamed ? $"; the same on {against.Count - MostNamed} more" : "";
+            var named = against.Take(MaxNamed).Select(a => $"on {a.Hostname} it overlaps {a.Used!.By}");
+            var more = against.Count > MaxNamed ? $"; the same on {against.Count - MaxNamed} more" : "";
             yield return (subnet, string.Join("; ", named) + more, nodes.Count - against.Count);
         }
     }

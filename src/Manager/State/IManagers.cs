@@ -40,12 +40,12 @@ public sealed record ManagerMember(MemberKey Key, NodeId? Node, bool Votes, bool
 public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<ManagerMember> Members)
 {
     /// <summary>The managers' statuses according to gossip. They say more than Raft does, but Raft alone decides.</summary>
-    internal ImmutableArray<ManagerSight> Sights { get; init; } = ManagerSight.None;
+    internal ImmutableArray<MemberStatus> Statuses { get; init; } = MemberStatus.None;
 
     /// <summary>Null if no manager has reported on the node.</summary>
-    public ManagerSight? SightOf(NodeId node) => Sights.FirstOrDefault(s => s.Node == node);
+    public MemberStatus? StatusOf(NodeId node) => Statuses.FirstOrDefault(s => s.Node == node);
 
-    internal ManagerMember? Of(NodeId node) => Members.FirstOrDefault(m => m.Node == node);
+    internal ManagerMember? Find(NodeId node) => Members.FirstOrDefault(m => m.Node == node);
 
     /// <summary>Whether the other members would have a majority if this one were removed.</summary>
     internal bool HasQuorumWithout(MemberKey gone)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -25,10 +26,10 @@ internal sealed record CreateTasks(IReadOnlyList<NewTask> Tasks) : Command
 /// created.</param>
 /// <param name="NodeId">Given for global services, empty otherwise.</param>
 /// <param name="NotBefore">When the restart policy's delay ends; only for a desired state of ready.</param>
-/// <param name="Relief">The task on a drained or silent node that is stopped when this one runs.</param>
+/// <param name="Replaces">The task on a drained or silent node that is stopped when this one runs.</param>
 internal sealed record NewTask(
     TaskId Id, ServiceId ServiceId, ulong SpecVersion, int Slot, NodeId NodeId, TaskState DesiredState, DateTimeOffset? NotBefore = null,
-    TaskRelief? Relief = null);
+    [property: JsonPropertyName("Relief")] TaskReplacement? Replaces = null);
 
 /// <summary>Changes desired states, which only ever move forward.</summary>
 internal sealed record SetDesiredStates(IReadOnlyList<DesiredChange> Tasks) : Command

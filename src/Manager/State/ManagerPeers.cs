@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.State;
 /// <summary>The list of managers that nodes receive.</summary>
 internal static class ManagerPeers
 {
-    internal static ImmutableArray<ManagerPeer> Of(ClusterState state) =>
+    internal static ImmutableArray<ManagerPeer> From(ClusterState state) =>
     [
         .. state.Nodes.Values.Where(n => n.ManagerStatus is { Addr.Length: > 0 })
             .Select(n => new ManagerPeer { NodeId = n.Id, Address = n.ManagerStatus!.Addr, Member = n.ManagerStatus.Member }),

@@ -29,7 +29,7 @@ public static class MemberNumber
 
     /// <param name="drawn">Null for a manager whose journal was created before numbers were drawn: its number is derived from its node's
     /// id.</param>
-    internal static MemberKey Of(NodeId node, ulong? drawn) => new(drawn ?? Derived(node));
+    internal static MemberKey For(NodeId node, ulong? drawn) => new(drawn ?? Derived(node));
 
     private static ulong Derived(NodeId node) =>
         BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(node.Value))) | 1;

@@ -30,7 +30,7 @@ internal static class Preflight
         };
         if (problems.Count == 0)
             return null;
-        var also = Applying.Foresee(state, command).Outcome.Refusal?.Problems ?? [];
+        var also = CommandApplier.DryRun(state, command).Outcome.Refusal?.Problems ?? [];
         return new(RefusalKind.Invalid, [.. problems, .. also]);
     }
 
@@ -58,7 +58,7 @@ internal static class Preflight
 
     private static string? Difference(IReadOnlyDictionary<string, string> existing, IReadOnlyDictionary<string, string> wanted)
     {
-        if (NetworkMtu.Of(existing) != NetworkMtu.Of(wanted))
+        if (NetworkMtu.FromOptions(existing) != NetworkMtu.FromOptions(wanted))
             return "with another MTU";
         return NetworkEncryption.IsOn(existing) == NetworkEncryption.IsOn(wanted)
             ? null

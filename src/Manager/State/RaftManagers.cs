@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.State;
 internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluster, IProposer log) : IManagers
 {
     /// <summary>The managers' statuses according to gossip.</summary>
-    internal Func<ImmutableArray<ManagerSight>> Sights { get; init; } = static () => ManagerSight.None;
+    internal Func<ImmutableArray<MemberStatus>> Statuses { get; init; } = static () => MemberStatus.None;
 
     public ManagersView View
     {
@@ -20,7 +20,7 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
             foreach (var node in cluster.Current.Nodes.Values)
             {
                 if (node.Id != self && node.ManagerStatus is { } status)
-                    names[MemberNumber.Of(node.Id, status.Member)] = node.Id;
+                    names[MemberNumber.For(node.Id, status.Member)] = node.Id;
             }
 
             names[number] = self;
@@ -32,7 +32,7 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
                         new(p.Value), names.GetValueOrDefault(new(p.Value)), members.Voters.Contains(p), members.IsReachable(p))),
                 ])
             {
-                Sights = Sights(),
+                Statuses = Statuses(),
             };
         }
     }
@@ -54,7 +54,7 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
     /// The manager is leaving, or another one cannot reach it. It gets the leadership only if there is no better candidate.
     /// </summary>
     private static bool IsAway(ManagersView view, ManagerMember member) =>
-        member.Node is { } node && view.SightOf(node) is { State: not SightState.Reachable };
+        member.Node is { } node && view.StatusOf(node) is { State: not MemberState.Reachable };
 
     private static async Task DoAsync(Func<Task> change)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
@@ -20,6 +21,6 @@ internal sealed record PutManifest(string Repository, RegistryManifest Manifest)
 
 /// <summary>Removes a tag, or a manifest with its tags.</summary>
 /// <param name="Reference">A tag or a digest.</param>
-/// <param name="Whole">Also removes what nothing else leads to afterwards: the tag's manifest, the manifests that an index names, and the
+/// <param name="Cascade">Also removes what nothing else leads to afterwards: the tag's manifest, the manifests that an index names, and the
 /// signatures of removed manifests.</param>
-internal sealed record RemoveManifest(string Repository, string Reference, bool Whole = false) : Command;
+internal sealed record RemoveManifest(string Repository, string Reference, [property: JsonPropertyName("Whole")] bool Cascade = false) : Command;

@@ -5,11 +5,11 @@ namespace Orchestrator.Manager.State;
 /// <summary>The content that the registry's manifests need, the manifests themselves included.</summary>
 internal static class RegistryContent
 {
-    internal static IEnumerable<RegistryBlob> Of(RegistryManifest manifest) =>
+    internal static IEnumerable<RegistryBlob> Blobs(RegistryManifest manifest) =>
         manifest.Blobs.Prepend(new() { Digest = manifest.Digest, Size = manifest.Size });
 
-    /// <summary>As <see cref="Of(RegistryManifest)"/>, with the manifests that an index names. Each blob is listed once.</summary>
-    internal static IEnumerable<RegistryBlob> Whole(Repository repository, RegistryManifest manifest)
+    /// <summary>As <see cref="Blobs(RegistryManifest)"/>, with the manifests that an index names. Each blob is listed once.</summary>
+    internal static IEnumerable<RegistryBlob> AllBlobs(Repository repository, RegistryManifest manifest)
     {
         var all = new Dictionary<string, RegistryManifest>(StringComparer.Ordinal);
         var next = new Stack<RegistryManifest>([manifest]);
@@ -21,10 +21,10 @@ internal static class RegistryContent
                 next.Push(named);
         }
 
-        return all.Values.SelectMany(Of).DistinctBy(b => b.Digest, StringComparer.Ordinal);
+        return all.Values.SelectMany(Blobs).DistinctBy(b => b.Digest, StringComparer.Ordinal);
     }
 
     /// <summary>Each blob is listed once.</summary>
-    internal static IReadOnlyList<RegistryBlob> Of(ClusterState state) =>
-        [.. state.Repositories.Values.SelectMany(r => r.Manifests.Values).SelectMany(Of).DistinctBy(b => b.Digest, StringComparer.Ordinal)];
+    internal static IReadOnlyList<RegistryBlob> Blobs(ClusterState state) =>
+        [.. state.Repositories.Values.SelectMany(r => r.Manifests.Values).SelectMany(Blobs).DistinctBy(b => b.Digest, StringComparer.Ordinal)];
 }

@@ -32,7 +32,7 @@ public sealed record Repository(string Name)
 
 /// <summary>A client's change to the registry, for the audit trail.</summary>
 /// <param name="Type">What was changed: <c>registry</c>, <c>registry-token</c> or <c>registry-image</c>.</param>
-internal sealed record RegistryAct(string Type, string Id, string Name);
+internal sealed record RegistryChange(string Type, string Id, string Name);
 
 /// <summary>A manifest in a snapshot, with its tags.</summary>
 internal sealed record StoredManifest(string Repository, RegistryManifest Manifest)

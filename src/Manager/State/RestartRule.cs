@@ -42,12 +42,12 @@ internal static class RestartRule
         var policy = task.Spec.RestartPolicy ?? new();
         if (policy.Condition == RestartCondition.None || IsDone(task))
             return false;
-        if (policy.MaxAttempts is not ({ } most and > 0))
+        if (policy.MaxAttempts is not ({ } max and > 0))
             return true;
         var restarts = Restarts(slot, task);
         if (policy.Window is { } window && window > TimeSpan.Zero)
             restarts = restarts.Where(t => t.CreatedAt > at - window);
-        return (ulong)restarts.Count() < most;
+        return (ulong)restarts.Count() < max;
     }
 
     /// <summary>

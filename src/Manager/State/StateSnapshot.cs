@@ -102,7 +102,7 @@ internal static class StateSnapshot
     internal static async Task<ClusterState> ReadAsync(Stream source, CancellationToken stop)
     {
         using var reader = new StreamReader(source, Encoding.UTF8, leaveOpen: true);
-        var loading = new Loading();
+        var loading = new Loader();
         while (await reader.ReadLineAsync(stop) is { } line)
             loading.Take(JsonSerializer.Deserialize(line, StateJson.Record) ?? throw new JsonException("an empty snapshot record"), line);
         return loading.Finish();
@@ -122,7 +122,7 @@ internal static class StateSnapshot
 
     private static byte[] Line(SnapshotRecord record) => [.. JsonSerializer.SerializeToUtf8Bytes(record, StateJson.Record), (byte)'\n'];
 
-    private sealed class Loading
+    private sealed class Loader
     {
         private readonly Dictionary<string, TaskSpec> specs = new(StringComparer.Ordinal);
         private ClusterState? state;

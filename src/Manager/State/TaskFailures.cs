@@ -17,7 +17,7 @@ public sealed class TaskFailures
             counts.TryRemove(gone.Id, out _);
     }
 
-    internal long Of(ServiceId service) => counts.GetValueOrDefault(service);
+    internal long CountFor(ServiceId service) => counts.GetValueOrDefault(service);
 
     private static bool HasFailed(ServiceTask task) => task.Status.State is TaskState.Failed or TaskState.Rejected;
 }

@@ -15,7 +15,7 @@ internal static class VxlanId
     internal const int Last = (1 << 24) - 1;
 
     /// <summary>Null if the network has none yet.</summary>
-    internal static int? Of(Network network) =>
+    internal static int? From(Network network) =>
         network.Options.TryGetValue(Option, out var text) && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             ? id
             : null;

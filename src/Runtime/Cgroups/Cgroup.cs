@@ -43,7 +43,7 @@ public sealed partial class Cgroup
                 MakeFresh(unified, () => CgroupParents.MakeUnified(Path.GetDirectoryName(unified)!, plan.UnifiedControllers));
                 CgroupParents.EnsureControllers(unified, plan.UnifiedControllers);
             }
-            CgroupRealtime.MakeRoom(plan.Writes);
+            CgroupRealtime.ReserveRuntime(plan.Writes);
             foreach (var (file, value) in plan.Writes)
                 KernelFile.Write(file, value);
             if (!plan.DeviceProgram.IsEmpty)
@@ -131,7 +131,7 @@ public sealed partial class Cgroup
     {
         var warnings = ImmutableArray.CreateBuilder<string>();
         var writes = CgroupPlan.Change(layout, plan.Path, resources, warnings);
-        CgroupRealtime.MakeRoom(writes);
+        CgroupRealtime.ReserveRuntime(writes);
         CgroupChange.Apply(writes);
         return warnings;
     }

@@ -16,7 +16,7 @@ public static class CgroupChange
         var before = new Stack<CgroupWrite>();
         try
         {
-            foreach (var write in Order(writes, file => CgroupTexts.Number(KernelFile.ReadOrNull(file))))
+            foreach (var write in Order(writes, file => CgroupStatParser.Number(KernelFile.ReadOrNull(file))))
             {
                 var had = KernelFile.ReadOrNull(write.File)
                     ?? throw new RuntimeException($"The cgroup has no file {Path.GetFileName(write.File)}, so this limit cannot be set.");
@@ -40,14 +40,14 @@ public static class CgroupChange
         var ordered = writes.ToList();
         var memory = ordered.FindIndex(w => w.File.EndsWith(Memory, StringComparison.Ordinal));
         var both = ordered.FindIndex(w => w.File.EndsWith(Both, StringComparison.Ordinal));
-        if (memory >= 0 && both > memory && CgroupTexts.Number(ordered[both].Value) is { } next
+        if (memory >= 0 && both > memory && CgroupStatParser.Number(ordered[both].Value) is { } next
             && (next < 0 || next > now(ordered[memory].File)))
             (ordered[memory], ordered[both]) = (ordered[both], ordered[memory]);
         // No kernel refuses a shorter period with the old, longer quota for the group itself, but it may exceed the share of the parent
         // group. So a smaller quota is written first.
         var period = ordered.FindIndex(w => w.File.EndsWith(Period, StringComparison.Ordinal));
         var quota = ordered.FindIndex(w => w.File.EndsWith(Quota, StringComparison.Ordinal));
-        if (period >= 0 && quota > period && CgroupTexts.Number(ordered[quota].Value) is { } less && less > 0
+        if (period >= 0 && quota > period && CgroupStatParser.Number(ordered[quota].Value) is { } less && less > 0
             && (now(ordered[quota].File) is null or < 0 || less < now(ordered[quota].File)))
             (ordered[period], ordered[quota]) = (ordered[quota], ordered[period]);
         return [.. ordered];

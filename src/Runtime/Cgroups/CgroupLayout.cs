@@ -39,13 +39,13 @@ public sealed record CgroupLayout(
         Legacy.FirstOrDefault(h => h.Controllers.Contains(controller))?.MountPoint;
 
     /// <summary>Whether any hierarchy has the controller.</summary>
-    public bool Holds(string controller) => LegacyMount(controller) is not null || UnifiedControllers.Contains(controller);
+    public bool HasController(string controller) => LegacyMount(controller) is not null || UnifiedControllers.Contains(controller);
 
     /// <summary>Reads the host's layout.</summary>
     public static CgroupLayout Discover()
     {
         var layout = Parse(File.ReadAllText("/proc/self/mountinfo"));
-        var bfq = OffersBfq();
+        var bfq = SupportsBfq();
         return layout with
         {
             UnifiedSwap = CountsSwap(layout.Unified),
@@ -93,7 +93,7 @@ public sealed record CgroupLayout(
     }
 
     /// <summary>Whether any disk can use the scheduler bfq, which adds its files to every group.</summary>
-    private static bool OffersBfq() => Directory.Exists("/sys/block") && Directory.EnumerateDirectories("/sys/block")
+    private static bool SupportsBfq() => Directory.Exists("/sys/block") && Directory.EnumerateDirectories("/sys/block")
         .Select(disk => $"{disk}/queue/scheduler").Where(File.Exists)
         .Any(file => File.ReadAllText(file).Contains("bfq", StringComparison.Ordinal));
 

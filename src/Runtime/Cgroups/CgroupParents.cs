@@ -54,7 +54,7 @@ public static class CgroupParents
         foreach (var at in path)
         {
             Create(at);
-            HandDown(at, controllers);
+            EnableSubtreeControl(at, controllers);
         }
     }
 
@@ -129,7 +129,7 @@ public static class CgroupParents
         }
     }
 
-    private static void HandDown(string directory, ImmutableArray<string> controllers)
+    private static void EnableSubtreeControl(string directory, ImmutableArray<string> controllers)
     {
         if (controllers.IsEmpty)
             return;

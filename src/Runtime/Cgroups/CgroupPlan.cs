@@ -39,7 +39,7 @@ public sealed record CgroupPlan
     /// Passed down for every container, so that its usage can be counted and limited later. Huge pages are only passed down for containers
     /// that limit them.
     /// </summary>
-    private static readonly ImmutableArray<string> Wanted = ["cpu", "cpuset", "memory", "pids", "io"];
+    private static readonly ImmutableArray<string> DefaultControllers = ["cpu", "cpuset", "memory", "pids", "io"];
 
     /// <summary>
     /// Devices that every container may use whatever its rules say (runtime-spec, default devices), and mknod of all devices.
@@ -69,7 +69,7 @@ public sealed record CgroupPlan
             DeviceProgram = layout.LegacyMount("devices") is null && unified is not null ? WithDefaults(resources.Devices) : [],
             OomCounter = legacyMemory is not null ? $"{legacyMemory}{path}/memory.oom_control"
                 : layout.UnifiedControllers.Contains("memory") ? $"{unified}/memory.events" : null,
-            UnifiedControllers = [.. Wanted.Concat(resources.HugepageLimits.IsEmpty ? [] : ["hugetlb"])
+            UnifiedControllers = [.. DefaultControllers.Concat(resources.HugepageLimits.IsEmpty ? [] : ["hugetlb"])
                 .Where(layout.UnifiedControllers.Contains)],
         };
     }
@@ -104,7 +104,7 @@ public sealed record CgroupPlan
             writes.AddRange(UnifiedLimits.For(layout, resources, warnings).Select(w => w with { File = $"{unified}{path}/{w.File}" }));
         else if (!resources.Unified.IsEmpty)
             throw new RuntimeException("Settings for cgroup v2 were given, but this host has no cgroup v2 hierarchy.");
-        warnings.AddRange(MissingControllers.Of(layout, resources));
+        warnings.AddRange(MissingControllers.For(layout, resources));
         return writes.ToImmutable();
     }
 

@@ -13,57 +13,57 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
     /// <summary>v1 reports "no limit" as the largest multiple of the page size.</summary>
     private static readonly long NoLimit = long.MaxValue / Environment.SystemPageSize * Environment.SystemPageSize;
 
-    public CpuCount? Cpu() => Legacy("cpuacct", "cpuacct.usage") is { } usage ? LegacyCpu(usage) : UnifiedCpu();
+    public CpuCounters? Cpu() => Legacy("cpuacct", "cpuacct.usage") is { } usage ? LegacyCpu(usage) : UnifiedCpu();
 
-    public MemoryCount? Memory()
+    public MemoryCounters? Memory()
     {
-        if (CgroupTexts.Number(Legacy("memory", "memory.usage_in_bytes")) is { } usage)
+        if (CgroupStatParser.Number(Legacy("memory", "memory.usage_in_bytes")) is { } usage)
         {
-            return new MemoryCount(
+            return new MemoryCounters(
                 usage,
-                CgroupTexts.Number(Legacy("memory", "memory.max_usage_in_bytes")) ?? 0,
-                CgroupTexts.Number(Legacy("memory", "memory.limit_in_bytes")) is { } limit && limit < NoLimit ? limit : null,
-                CgroupTexts.Number(Legacy("memory", "memory.failcnt")) ?? 0,
-                CgroupTexts.Pairs(Legacy("memory", "memory.stat")));
+                CgroupStatParser.Number(Legacy("memory", "memory.max_usage_in_bytes")) ?? 0,
+                CgroupStatParser.Number(Legacy("memory", "memory.limit_in_bytes")) is { } limit && limit < NoLimit ? limit : null,
+                CgroupStatParser.Number(Legacy("memory", "memory.failcnt")) ?? 0,
+                CgroupStatParser.Pairs(Legacy("memory", "memory.stat")));
         }
-        if (CgroupTexts.Number(Unified("memory.current")) is not { } current)
+        if (CgroupStatParser.Number(Unified("memory.current")) is not { } current)
             return null;
-        return new MemoryCount(
+        return new MemoryCounters(
             current,
-            CgroupTexts.Number(Unified("memory.peak")) ?? 0, // since 5.19
-            CgroupTexts.Number(Unified("memory.max")),
-            CgroupTexts.Pairs(Unified("memory.events")).GetValueOrDefault("oom"),
-            CgroupTexts.Pairs(Unified("memory.stat")));
+            CgroupStatParser.Number(Unified("memory.peak")) ?? 0, // since 5.19
+            CgroupStatParser.Number(Unified("memory.max")),
+            CgroupStatParser.Pairs(Unified("memory.events")).GetValueOrDefault("oom"),
+            CgroupStatParser.Pairs(Unified("memory.stat")));
     }
 
-    public ProcessCount? Processes() =>
-        CgroupTexts.Number(Legacy("pids", "pids.current")) is { } legacy ? new(legacy, CgroupTexts.Number(Legacy("pids", "pids.max")))
-        : CgroupTexts.Number(Unified("pids.current")) is { } unified ? new(unified, CgroupTexts.Number(Unified("pids.max")))
+    public PidsCounters? Processes() =>
+        CgroupStatParser.Number(Legacy("pids", "pids.current")) is { } legacy ? new(legacy, CgroupStatParser.Number(Legacy("pids", "pids.max")))
+        : CgroupStatParser.Number(Unified("pids.current")) is { } unified ? new(unified, CgroupStatParser.Number(Unified("pids.max")))
         : null;
 
     /// <summary>
     /// Uses the counters of the throttle, which always exist and count what was requested. A scheduler only counts what it sent to the
     /// disk.
     /// </summary>
-    public ImmutableArray<DeviceCount> Devices() => layout.LegacyMount("blkio") is not null
-        ? CgroupTexts.LegacyIo(
+    public ImmutableArray<BlockIoCounters> Devices() => layout.LegacyMount("blkio") is not null
+        ? CgroupStatParser.LegacyIo(
             Legacy("blkio", "blkio.throttle.io_service_bytes_recursive"), Legacy("blkio", "blkio.throttle.io_serviced_recursive"))
-        : CgroupTexts.UnifiedIo(Unified("io.stat"));
+        : CgroupStatParser.UnifiedIo(Unified("io.stat"));
 
-    private CpuCount LegacyCpu(string usage)
+    private CpuCounters LegacyCpu(string usage)
     {
-        var times = CgroupTexts.Pairs(Legacy("cpuacct", "cpuacct.stat"));
-        var stat = CgroupTexts.Pairs(Legacy("cpu", "cpu.stat"));
-        return new CpuCount(
-            CgroupTexts.Number(usage) ?? 0,
+        var times = CgroupStatParser.Pairs(Legacy("cpuacct", "cpuacct.stat"));
+        var stat = CgroupStatParser.Pairs(Legacy("cpu", "cpu.stat"));
+        return new CpuCounters(
+            CgroupStatParser.Number(usage) ?? 0,
             times.GetValueOrDefault("user") * NanosecondsPerTick, times.GetValueOrDefault("system") * NanosecondsPerTick,
             stat.GetValueOrDefault("nr_periods"), stat.GetValueOrDefault("nr_throttled"), stat.GetValueOrDefault("throttled_time"));
     }
 
-    private CpuCount? UnifiedCpu()
+    private CpuCounters? UnifiedCpu()
     {
-        var stat = CgroupTexts.Pairs(Unified("cpu.stat")); // exists even without the cpu controller
-        return !stat.TryGetValue("usage_usec", out var total) ? null : new CpuCount(
+        var stat = CgroupStatParser.Pairs(Unified("cpu.stat")); // exists even without the cpu controller
+        return !stat.TryGetValue("usage_usec", out var total) ? null : new CpuCounters(
             total * 1000, stat.GetValueOrDefault("user_usec") * 1000, stat.GetValueOrDefault("system_usec") * 1000,
             stat.GetValueOrDefault("nr_periods"), stat.GetValueOrDefault("nr_throttled"), stat.GetValueOrDefault("throttled_usec") * 1000);
     }

@@ -14,13 +14,13 @@ public static class CgroupRealtime
     private const string Period = "cpu.rt_period_us";
 
     /// <summary>Gives each group above, except for the root, the share that its children need after the writes.</summary>
-    public static void MakeRoom(ImmutableArray<CgroupWrite> writes)
+    public static void ReserveRuntime(ImmutableArray<CgroupWrite> writes)
     {
         foreach (var write in writes.Where(w => w.File.EndsWith("/" + Runtime, StringComparison.Ordinal)))
         {
             var group = Path.GetDirectoryName(write.File)!;
-            var period = CgroupTexts.Number(writes.FirstOrDefault(w => w.File == $"{group}/{Period}").Value) ?? Number(group, Period);
-            var more = (decimal)(CgroupTexts.Number(write.Value) ?? 0) / Math.Max(1, period) - Share(group);
+            var period = CgroupStatParser.Number(writes.FirstOrDefault(w => w.File == $"{group}/{Period}").Value) ?? Number(group, Period);
+            var more = (decimal)(CgroupStatParser.Number(write.Value) ?? 0) / Math.Max(1, period) - Share(group);
             if (more <= 0)
                 continue;
             var ancestors = new Stack<string>();
@@ -40,5 +40,5 @@ public static class CgroupRealtime
     /// <summary>The group's share of one processor. The kernel compares shares, because periods may differ.</summary>
     private static decimal Share(string group) => (decimal)Number(group, Runtime) / Math.Max(1, Number(group, Period));
 
-    private static long Number(string group, string file) => CgroupTexts.Number(KernelFile.ReadOrNull($"{group}/{file}")) ?? 0;
+    private static long Number(string group, string file) => CgroupStatParser.Number(KernelFile.ReadOrNull($"{group}/{file}")) ?? 0;
 }

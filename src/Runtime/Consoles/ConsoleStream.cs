@@ -36,7 +36,7 @@ public sealed class ConsoleStream(SafeFileHandle file, bool writes, EventLoop lo
         while (!buffer.IsEmpty)
         {
             var count = Fifo.Write(file, buffer.Span);
-            if (count == Fifo.NobodyReads)
+            if (count == Fifo.NoReader)
                 throw new IOException("The program no longer reads its input.");
             if (count < 0)
                 await WaitAsync(cancellationToken);

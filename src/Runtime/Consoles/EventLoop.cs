@@ -18,8 +18,8 @@ public sealed class EventLoop : IDisposable
     private readonly ConcurrentQueue<Action> posted = new();
     private readonly CancellationTokenSource over = new();
     private readonly Dictionary<ulong, int> failures = [];
-    private readonly HashSet<ulong> resting = [];
-    private readonly Backoff rests = new() { First = TimeSpan.FromMilliseconds(10), Most = TimeSpan.FromSeconds(1) };
+    private readonly HashSet<ulong> suspended = [];
+    private readonly Backoff backoffs = new() { First = TimeSpan.FromMilliseconds(10), Max = TimeSpan.FromSeconds(1) };
     private readonly TimeProvider time;
     private readonly Action<Exception> failed;
     private readonly Action<Exception> died;
@@ -63,21 +63,21 @@ public sealed class EventLoop : IDisposable
     }
 
     /// <summary>On the loop's thread: stops watching a descriptor that is still open.</summary>
-    public void Forget(SafeFileHandle fd, ulong token)
+    public void Unwatch(SafeFileHandle fd, ulong token)
     {
         if (!handlers.Remove(token))
             return;
         watched.Remove(fd);
         failures.Remove(token);
-        if (!resting.Remove(token) && !ended)
+        if (!suspended.Remove(token) && !ended)
             epoll.Remove(fd);
     }
 
     /// <summary>On the loop's thread: repeats an action, with growing pauses, until it does not throw or is no longer wanted.</summary>
-    public void UntilDone(Action action, Func<bool> wanted, int attempt = 1)
+    public void RetryUntilDone(Action action, Func<bool> wanted, int attempt = 1)
     {
         if (wanted() && !Try(action))
-            Later(attempt, () => UntilDone(action, wanted, attempt + 1));
+            Later(attempt, () => RetryUntilDone(action, wanted, attempt + 1));
     }
 
     /// <summary>
@@ -87,7 +87,7 @@ public sealed class EventLoop : IDisposable
     public void Close(SafeFileHandle fd) => Post(() =>
     {
         if (watched.TryGetValue(fd, out var token))
-            Forget(fd, token);
+            Unwatch(fd, token);
         fd.Dispose();
     });
 
@@ -102,7 +102,7 @@ public sealed class EventLoop : IDisposable
         await using var registration = either.Token.Register(() => Post(() =>
         {
             if (done.TrySetCanceled(CancellationToken.None))
-                Forget(fd, token);
+                Unwatch(fd, token);
         }));
         await done.Task;
 
@@ -116,7 +116,7 @@ public sealed class EventLoop : IDisposable
 
         void Finish()
         {
-            Forget(fd, token);
+            Unwatch(fd, token);
             done.TrySetResult();
         }
     }
@@ -170,14 +170,14 @@ public sealed class EventLoop : IDisposable
             // The kernel would report the descriptor again at once.
             var fd = watched.First(w => w.Value == token).Key;
             Try(() => epoll.Remove(fd));
-            resting.Add(token);
-            Later(failures[token] = failures.GetValueOrDefault(token) + 1, () => UntilDone(
+            suspended.Add(token);
+            Later(failures[token] = failures.GetValueOrDefault(token) + 1, () => RetryUntilDone(
                 () =>
                 {
                     epoll.Add(fd, token, handler.Writing);
-                    resting.Remove(token);
+                    suspended.Remove(token);
                 },
-                () => resting.Contains(token)));
+                () => suspended.Contains(token)));
         }
     }
 
@@ -196,7 +196,7 @@ public sealed class EventLoop : IDisposable
     }
 
     /// <summary>Posts an action after a pause. The task is not awaited; the loop's end cancels it.</summary>
-    private void Later(int attempt, Action action) => _ = Task.Delay(rests.Delay(attempt, 0), time, over.Token)
+    private void Later(int attempt, Action action) => _ = Task.Delay(backoffs.Delay(attempt, 0), time, over.Token)
         .ContinueWith(_ => Post(action), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
 
     /// <summary>Runs the actions that are posted after the loop's end, on the thread of the caller.</summary>

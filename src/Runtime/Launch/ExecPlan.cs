@@ -29,24 +29,24 @@ public static class ExecPlan
     /// Resets all ignored signals, because a program would inherit them. .NET ignores SIGPIPE. A daemon that was started by nohup(1) or in
     /// the background of a script also ignores SIGHUP, SIGINT and SIGQUIT, which a terminal needs for its keys and its hang-up.
     /// </summary>
-    public static ImmutableArray<LaunchStep> Heeded { get; } =
+    public static ImmutableArray<LaunchStep> ResetSignals { get; } =
     [
         .. Enumerable.Range(1, LastSignal).Where(signal => signal is not (Kill or Stop))
             .Select(signal => new LaunchStep(
-                $"reset signal {signal}", SystemCall.rt_sigaction, signal, Operand.Bytes([.. new byte[32]]), 0, MaskSize)),
+                $"reset signal {signal}", SystemCall.rt_sigaction, signal, SyscallArgument.Bytes([.. new byte[32]]), 0, MaskSize)),
     ];
 
     /// <summary>Clears the signal mask, which is full since before the clone.</summary>
     public static LaunchStep Unblock { get; } = new(
-        "unblock signals", SystemCall.rt_sigprocmask, SetMask, Operand.Bytes([.. new byte[MaskSize]]), 0, MaskSize);
+        "unblock signals", SystemCall.rt_sigprocmask, SetMask, SyscallArgument.Bytes([.. new byte[MaskSize]]), 0, MaskSize);
 
     public static ImmutableArray<LaunchStep> For(OciProcess process, bool init)
     {
         if (process.Args.IsEmpty || process.Args[0].Length == 0)
             throw new RuntimeException("A container needs a program to run.") { ExitCode = 127 };
         var candidates = Candidates(process);
-        var arguments = Operand.Texts(process.Args);
-        var environment = Operand.Texts(process.Env);
+        var arguments = SyscallArgument.Texts(process.Args);
+        var environment = SyscallArgument.Texts(process.Env);
         ImmutableArray<LaunchStep> before = init
             ?
             [
@@ -54,18 +54,18 @@ public static class ExecPlan
                 new LaunchStep("fork the program from the init", SystemCall.clone, ForkSharing, 0, 0, 0, 0) { JumpWhenZero = ProgramLabel },
                 // Signals stay blocked, because the init waits for them.
                 new LaunchStep("execute the init", SystemCall.execveat, InitDescriptor, "",
-                    Operand.Texts(process.Args.Insert(0, "orch-init")), Operand.Texts([]), EmptyPath),
+                    SyscallArgument.Texts(process.Args.Insert(0, "orch-init")), SyscallArgument.Texts([]), EmptyPath),
                 new LaunchStep("setpgid", SystemCall.setpgid, 0, 0) { Label = ProgramLabel },
                 // The program gets the signals of the terminal's keys. Its pid is 2, because it is the second process of a new
                 // namespace. SIGTTOU is still blocked.
                 .. process.Terminal
-                    ? [new LaunchStep("take the foreground", SystemCall.ioctl, 0, SetForeground, Operand.Bytes([2, 0, 0, 0]))]
+                    ? [new LaunchStep("take the foreground", SystemCall.ioctl, 0, SetForeground, SyscallArgument.Bytes([2, 0, 0, 0]))]
                     : Step.None,
             ]
             : [];
         return
         [
-            .. Heeded,
+            .. ResetSignals,
             .. before,
             Unblock,
             .. candidates.Select((path, i) => new LaunchStep($"exec {path}", SystemCall.execve, path, arguments, environment)

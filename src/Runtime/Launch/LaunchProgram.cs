@@ -32,7 +32,7 @@ public sealed unsafe class LaunchProgram : IDisposable
     private int* innerPid;
     private byte* processors;
     private byte* free;
-    private int room;
+    private int remaining;
     private int outputCount;
 
     public LaunchProgram(
@@ -103,23 +103,23 @@ public sealed unsafe class LaunchProgram : IDisposable
 
     private long RunAmong(Context* context, SafeFileHandle process)
     {
-        ChildPids.BornWith(process);
+        ChildPidNamespace.Enter(process);
         try
         {
             return RunHere(context);
         }
         finally
         {
-            ChildPids.BornHere();
+            ChildPidNamespace.Restore();
         }
     }
 
     private long RunHere(Context* context)
     {
-        if (processors is null || !Linux.Processors.TryStay(processors))
+        if (processors is null || !Linux.CpuAffinity.TryPin(processors))
             return Interpreter.Run(context);
         var pid = Interpreter.Run(context);
-        Linux.Processors.Use(processors);
+        Linux.CpuAffinity.Restore(processors);
         return pid;
     }
 
@@ -173,7 +173,7 @@ public sealed unsafe class LaunchProgram : IDisposable
         for (var i = 0; i < step.Arguments.Length; i++)
         {
             record->Arguments[i] = Encode(step.Arguments[i]);
-            if (step.Arguments[i].Kind == OperandKind.Result)
+            if (step.Arguments[i].Kind == SyscallArgumentKind.Result)
                 record->Flags |= (ushort)(1 << i);
         }
         if (step.JumpWhenZero is { } label)
@@ -187,17 +187,17 @@ public sealed unsafe class LaunchProgram : IDisposable
         }
     }
 
-    private long Encode(Operand operand) => operand.Kind switch
+    private long Encode(SyscallArgument operand) => operand.Kind switch
     {
-        OperandKind.Number => operand.Value,
-        OperandKind.Text => (long)Text((string)operand.Content!),
-        OperandKind.Bytes => (long)Copy(((ImmutableArray<byte>)operand.Content!).AsSpan()),
-        OperandKind.Texts => Once(operand.Content!, content => (long)Texts((ImmutableArray<string>)content)),
-        OperandKind.Pointers => (long)Filter((ImmutableArray<ulong>)operand.Content!),
-        OperandKind.Result => results[(string)operand.Content!],
-        OperandKind.File => files[(string)operand.Content!],
-        OperandKind.Processors => (long)(processors = processors is null ? Allocate(Linux.Processors.MaskSize) : processors),
-        OperandKind.CloneArguments => (long)InnerClone((ulong)operand.Value),
+        SyscallArgumentKind.Number => operand.Value,
+        SyscallArgumentKind.Text => (long)Text((string)operand.Content!),
+        SyscallArgumentKind.Bytes => (long)Copy(((ImmutableArray<byte>)operand.Content!).AsSpan()),
+        SyscallArgumentKind.Texts => Once(operand.Content!, content => (long)Texts((ImmutableArray<string>)content)),
+        SyscallArgumentKind.Pointers => (long)Filter((ImmutableArray<ulong>)operand.Content!),
+        SyscallArgumentKind.Result => results[(string)operand.Content!],
+        SyscallArgumentKind.File => files[(string)operand.Content!],
+        SyscallArgumentKind.Processors => (long)(processors = processors is null ? Allocate(Linux.CpuAffinity.MaskSize) : processors),
+        SyscallArgumentKind.CloneArguments => (long)InnerClone((ulong)operand.Value),
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 
@@ -256,15 +256,15 @@ public sealed unsafe class LaunchProgram : IDisposable
     private byte* Allocate(int size)
     {
         size = (Math.Max(size, 1) + 15) & ~15;
-        if (size > room)
+        if (size > remaining)
         {
-            room = Math.Max(size, ArenaChunk);
-            free = (byte*)NativeMemory.AllocZeroed((nuint)room);
+            remaining = Math.Max(size, ArenaChunk);
+            free = (byte*)NativeMemory.AllocZeroed((nuint)remaining);
             chunks.Add((nint)free);
         }
         var result = free;
         free += size;
-        room -= size;
+        remaining -= size;
         return result;
     }
 

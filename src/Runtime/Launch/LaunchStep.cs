@@ -4,7 +4,7 @@ namespace Orchestrator.Runtime.Launch;
 
 /// <summary>One system call that the new process makes before it becomes the container's program.</summary>
 /// <param name="Name">The call and its subject, which begin the error message (<c>mount overlay on /…</c>).</param>
-public sealed record LaunchStep(string Name, SystemCall Call, params ImmutableArray<Operand> Arguments)
+public sealed record LaunchStep(string Name, SystemCall Call, params ImmutableArray<SyscallArgument> Arguments)
 {
     /// <summary>errno values (1 to 255, four at most) that do not fail the launch.</summary>
     public ImmutableArray<int> Tolerate { get; init; } = [];
@@ -12,7 +12,7 @@ public sealed record LaunchStep(string Name, SystemCall Call, params ImmutableAr
     /// <summary>The error message for invalid arguments (EINVAL, ENOTDIR).</summary>
     public string? WhenInvalid { get; init; }
 
-    /// <summary>Keeps the result under this name, for <see cref="Operand.Result"/> and <see cref="LaunchProgram.Kept"/>.</summary>
+    /// <summary>Keeps the result under this name, for <see cref="SyscallArgument.Result"/> and <see cref="LaunchProgram.Kept"/>.</summary>
     public string? Keep { get; init; }
 
     /// <summary>The label of the next step if the result is 0, as in the child of a clone.</summary>
@@ -25,7 +25,7 @@ public sealed record LaunchStep(string Name, SystemCall Call, params ImmutableAr
     public override string ToString() => Name;
 }
 
-public enum OperandKind
+public enum SyscallArgumentKind
 {
     Number,
     Text,
@@ -39,44 +39,44 @@ public enum OperandKind
 }
 
 /// <summary>One argument of a system call: a number, or memory that belongs to the program.</summary>
-public readonly record struct Operand(OperandKind Kind, long Value, object? Content)
+public readonly record struct SyscallArgument(SyscallArgumentKind Kind, long Value, object? Content)
 {
-    public static implicit operator Operand(long number) => new(OperandKind.Number, number, null);
+    public static implicit operator SyscallArgument(long number) => new(SyscallArgumentKind.Number, number, null);
 
     /// <summary>Address of the text, zero-terminated; null is a null pointer.</summary>
-    public static implicit operator Operand(string? text) => text is null ? (Operand)0L : new Operand(OperandKind.Text, 0, text);
+    public static implicit operator SyscallArgument(string? text) => text is null ? (SyscallArgument)0L : new SyscallArgument(SyscallArgumentKind.Text, 0, text);
 
     /// <summary>Address of these bytes; the kernel may write into them.</summary>
-    public static Operand Bytes(ImmutableArray<byte> content) => new(OperandKind.Bytes, 0, content);
+    public static SyscallArgument Bytes(ImmutableArray<byte> content) => new(SyscallArgumentKind.Bytes, 0, content);
 
     /// <summary>Address of a null-terminated array of texts (argv, envp).</summary>
-    public static Operand Texts(ImmutableArray<string> content) => new(OperandKind.Texts, 0, content);
+    public static SyscallArgument Texts(ImmutableArray<string> content) => new(SyscallArgumentKind.Texts, 0, content);
 
     /// <summary>Address of a length (16 bits, padded to 8 bytes) and a pointer to the bytes: sock_fprog.</summary>
-    public static Operand Filter(ImmutableArray<ulong> instructions) => new(OperandKind.Pointers, 0, instructions);
+    public static SyscallArgument Filter(ImmutableArray<ulong> instructions) => new(SyscallArgumentKind.Pointers, 0, instructions);
 
     /// <summary>
     /// Address of the arguments of a clone3 inside the program, with these CLONE_* flags. The process that it creates is a child of the
     /// launching process, which then treats it as the launched one.
     /// </summary>
-    public static Operand InnerClone(ulong flags) => new(OperandKind.CloneArguments, (long)flags, null);
+    public static SyscallArgument InnerClone(ulong flags) => new(SyscallArgumentKind.CloneArguments, (long)flags, null);
 
     /// <summary>Size of what <see cref="InnerClone"/> points to.</summary>
     public const long CloneSize = 88;
 
     /// <summary>The result that an earlier step kept under the name.</summary>
-    public static Operand Result(string name) => new(OperandKind.Result, 0, name);
+    public static SyscallArgument Result(string name) => new(SyscallArgumentKind.Result, 0, name);
 
     /// <summary>
     /// Address of a mask of the processors that the launching thread may use. A program with this operand stays on one processor, together
     /// with that thread, until the step that uses the mask. The thread waits for its child anyway, while a child on another processor might
     /// have to wait for a busy thread there.
     /// </summary>
-    public static Operand Processors { get; } = new(OperandKind.Processors, 0, null);
+    public static SyscallArgument Processors { get; } = new(SyscallArgumentKind.Processors, 0, null);
 
     /// <summary>Size of what <see cref="Processors"/> points to.</summary>
-    public const long ProcessorsSize = Linux.Processors.MaskSize;
+    public const long ProcessorsSize = Linux.CpuAffinity.MaskSize;
 
     /// <summary>A descriptor that the launching process opened beforehand under the name.</summary>
-    public static Operand File(string name) => new(OperandKind.File, 0, name);
+    public static SyscallArgument File(string name) => new(SyscallArgumentKind.File, 0, name);
 }

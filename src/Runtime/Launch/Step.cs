@@ -35,7 +35,7 @@ public static class Step
 
     /// <summary>Makes a descriptor refer to a file that the launching process opened under the name, as dup2(2) does.</summary>
     public static LaunchStep Duplicate(string name, string file, int number) =>
-        new(name, SystemCall.dup3, Operand.File(file), number, 0)
+        new(name, SystemCall.dup3, SyscallArgument.File(file), number, 0)
         {
             Tolerate = [Errno.EINVAL], // the file already has this number
         };
@@ -44,8 +44,8 @@ public static class Step
     public static IEnumerable<LaunchStep> Write(string file, string text) =>
     [
         new($"open {file}", SystemCall.openat, AtCwd, file, WriteOnlyCloseOnExec, 0) { Keep = file },
-        new($"write '{text}' to {file}", SystemCall.write, Operand.Result(file), text, System.Text.Encoding.UTF8.GetByteCount(text)),
-        new($"close {file}", SystemCall.close, Operand.Result(file)),
+        new($"write '{text}' to {file}", SystemCall.write, SyscallArgument.Result(file), text, System.Text.Encoding.UTF8.GetByteCount(text)),
+        new($"close {file}", SystemCall.close, SyscallArgument.Result(file)),
     ];
 
     private static LaunchStep MakeDirectory(string path) =>

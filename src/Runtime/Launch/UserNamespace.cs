@@ -21,8 +21,8 @@ public static class UserNamespace
             files.Borrow("writer", writer);
             ImmutableArray<LaunchStep> steps =
             [
-                new("close the pipe's writing end", SystemCall.close, Operand.File("writer")),
-                new("wait for the mapping", SystemCall.read, Operand.File("reader"), Operand.Bytes([.. new byte[16]]), 1),
+                new("close the pipe's writing end", SystemCall.close, SyscallArgument.File("writer")),
+                new("wait for the mapping", SystemCall.read, SyscallArgument.File("reader"), SyscallArgument.Bytes([.. new byte[16]]), 1),
                 new("end", SystemCall.exit_group, 0),
             ];
             using var program = new LaunchProgram(steps, files.Numbers);

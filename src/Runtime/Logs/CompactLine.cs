@@ -35,7 +35,7 @@ public static class CompactLine
     }
 
     /// <summary>Parses the head of a line; null when it is damaged.</summary>
-    public static CompactHead? Read(ReadOnlySpan<byte> line)
+    public static CompactLineHeader? Read(ReadOnlySpan<byte> line)
     {
         if (line.Length < HeadLength || line[StreamAt] is not ((byte)'o' or (byte)'e') || line[EndAt] is not (Complete or Partial)
             || line[HeadLength - 1] != (byte)' ')
@@ -50,4 +50,4 @@ public static class CompactLine
 /// <summary>The header of a line in a compact log.</summary>
 /// <param name="IsError">It comes from stderr.</param>
 /// <param name="IsComplete">The program has ended the line.</param>
-public readonly record struct CompactHead(bool IsError, bool IsComplete, DateTimeOffset Time);
+public readonly record struct CompactLineHeader(bool IsError, bool IsComplete, DateTimeOffset Time);

@@ -13,21 +13,21 @@ public static class LogIdentity
     private const int HeaderLength = 10;
     private const byte HasComment = 0x10;
     private const byte Unix = 3;
-    private const int LongestNumber = 20;
-    private static readonly byte[] Nothing = [3, 0, 0, 0, 0, 0, 0, 0, 0, 0]; // an empty deflate block, CRC 0, length 0
+    private const int MaxNumberLength = 20;
+    private static readonly byte[] EmptyBody = [3, 0, 0, 0, 0, 0, 0, 0, 0, 0]; // an empty deflate block, CRC 0, length 0
 
     /// <summary>The first gzip member of a compressed log.</summary>
     public static byte[] Member(FileStream source) =>
-        [0x1f, 0x8b, 8, HasComment, 0, 0, 0, 0, 0, Unix, .. Encoding.ASCII.GetBytes(Of(source).ToString(CultureInfo.InvariantCulture)), 0,
-            .. Nothing];
+        [0x1f, 0x8b, 8, HasComment, 0, 0, 0, 0, 0, Unix, .. Encoding.ASCII.GetBytes(FromFile(source).ToString(CultureInfo.InvariantCulture)), 0,
+            .. EmptyBody];
 
     /// <summary>The number of an uncompressed file.</summary>
-    public static ulong Of(FileStream file) => FileOps.Status(file.SafeFileHandle).Inode;
+    public static ulong FromFile(FileStream file) => FileOps.Status(file.SafeFileHandle).Inode;
 
     /// <summary>The number of a compressed file; null when another program compressed it.</summary>
-    public static ulong? OfCompressed(FileStream file)
+    public static ulong? FromCompressed(FileStream file)
     {
-        Span<byte> head = stackalloc byte[HeaderLength + LongestNumber + 1];
+        Span<byte> head = stackalloc byte[HeaderLength + MaxNumberLength + 1];
         var count = RandomAccess.Read(file.SafeFileHandle, head, 0);
         if (count <= HeaderLength || head[3] != HasComment)
             return null;

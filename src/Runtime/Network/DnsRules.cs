@@ -16,7 +16,7 @@ public static class DnsRules
     /// The rules for a namespace that has none yet. They delete nothing, because a deletion ends with a grace period of 15 ms, and closing
     /// the netlink socket waits for it.
     /// </summary>
-    public static NetlinkBatch First(int port)
+    public static NetlinkBatch Initial(int port)
     {
         var batch = new NftBatch(Table);
         Write(batch, port);
@@ -24,7 +24,7 @@ public static class DnsRules
     }
 
     /// <summary>The rules that replace the existing redirect.</summary>
-    private static NetlinkBatch Again(int port)
+    private static NetlinkBatch Replacement(int port)
     {
         var batch = new NftBatch(Table);
         batch.AddTable();
@@ -37,7 +37,7 @@ public static class DnsRules
     public static void Redirect(int port)
     {
         using var rules = NetlinkSocket.Open(NetlinkFamily.Netfilter);
-        rules.Execute(Again(port));
+        rules.Execute(Replacement(port));
     }
 
     private static void Write(NftBatch batch, int port)

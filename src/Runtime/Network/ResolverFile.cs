@@ -54,7 +54,7 @@ public sealed record ResolverFile
     /// The file of a container whose names this host's resolver answers. It looks up every name as it stands first, unless the options have
     /// another number of dots.
     /// </summary>
-    public ResolverFile Toward(IPAddress resolver)
+    public ResolverFile WithResolver(IPAddress resolver)
     {
         var options = Options.RemoveAll(
             option => IsDots(option) && !int.TryParse(option[Dots.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out _));

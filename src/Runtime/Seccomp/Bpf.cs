@@ -63,8 +63,8 @@ public sealed class Bpf
         return Write(code, 0, 0, k);
     }
 
-    private int Near(int label, int reach) =>
-        written.Count - label <= reach ? label : Write(JumpAlways, 0, 0, (uint)(written.Count - label));
+    private int Near(int label, int maxDistance) =>
+        written.Count - label <= maxDistance ? label : Write(JumpAlways, 0, 0, (uint)(written.Count - label));
 
     private int Write(ushort code, byte whenTrue, byte whenFalse, uint k)
     {

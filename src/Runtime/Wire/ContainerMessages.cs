@@ -46,7 +46,7 @@ public sealed record RuntimeReply
     public IReadOnlyList<int>? Processes { get; init; }
 }
 
-public sealed record SessionRequest(string Id, int Session);
+public sealed record StdioSessionRequest(string Id, int Session);
 
 public sealed record ResizeRequest(string Id, int Rows, int Columns);
 
@@ -67,7 +67,7 @@ public sealed record ExecStarted(int Pid);
 [JsonSerializable(typeof(LaunchRequest))]
 [JsonSerializable(typeof(SignalRequest))]
 [JsonSerializable(typeof(ExecRequest))]
-[JsonSerializable(typeof(SessionRequest))]
+[JsonSerializable(typeof(StdioSessionRequest))]
 [JsonSerializable(typeof(ResizeRequest))]
 [JsonSerializable(typeof(ExecSignalRequest))]
 [JsonSerializable(typeof(UpdateRequest))]

@@ -13,7 +13,7 @@ public sealed class FrameWriter
 {
     private const int Backlog = 256;
 
-    private readonly Channel<Waiting> frames = Channel.CreateBounded<Waiting>(new BoundedChannelOptions(Backlog) { SingleReader = true });
+    private readonly Channel<PendingFrame> frames = Channel.CreateBounded<PendingFrame>(new BoundedChannelOptions(Backlog) { SingleReader = true });
     private readonly Lock gate = new();
     private ShimStream? idle; // the stream, from the start on while nothing waits
     private ShimStream? stream;
@@ -24,7 +24,7 @@ public sealed class FrameWriter
     /// <exception cref="ChannelClosedException">The connection has ended.</exception>
     public async ValueTask SendAsync(byte[] frame, ShimMessage message, CancellationToken stop)
     {
-        var left = new Waiting(frame, message.Files);
+        var left = new PendingFrame(frame, message.Files);
         try
         {
             if (SendNow(ref left))
@@ -99,7 +99,7 @@ public sealed class FrameWriter
     }
 
     /// <summary>Writes as much as possible at once. False: the rest must be passed to <see cref="RunAsync"/>.</summary>
-    private bool SendNow(ref Waiting left)
+    private bool SendNow(ref PendingFrame left)
     {
         lock (gate)
         {
@@ -115,7 +115,7 @@ public sealed class FrameWriter
             if (sent > 0)
             {
                 Close(left.Files);
-                left = new Waiting(left.Frame[sent..], []);
+                left = new PendingFrame(left.Frame[sent..], []);
                 if (left.Frame.IsEmpty)
                     return true;
             }
@@ -133,5 +133,5 @@ public sealed class FrameWriter
     }
 
     /// <summary>A frame that waits to be sent, or the rest of one.</summary>
-    private readonly record struct Waiting(ReadOnlyMemory<byte> Frame, ImmutableArray<SafeFileHandle> Files);
+    private readonly record struct PendingFrame(ReadOnlyMemory<byte> Frame, ImmutableArray<SafeFileHandle> Files);
 }

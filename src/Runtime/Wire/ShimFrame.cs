@@ -21,7 +21,7 @@ public static class ShimFrame
 {
     public const int HeaderSize = 9;
     private const int LengthSize = 4;
-    private const int Largest = 64 << 20;
+    private const int MaxLength = 64 << 20;
     private const int FirstBuffer = 1 << 20;
 
     private const int FilesShift = 4;
@@ -58,7 +58,7 @@ public static class ShimFrame
         while (stream.ReadAtLeast(header, HeaderSize, throwOnEndOfStream: false) == HeaderSize)
         {
             var length = BinaryPrimitives.ReadInt32LittleEndian(header) - (HeaderSize - LengthSize);
-            if (length is < 0 or > Largest)
+            if (length is < 0 or > MaxLength)
                 throw new InvalidDataException($"The shim's socket delivered a frame with an invalid length of {length} bytes.");
             var payload = ReadPayload(stream, length);
             var files = stream.TakeFiles(header[LengthSize] >> FilesShift);

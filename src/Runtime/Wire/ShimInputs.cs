@@ -25,7 +25,7 @@ public static class ShimInputs
         {
             if (one.Split('=') is not [var id, var number] || !int.TryParse(number, CultureInfo.InvariantCulture, out var fd))
                 continue;
-            Self.KeepOverExecute(fd, keep: false);
+            CurrentProcess.KeepOverExecute(fd, keep: false);
             found.Add((id, new SafeFileHandle(fd, ownsHandle: true)));
         }
         return found;

@@ -9,7 +9,7 @@ namespace Orchestrator.Runtime.Wire;
 /// <remarks>Does not use the base classes of Shared, so that the shim's process does not have to load that assembly.</remarks>
 public sealed class ShimStream(Socket socket) : Stream
 {
-    private static readonly TimeSpan PollSpell = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(200);
 
     private readonly Queue<SafeFileHandle> files = new();
 
@@ -38,7 +38,7 @@ public sealed class ShimStream(Socket socket) : Stream
         return taken.MoveToImmutable();
     }
 
-    /// <summary>Blocks the thread until data comes, the other end closes, or <see cref="Cut"/> is called.</summary>
+    /// <summary>Blocks the thread until data comes, the other end closes, or <see cref="ShutdownRead"/> is called.</summary>
     public override int Read(Span<byte> buffer)
     {
         if (buffer.IsEmpty)
@@ -60,7 +60,7 @@ public sealed class ShimStream(Socket socket) : Stream
     }
 
     /// <summary>Ends reading on this side, including a read that is in progress. Writing still works.</summary>
-    public void Cut()
+    public void ShutdownRead()
     {
         try
         {
@@ -112,7 +112,7 @@ public sealed class ShimStream(Socket socket) : Stream
                 stop.ThrowIfCancellationRequested();
                 // This only happens when the other end has not read 200 KB. .NET cannot wait for buffer space asynchronously without
                 // sending.
-                socket.Poll(PollSpell, SelectMode.SelectWrite);
+                socket.Poll(PollTimeout, SelectMode.SelectWrite);
             }
             buffer = buffer[sent..];
         }

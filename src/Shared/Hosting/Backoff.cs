@@ -9,7 +9,7 @@ public sealed record Backoff
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMilliseconds(100);
 
-    public TimeSpan Most
+    public TimeSpan Max
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
@@ -30,7 +30,7 @@ public sealed record Backoff
             throw new ArgumentOutOfRangeException(nameof(jitter), jitter, "jitter lies in [0, 1)");
         if (attempt <= 0)
             return TimeSpan.Zero;
-        var full = Math.Min(First.TotalMilliseconds * Math.Pow(Factor, attempt - 1), Most.TotalMilliseconds);
+        var full = Math.Min(First.TotalMilliseconds * Math.Pow(Factor, attempt - 1), Max.TotalMilliseconds);
         return TimeSpan.FromMilliseconds(full * (1 - (jitter / 2)));
     }
 }

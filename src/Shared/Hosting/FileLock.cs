@@ -16,7 +16,7 @@ public static class FileLock
 
     /// <summary>As <see cref="Take"/>, but waits for another holder.</summary>
     /// <exception cref="IOException">The lock is still held after that time, or the file cannot be opened.</exception>
-    public static async Task<FileStream> WaitAsync(string path, TimeSpan patience, TimeProvider time, CancellationToken stop)
+    public static async Task<FileStream> WaitAsync(string path, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
         for (var began = time.GetTimestamp(); ;)
         {
@@ -24,7 +24,7 @@ public static class FileLock
             {
                 return Take(path);
             }
-            catch (IOException) when (File.Exists(path) && time.GetElapsedTime(began) < patience)
+            catch (IOException) when (File.Exists(path) && time.GetElapsedTime(began) < timeout)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(20), time, stop);
             }

@@ -11,19 +11,19 @@ internal static partial class HostingLog
     public static partial void LoopRestarts(this ILogger log, Exception failure, string name, TimeSpan delay);
 
     [LoggerMessage(3, LogLevel.Warning, "Still waiting after {Waited} for this to end: {What}")]
-    public static partial void EndsSlowly(this ILogger log, string what, TimeSpan waited);
+    public static partial void ShutdownIsSlow(this ILogger log, string what, TimeSpan waited);
 
-    [LoggerMessage(4, LogLevel.Error, "{Loop}: {Piece} failed; other work goes on")]
-    public static partial void PieceFailed(this ILogger log, Exception failure, string loop, string piece);
+    [LoggerMessage(4, LogLevel.Error, "{Loop}: {Operation} failed; other work goes on")]
+    public static partial void OperationFailed(this ILogger log, Exception failure, string loop, string operation);
 
-    [LoggerMessage(5, LogLevel.Error, "{Loop}: {Piece} still fails, {Repetitions} more times since the last such line; other work goes on")]
-    public static partial void PieceFailsOn(this ILogger log, Exception failure, string loop, string piece, int repetitions);
+    [LoggerMessage(5, LogLevel.Error, "{Loop}: {Operation} still fails, {Repetitions} more times since the last such line; other work goes on")]
+    public static partial void OperationStillFails(this ILogger log, Exception failure, string loop, string operation, int repetitions);
 
     [LoggerMessage(
-        6, LogLevel.Error, "The record of {What} cannot be read ({Reason}). It was moved to {Place}; the daemon runs without it")]
-    public static partial void RecordSetAside(this ILogger log, string what, string reason, string place);
+        6, LogLevel.Error, "The record of {What} cannot be read ({Reason}). It was moved to {Destination}; the daemon runs without it")]
+    public static partial void CorruptRecordMoved(this ILogger log, string what, string reason, string destination);
 
     [LoggerMessage(7, LogLevel.Error,
-        "The record of {What} cannot be read ({Reason}) nor moved away ({Obstacle}). It stays at {Path}; the daemon runs without it")]
-    public static partial void RecordStays(this ILogger log, string what, string reason, string path, string obstacle);
+        "The record of {What} cannot be read ({Reason}) nor moved away ({MoveError}). It stays at {Path}; the daemon runs without it")]
+    public static partial void RecordStays(this ILogger log, string what, string reason, string path, string moveError);
 }

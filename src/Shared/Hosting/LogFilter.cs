@@ -4,9 +4,9 @@ using Microsoft.Extensions.Options;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>The minimum level that the loggers of a process write. It can change while they are in use.</summary>
-public sealed class LogFilter(LogLevel least) : IOptionsMonitor<LoggerFilterOptions>
+public sealed class LogFilter(LogLevel min) : IOptionsMonitor<LoggerFilterOptions>
 {
-    private volatile LoggerFilterOptions current = Options(least);
+    private volatile LoggerFilterOptions current = Options(min);
     private Action<LoggerFilterOptions, string?> changed = (_, _) => { };
 
     public LoggerFilterOptions CurrentValue => current;
@@ -20,17 +20,17 @@ public sealed class LogFilter(LogLevel least) : IOptionsMonitor<LoggerFilterOpti
         return null;
     }
 
-    public void Change(LogLevel least)
+    public void Change(LogLevel min)
     {
-        current = Options(least);
+        current = Options(min);
         changed(current, null);
     }
 
     /// <summary>Microsoft's libraries, Kestrel among them, log warnings and errors only.</summary>
-    private static LoggerFilterOptions Options(LogLevel least)
+    private static LoggerFilterOptions Options(LogLevel min)
     {
-        var options = new LoggerFilterOptions { MinLevel = least };
-        options.Rules.Add(new LoggerFilterRule(null, "Microsoft", least > LogLevel.Warning ? least : LogLevel.Warning, null));
+        var options = new LoggerFilterOptions { MinLevel = min };
+        options.Rules.Add(new LoggerFilterRule(null, "Microsoft", min > LogLevel.Warning ? min : LogLevel.Warning, null));
         return options;
     }
 }

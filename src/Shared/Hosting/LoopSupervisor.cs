@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>The supervisor's reaction to a loop that ends by an exception.</summary>
-public enum WhenLoopFails
+public enum LoopFailurePolicy
 {
     /// <summary>The whole process stops: <see cref="LoopSupervisor.Failed"/> faults. For loops that own state.</summary>
     FailHost,
@@ -29,7 +29,7 @@ public sealed class LoopSupervisor(TimeProvider time, ILogger log, Func<double> 
     /// <summary>
     /// Starts a loop. It runs on the caller's synchronisation context, and ends when <see cref="StopAsync"/> cancels its token.
     /// </summary>
-    public void Start(string name, Func<CancellationToken, Task> loop, WhenLoopFails whenFails)
+    public void Start(string name, Func<CancellationToken, Task> loop, LoopFailurePolicy whenFails)
     {
         lock (guard)
         {
@@ -49,7 +49,7 @@ public sealed class LoopSupervisor(TimeProvider time, ILogger log, Func<double> 
         }
 
         await stopping.CancelAsync();
-        await SlowEnd.WatchAsync(
+        await ShutdownWatchdog.WatchAsync(
             Task.WhenAll(all.Select(l => l.Run)),
             () => $"loop {string.Join(", ", all.Where(l => !l.Run.IsCompleted).Select(l => l.Name))}", time, log);
     }
@@ -60,7 +60,7 @@ public sealed class LoopSupervisor(TimeProvider time, ILogger log, Func<double> 
         stopping.Dispose();
     }
 
-    private async Task SuperviseAsync(string name, Func<CancellationToken, Task> loop, WhenLoopFails whenFails, CancellationToken stop)
+    private async Task SuperviseAsync(string name, Func<CancellationToken, Task> loop, LoopFailurePolicy whenFails, CancellationToken stop)
     {
         await Task.Yield(); // return to the caller before the loop's first iteration
         for (var attempt = 1; !stop.IsCancellationRequested; attempt++)
@@ -77,14 +77,14 @@ public sealed class LoopSupervisor(TimeProvider time, ILogger log, Func<double> 
             }
             catch (Exception failure)
             {
-                if (whenFails == WhenLoopFails.FailHost || LoopWork.EndsProcess(failure))
+                if (whenFails == LoopFailurePolicy.FailHost || LoopWork.EndsProcess(failure))
                 {
                     log.LoopFailedHost(failure, name);
                     failed.TrySetException(failure);
                     return;
                 }
 
-                if (time.GetElapsedTime(began) > Backoff.Most)
+                if (time.GetElapsedTime(began) > Backoff.Max)
                     attempt = 1; // it ran well for a long time: earlier failures no longer count
                 var delay = Backoff.Delay(attempt, jitter());
                 log.LoopRestarts(failure, name, delay);

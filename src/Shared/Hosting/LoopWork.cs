@@ -13,18 +13,18 @@ namespace Orchestrator.Shared.Hosting;
 public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
 {
     /// <summary>The same failure of the same operation is logged once in this time, and then with the number of repetitions.</summary>
-    internal static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
+    internal static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    private const int MostKinds = 256;
+    private const int MaxKinds = 256;
 
     private readonly Lock guard = new();
-    private readonly Dictionary<(string Piece, Type Failure), (long Logged, int Since)> kinds = [];
+    private readonly Dictionary<(string Operation, Type Failure), (long Logged, int Since)> kinds = [];
     private long failures;
-    private long rested;
-    private int badTurns;
+    private long failuresAtLastBackoff;
+    private int failedIterations;
 
     /// <summary>The delays after repeated failure.</summary>
-    public Backoff Rests { get; init; } = new() { First = TimeSpan.FromMilliseconds(10), Most = TimeSpan.FromSeconds(1) };
+    public Backoff RetryBackoff { get; init; } = new() { First = TimeSpan.FromMilliseconds(10), Max = TimeSpan.FromSeconds(1) };
 
     /// <summary>The number of operations that have failed.</summary>
     public long Failures => Interlocked.Read(ref failures);
@@ -33,10 +33,10 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     public static bool EndsProcess(Exception failure) => failure is OutOfMemoryException;
 
     /// <summary>
-    /// Runs an operation; false when it failed. <paramref name="piece"/> names the work in the log, as in <c>closing port 80</c>.
-    /// <paramref name="tell"/> passes the failure on to where a user sees it.
+    /// Runs an operation; false when it failed. <paramref name="operation"/> names the work in the log, as in <c>closing port 80</c>.
+    /// <paramref name="report"/> passes the failure on to where a user sees it.
     /// </summary>
-    public bool Try(string piece, Action work, Action<Exception>? tell = null)
+    public bool Try(string operation, Action work, Action<Exception>? report = null)
     {
         try
         {
@@ -45,7 +45,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
         }
         catch (Exception failure) when (!EndsProcess(failure))
         {
-            Bear(piece, failure, tell);
+            ReportFailure(operation, failure, report);
             return false;
         }
     }
@@ -53,7 +53,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     /// <summary>
     /// Like <see cref="Try"/>, but after <paramref name="stop"/> is cancelled the operation's exception is thrown to the caller.
     /// </summary>
-    public async Task<bool> TryAsync(string piece, Func<Task> work, CancellationToken stop, Action<Exception>? tell = null)
+    public async Task<bool> TryAsync(string operation, Func<Task> work, CancellationToken stop, Action<Exception>? report = null)
     {
         try
         {
@@ -62,30 +62,30 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
         }
         catch (Exception failure) when (!stop.IsCancellationRequested && !EndsProcess(failure))
         {
-            Bear(piece, failure, tell);
+            ReportFailure(operation, failure, report);
             return false;
         }
     }
 
     /// <summary>Repeats an operation, with growing delays, until it succeeds.</summary>
-    public async Task UntilDoneAsync(string piece, Func<Task> work, CancellationToken stop)
+    public async Task UntilDoneAsync(string operation, Func<Task> work, CancellationToken stop)
     {
-        for (var attempt = 1; !await TryAsync(piece, work, stop); attempt++)
-            await Task.Delay(Rests.Delay(attempt, 0), time, stop);
+        for (var attempt = 1; !await TryAsync(operation, work, stop); attempt++)
+            await Task.Delay(RetryBackoff.Delay(attempt, 0), time, stop);
     }
 
     /// <summary>
     /// Repeats an operation until the loop is stopped, and backs off after a failure. Exceptions that the operation throws after the stop
     /// are ignored.
     /// </summary>
-    public async Task ForeverAsync(string piece, Func<Task> work, CancellationToken stop)
+    public async Task ForeverAsync(string operation, Func<Task> work, CancellationToken stop)
     {
         try
         {
             while (!stop.IsCancellationRequested)
             {
-                await TryAsync(piece, work, stop);
-                await RestAsync(stop);
+                await TryAsync(operation, work, stop);
+                await BackOffAsync(stop);
             }
         }
         catch (Exception) when (stop.IsCancellationRequested)
@@ -98,45 +98,45 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
     /// Ends an iteration of the loop: returns at once when no operation has failed since the last call, and otherwise after a delay that
     /// grows with each such iteration. For the loop itself, not for its operations.
     /// </summary>
-    public Task RestAsync(CancellationToken stop)
+    public Task BackOffAsync(CancellationToken stop)
     {
         var now = Failures;
-        badTurns = now == rested ? 0 : badTurns + 1;
-        rested = now;
-        return badTurns == 0 ? Task.CompletedTask : Task.Delay(Rests.Delay(badTurns, 0), time, stop);
+        failedIterations = now == failuresAtLastBackoff ? 0 : failedIterations + 1;
+        failuresAtLastBackoff = now;
+        return failedIterations == 0 ? Task.CompletedTask : Task.Delay(RetryBackoff.Delay(failedIterations, 0), time, stop);
     }
 
     /// <summary>Treats an exception that the caller caught as the failure of an operation.</summary>
-    public void Bear(string piece, Exception failure, Action<Exception>? tell = null)
+    public void ReportFailure(string operation, Exception failure, Action<Exception>? report = null)
     {
         Interlocked.Increment(ref failures);
         try
         {
-            tell?.Invoke(failure);
+            report?.Invoke(failure);
         }
-        catch (Exception untold) when (!EndsProcess(untold))
+        catch (Exception reportError) when (!EndsProcess(reportError))
         {
-            failure = new AggregateException(failure, untold);
+            failure = new AggregateException(failure, reportError);
         }
 
-        if (!IsNews(piece, failure, out var repetitions))
+        if (!ShouldLog(operation, failure, out var repetitions))
             return;
         if (repetitions == 0)
-            log.PieceFailed(failure, loop, piece);
+            log.OperationFailed(failure, loop, operation);
         else
-            log.PieceFailsOn(failure, loop, piece, repetitions);
+            log.OperationStillFails(failure, loop, operation, repetitions);
     }
 
-    private bool IsNews(string piece, Exception failure, out int repetitions)
+    private bool ShouldLog(string operation, Exception failure, out int repetitions)
     {
-        var kind = (piece, failure.GetType());
+        var kind = (operation, failure.GetType());
         var now = time.GetTimestamp();
         lock (guard)
         {
             repetitions = 0;
             if (kinds.TryGetValue(kind, out var known))
             {
-                if (time.GetElapsedTime(known.Logged, now) < Quiet)
+                if (time.GetElapsedTime(known.Logged, now) < LogInterval)
                 {
                     kinds[kind] = known with { Since = known.Since + 1 };
                     return false;
@@ -144,7 +144,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
 
                 repetitions = known.Since;
             }
-            else if (kinds.Count == MostKinds)
+            else if (kinds.Count == MaxKinds)
             {
                 kinds.Remove(kinds.MinBy(k => k.Value.Logged).Key);
             }

@@ -3,7 +3,7 @@ using System.Threading.Channels;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>The policy for a message that finds its mailbox full.</summary>
-public enum WhenFull
+public enum OverflowPolicy
 {
     /// <summary>The sender waits (<see cref="Mailbox{T}.SendAsync"/>), or gets false (<see cref="Mailbox{T}.TrySend"/>).</summary>
     Wait,
@@ -19,17 +19,17 @@ public enum WhenFull
 public sealed class Mailbox<T>
 {
     private readonly Channel<T> channel;
-    private readonly WhenFull policy;
+    private readonly OverflowPolicy policy;
     private long dropped;
 
-    public Mailbox(int capacity, WhenFull whenFull)
+    public Mailbox(int capacity, OverflowPolicy whenFull)
     {
         policy = whenFull;
         channel = Channel.CreateBounded<T>(
             new BoundedChannelOptions(capacity)
             {
                 SingleReader = true,
-                FullMode = whenFull == WhenFull.DropOldest ? BoundedChannelFullMode.DropOldest : BoundedChannelFullMode.Wait,
+                FullMode = whenFull == OverflowPolicy.DropOldest ? BoundedChannelFullMode.DropOldest : BoundedChannelFullMode.Wait,
             },
             _ => Interlocked.Increment(ref dropped));
     }
@@ -45,11 +45,11 @@ public sealed class Mailbox<T>
     /// </summary>
     public ValueTask<bool> SendAsync(T message, CancellationToken stop) =>
         stop.IsCancellationRequested ? ValueTask.FromCanceled<bool>(stop)
-        : policy != WhenFull.Wait ? new(TrySend(message))
+        : policy != OverflowPolicy.Wait ? new(TrySend(message))
         : channel.Writer.TryWrite(message) ? new(true)
-        : WhenRoomAsync(message, stop);
+        : SendWhenNotFullAsync(message, stop);
 
-    private async ValueTask<bool> WhenRoomAsync(T message, CancellationToken stop)
+    private async ValueTask<bool> SendWhenNotFullAsync(T message, CancellationToken stop)
     {
         while (await channel.Writer.WaitToWriteAsync(stop))
         {
@@ -65,7 +65,7 @@ public sealed class Mailbox<T>
     {
         if (channel.Writer.TryWrite(message))
             return true;
-        if (policy == WhenFull.DropNewest)
+        if (policy == OverflowPolicy.DropNewest)
             Interlocked.Increment(ref dropped);
         return false;
     }

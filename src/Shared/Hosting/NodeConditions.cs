@@ -10,7 +10,7 @@ public sealed class NodeConditions(TimeProvider time)
     private ImmutableArray<NodeCondition> current = [];
 
     /// <summary>Signalled after <see cref="Current"/> has changed.</summary>
-    public Pulse Changed { get; } = new();
+    public AsyncSignal Changed { get; } = new();
 
     /// <summary>Ordered by type and subject.</summary>
     public ImmutableArray<NodeCondition> Current
@@ -50,6 +50,6 @@ public sealed class NodeConditions(TimeProvider time)
                 return;
         }
 
-        Changed.Beat();
+        Changed.NotifyAll();
     }
 }

@@ -5,10 +5,10 @@ namespace Orchestrator.Shared.Hosting;
 /// </summary>
 public static class TimerLimit
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(49);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(49);
 
     /// <summary>The time, or the nearest one that a timer accepts.</summary>
-    public static TimeSpan Held(this TimeSpan wanted) => wanted > Longest ? Longest : wanted < TimeSpan.Zero ? TimeSpan.Zero : wanted;
+    public static TimeSpan Clamp(this TimeSpan wanted) => wanted > MaxDelay ? MaxDelay : wanted < TimeSpan.Zero ? TimeSpan.Zero : wanted;
 
     /// <summary>
     /// Rounds up to whole milliseconds, for a timer that must not fire before a moment. A timer drops fractions of a millisecond, so a loop

@@ -15,14 +15,14 @@ public static class ApiAddress
     public static bool IsTcp(string text) => text.StartsWith(Scheme, StringComparison.Ordinal);
 
     /// <summary>Reads the host and the port. An IPv6 address must be in brackets.</summary>
-    /// <param name="misread">The problem, as the end of a sentence that begins with <paramref name="text"/>.</param>
-    public static (string Host, int Port)? Parse(string text, out string misread)
+    /// <param name="problem">The problem, as the end of a sentence that begins with <paramref name="text"/>.</param>
+    public static (string Host, int Port)? Parse(string text, out string problem)
     {
-        misread = "";
+        problem = "";
         var rest = text[Scheme.Length..].TrimEnd('/');
         if (rest.IndexOfAny(['/', '?', '@', ' ']) >= 0)
         {
-            misread = "has more than an address and a port: write only tcp://ADDRESS:PORT";
+            problem = "has more than an address and a port: write only tcp://ADDRESS:PORT";
             return null;
         }
 
@@ -32,7 +32,7 @@ public static class ApiAddress
         var host = rest[..end].Trim('[', ']');
         if (host.Length == 0 || (rest.StartsWith('[') && end == 0))
         {
-            misread = "has no address: write tcp://ADDRESS:PORT (0.0.0.0 means all addresses of the host)";
+            problem = "has no address: write tcp://ADDRESS:PORT (0.0.0.0 means all addresses of the host)";
             return null;
         }
 
@@ -42,7 +42,7 @@ public static class ApiAddress
             : null;
         if (port is { } number && !AddressText.IsNumber(host))
             return (host, number);
-        misread = port is not null ? $"has the invalid address '{host}': write tcp://ADDRESS:PORT"
+        problem = port is not null ? $"has the invalid address '{host}': write tcp://ADDRESS:PORT"
             : $"has the invalid port '{rest[end..].TrimStart(':')}': it must be a whole number from 1 to 65535, and an IPv6 address must be in brackets";
         return null;
     }
@@ -51,15 +51,15 @@ public static class ApiAddress
     /// Reads the endpoint that a daemon listens on. Names other than <c>localhost</c> are refused: they could resolve to an address that
     /// nobody meant.
     /// </summary>
-    public static IPEndPoint? Listen(string text, out string misread)
+    public static IPEndPoint? Listen(string text, out string problem)
     {
-        if (Parse(text, out misread) is not { } place)
+        if (Parse(text, out problem) is not { } parsed)
             return null;
-        if (place.Host == "localhost")
-            return new(IPAddress.Loopback, place.Port);
-        if (AddressText.TryRead(place.Host, out var address))
-            return new(address, place.Port);
-        misread = $"has the invalid address '{place.Host}': use an IP address of this host, 0.0.0.0 for all of them, or localhost";
+        if (parsed.Host == "localhost")
+            return new(IPAddress.Loopback, parsed.Port);
+        if (AddressText.TryRead(parsed.Host, out var address))
+            return new(address, parsed.Port);
+        problem = $"has the invalid address '{parsed.Host}': use an IP address of this host, 0.0.0.0 for all of them, or localhost";
         return null;
     }
 }

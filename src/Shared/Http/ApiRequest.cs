@@ -15,7 +15,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     private const long MaxJsonBytes = 8 << 20;
 
     /// <summary>The bytes a second at which a JSON body has to arrive. Archives may be as slow as they like.</summary>
-    internal const int SlowestBody = 240;
+    internal const int MinBodyRate = 240;
 
     private static readonly TimeSpan SlowBodyGrace = TimeSpan.FromSeconds(10);
 
@@ -67,7 +67,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     }
 
     /// <summary>A timestamp, or null when it is absent, empty or 0.</summary>
-    public DateTimeOffset? Moment(string name, DateTimeOffset now)
+    public DateTimeOffset? Timestamp(string name, DateTimeOffset now)
     {
         if (Query(name) is not { Length: > 0 } text || text == "0")
             return null;
@@ -83,8 +83,8 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             Stdout = Flag("stdout"),
             Stderr = Flag("stderr"),
             Follow = Flag("follow"),
-            Since = Moment("since", now),
-            Until = Moment("until", now),
+            Since = Timestamp("since", now),
+            Until = Timestamp("until", now),
             // Any other text means all.
             Tail = int.TryParse(Query("tail"), NumberStyles.None, CultureInfo.InvariantCulture, out var lines) ? lines : null,
         };
@@ -106,7 +106,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         BodyAsync<T>((body, type) => UnknownMembers.FindLacking(body, type, tolerated));
 
     /// <summary>The same for orch's own routes, which refuse every member that the model does not have.</summary>
-    public Task<T> WholeBodyAsync<T>() => BodyAsync<T>(UnknownMembers.Find);
+    public Task<T> StrictBodyAsync<T>() => BodyAsync<T>(UnknownMembers.Find);
 
     /// <summary>The same as <see cref="BodyAsync{T}(string[])"/>, but null when there is no body or it is null.</summary>
     public async Task<T?> BodyOrNullAsync<T>() where T : class
@@ -124,7 +124,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Responds with a JSON body, in the form that clients of the call's version expect.</summary>
     public async Task ReplyAsync<T>(T value, int status = StatusCodes.Status200OK)
     {
-        var body = AnswerJson.Write(value, Version);
+        var body = ResponseJson.Write(value, Version);
         Http.Response.StatusCode = status;
         Http.Response.ContentType = "application/json";
         Http.Response.ContentLength = body.Length;
@@ -197,7 +197,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         if (Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
             limit.MaxRequestBodySize = BodyLimit;
         if (Http.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
-            rate.MinDataRate = new(SlowestBody, SlowBodyGrace);
+            rate.MinDataRate = new(MinBodyRate, SlowBodyGrace);
         try
         {
             var json = await JsonDocument.ParseAsync(Http.Request.Body, cancellationToken: Stop);
@@ -214,17 +214,17 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
 
     private static T Read<T>(JsonElement body, Func<JsonElement, JsonTypeInfo, IReadOnlyList<Problem>> find)
     {
-        var type = ModelJson.Of<T>();
+        var type = ModelJson.TypeInfo<T>();
         var problems = find(body, type);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
         try
         {
-            return NullItems.Fill(body, type).Deserialize(type)!; // null only for null, which is no body
+            return NullItemNormalizer.Fill(body, type).Deserialize(type)!; // null only for null, which is no body
         }
         catch (JsonException e)
         {
-            throw new ApiException(400, $"the body is not a valid {typeof(T).Name}: {JsonMisfit.Describe(body, e)}", inner: e);
+            throw new ApiException(400, $"the body is not a valid {typeof(T).Name}: {JsonErrorMessage.Describe(body, e)}", inner: e);
         }
     }
 }

@@ -61,7 +61,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
         log.Begins(id, http.Request.Method, http.Request.Path, http.Request.QueryString);
         try
         {
-            await AnswerAsync(http);
+            await RespondAsync(http);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -83,7 +83,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
         return at >= 0 ? at : throw new ArgumentException($"no route {method} {template} is mapped");
     }
 
-    private async Task AnswerAsync(HttpContext http)
+    private async Task RespondAsync(HttpContext http)
     {
         var path = (http.Request.Path.Value ?? "/").Split('/', StringSplitOptions.RemoveEmptyEntries);
         var version = ApiVersion.Newest;
@@ -132,30 +132,30 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
         {
             StatusCodes.Status413PayloadTooLarge => $"the request's body is larger than {http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize >> 20} MB, the most that this call takes",
             StatusCodes.Status408RequestTimeout =>
-                $"the request's body arrives too slowly: less than {ApiRequest.SlowestBody} bytes a second",
+                $"the request's body arrives too slowly: less than {ApiRequest.MinBodyRate} bytes a second",
             _ => bad.Message,
         },
         inner: bad);
 
     private async Task FailAsync(HttpContext http, Exception failure)
     {
-        var answer = failure as ApiException
+        var error = failure as ApiException
             ?? (failure is BadHttpRequestException bad ? Translate(http, bad) : null)
             ?? faults.Select(fault => fault(failure)).FirstOrDefault(translated => translated is not null);
-        if (answer is null)
+        if (error is null)
         {
             log.RequestFailed(failure, http.Request.Method, http.Request.Path);
-            answer = new ApiException(500, failure.Message, inner: failure);
+            error = new ApiException(500, failure.Message, inner: failure);
         }
 
         if (http.Response.HasStarted)
         {
-            if (answer.Status < 500 || failure is ApiException)
-                log.StreamBroke(http.Request.Method, http.Request.Path, answer.Message);
+            if (error.Status < 500 || failure is ApiException)
+                log.StreamBroke(http.Request.Method, http.Request.Path, error.Message);
             http.Abort();
             return;
         }
 
-        await ErrorResponse.WriteAsync(http, answer.Status, answer.Message, answer.Problems);
+        await ErrorResponse.WriteAsync(http, error.Status, error.Message, error.Problems);
     }
 }

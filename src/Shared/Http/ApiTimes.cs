@@ -13,9 +13,9 @@ public static class ApiTimes
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)
     {
         var dot = text.IndexOf('.', StringComparison.Ordinal);
-        var whole = dot < 0 ? text : text[..dot];
+        var integerPart = dot < 0 ? text : text[..dot];
         var fraction = dot < 0 ? "" : text[(dot + 1)..];
-        if (long.TryParse(whole, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds)
+        if (long.TryParse(integerPart, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds)
             && fraction.All(char.IsAsciiDigit) && seconds is >= -62_135_596_800 and <= 253_402_300_799)
         {
             var ticks = fraction.Length == 0 ? 0 : long.Parse(fraction.PadRight(7, '0')[..7], CultureInfo.InvariantCulture);
@@ -25,16 +25,16 @@ public static class ApiTimes
         if (GoDuration.Parse(text) is { } before)
             return now - before;
         return text.Contains('T', StringComparison.Ordinal)
-            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment)
-            ? moment
+            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var timestamp)
+            ? timestamp
             : null;
     }
 
     /// <summary>Nanoseconds since 1970, as events carry them.</summary>
-    public static long UnixNanoseconds(DateTimeOffset moment) =>
-        (moment.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * TimeSpan.NanosecondsPerTick;
+    public static long UnixNanoseconds(DateTimeOffset timestamp) =>
+        (timestamp.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * TimeSpan.NanosecondsPerTick;
 
     /// <summary>Go's RFC3339NanoFixed in UTC: the time before each log line when the client asks for timestamps.</summary>
-    public static string Fixed(DateTimeOffset moment) =>
-        moment.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffffff00Z", CultureInfo.InvariantCulture);
+    public static string Fixed(DateTimeOffset timestamp) =>
+        timestamp.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffffff00Z", CultureInfo.InvariantCulture);
 }

@@ -13,7 +13,7 @@ public sealed class EventFilter(ApiFilters filters)
     private static readonly string[] Objects = ["config", "container", "daemon", "image", "network", "node", "plugin", "secret", "service",
         "volume"];
 
-    public bool Wants(EventMessage message) =>
+    public bool Matches(EventMessage message) =>
         filters.Any("type", type => type == message.Type)
         && filters.Any("scope", scope => scope == message.Scope)
         // exec_start: sh -c … matches exec_start

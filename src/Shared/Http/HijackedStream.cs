@@ -8,7 +8,7 @@ internal sealed class HijackedStream(HijackedConnection taken) : DuplexStream(ne
 {
     private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock gate = new();
-    private bool isReading;
+    private bool readPending;
     private bool isDisposed;
 
     internal Task Closed => closed.Task;
@@ -18,7 +18,7 @@ internal sealed class HijackedStream(HijackedConnection taken) : DuplexStream(ne
         lock (gate)
         {
             ObjectDisposedException.ThrowIf(isDisposed, this);
-            isReading = true;
+            readPending = true;
         }
         try
         {
@@ -35,7 +35,7 @@ internal sealed class HijackedStream(HijackedConnection taken) : DuplexStream(ne
         lock (gate)
         {
             isDisposed = true;
-            if (isReading)
+            if (readPending)
                 taken.Input.CancelPendingRead();
             else
                 closed.TrySetResult();
@@ -47,7 +47,7 @@ internal sealed class HijackedStream(HijackedConnection taken) : DuplexStream(ne
     {
         lock (gate)
         {
-            isReading = false;
+            readPending = false;
             if (isDisposed)
                 closed.TrySetResult();
         }

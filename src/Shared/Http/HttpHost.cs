@@ -25,7 +25,7 @@ public sealed class HttpHost : IAsyncDisposable
 
     /// <summary>
     /// Like <see cref="StartAsync(Action{KestrelServerOptions}, RequestDelegate, ILoggerFactory, CancellationToken)"/>, for handlers that
-    /// never block their thread (see <see cref="ApartReading"/> for those that do). A request is handled by the thread that received it,
+    /// never block their thread (see <see cref="ThreadPoolPipeExtensions"/> for those that do). A request is handled by the thread that received it,
     /// and its response is sent by the thread that wrote it.
     /// </summary>
     public static Task<HttpHost> StartInlineAsync(
@@ -59,9 +59,9 @@ public sealed class HttpHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Accepts no more connections, lets calls finish until <paramref name="patience"/> is cancelled, and then aborts the others.
+    /// Accepts no more connections, lets calls finish until <paramref name="timeout"/> is cancelled, and then aborts the others.
     /// </summary>
-    public Task StopAsync(CancellationToken patience) => server.StopAsync(patience);
+    public Task StopAsync(CancellationToken timeout) => server.StopAsync(timeout);
 
     public ValueTask DisposeAsync()
     {

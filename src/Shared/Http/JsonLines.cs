@@ -23,7 +23,7 @@ public sealed class JsonLines
         return new(http, version);
     }
 
-    public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, AnswerJson.Of<T>(version), stop);
+    public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, ResponseJson.For<T>(version), stop);
 
     /// <summary>Sends value and line end in one write: some clients take every chunk of the response for one whole message.</summary>
     public async Task WriteAsync<T>(T value, JsonTypeInfo<T> type, CancellationToken stop)

@@ -12,7 +12,7 @@ namespace Orchestrator.Shared.Http;
 /// </summary>
 public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timestamps)
 {
-    private const int SendAt = 32 << 10;
+    private const int FlushThreshold = 32 << 10;
 
     /// <summary>Puts one record into the target's buffer; <paramref name="details"/> are already encoded, empty for none.</summary>
     public void Write(LogRecord record, string details = "")
@@ -59,7 +59,7 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
         while (true)
         {
             var next = reader.MoveNextAsync();
-            if (target.UnflushedBytes > 0 && (!next.IsCompleted || target.UnflushedBytes > SendAt))
+            if (target.UnflushedBytes > 0 && (!next.IsCompleted || target.UnflushedBytes > FlushThreshold))
                 await target.FlushAsync(stop);
             if (!await next)
                 break;

@@ -107,7 +107,7 @@ internal sealed class MemberRules
             ContainerdCommit={"ID":""} RuncCommit={"ID":""} InitCommit={"ID":""} BridgeNfIptables<1.50=false BridgeNfIp6tables<1.50=false
             """,
         [typeof(InfoPlugins)] = "* Authorization=null",
-        [typeof(RegistryFacts)] = "*",
+        [typeof(RegistryServiceConfig)] = "*",
         [typeof(RegistryIndex)] = "*",
         [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster -Warnings",
         [typeof(DiskUsageReply)] = "*",
@@ -174,7 +174,7 @@ internal sealed class MemberRules
     internal IReadOnlyDictionary<string, string?> Named => named;
 
     /// <summary>The rules of a type, or of the type that it extends.</summary>
-    internal static MemberRules Of(Type type, ApiVersion version)
+    internal static MemberRules For(Type type, ApiVersion version)
     {
         for (Type? at = type; at is not null; at = at.BaseType)
         {

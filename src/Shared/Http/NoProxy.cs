@@ -16,7 +16,7 @@ public sealed class NoProxy
     public NoProxy(string? text) => entries =
     [
         .. (text ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Select(part => Entry.Of(part.ToLowerInvariant())),
+            .Select(part => Entry.Parse(part.ToLowerInvariant())),
     ];
 
     /// <summary>Whether the address is reached without a proxy. This host always is.</summary>
@@ -32,7 +32,7 @@ public sealed class NoProxy
     /// <param name="WithDomain">Whether the name itself is meant, and not only its subdomains.</param>
     private sealed record Entry(string Name, bool WithDomain, IPNetwork? Range, int? Port)
     {
-        internal static Entry Of(string text)
+        internal static Entry Parse(string text)
         {
             if (text == "*")
                 return new("", WithDomain: false, null, null);

@@ -7,11 +7,11 @@ namespace Orchestrator.Shared.Http;
 /// <summary>Counts responses by their status code.</summary>
 public sealed class RequestCounts
 {
-    private readonly ConcurrentDictionary<int, Counter> answered = new();
+    private readonly ConcurrentDictionary<int, Counter> byStatus = new();
 
-    internal void Add(int status) => answered.GetOrAdd(status, static _ => new()).Add();
+    internal void Add(int status) => byStatus.GetOrAdd(status, static _ => new()).Add();
 
     public void Write(MetricList to) => to.Counters(
         "orch_api_requests_total", "Calls of the Engine API that this daemon has answered", "code",
-        answered.OrderBy(c => c.Key).Select(c => (c.Key.ToString(CultureInfo.InvariantCulture), (double)c.Value.Value)));
+        byStatus.OrderBy(c => c.Key).Select(c => (c.Key.ToString(CultureInfo.InvariantCulture), (double)c.Value.Value)));
 }

@@ -19,17 +19,17 @@ public sealed record TlsHandshake(SslServerAuthenticationOptions Options, Func<I
 /// <summary>TLS for an endpoint. Kestrel's own TLS needs ASP.NET's dependency injection, which this server does not have.</summary>
 public static class TlsEndpoint
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     public static void UseTls(this ListenOptions endpoint, Func<TlsHandshake> begin, TimeProvider time, ILogger log) =>
         endpoint.Use(next => async connection =>
     {
         var handshake = begin();
         var plain = connection.Transport;
-        var tls = new SslStream(TlsTransport.Of(connection), leaveInnerStreamOpen: true);
+        var tls = new SslStream(TlsTransport.Create(connection), leaveInnerStreamOpen: true);
         await using (tls)
         {
-            if (!await ShakeAsync(tls, handshake, connection, time, log))
+            if (!await HandshakeAsync(tls, handshake, connection, time, log))
                 return;
             connection.Features.Set<ITlsConnectionFeature>(new Tls(tls));
             connection.Features.Set<ITlsApplicationProtocolFeature>(new Alpn(tls.NegotiatedApplicationProtocol));
@@ -53,11 +53,11 @@ public static class TlsEndpoint
         }
     });
 
-    private static async Task<bool> ShakeAsync(
+    private static async Task<bool> HandshakeAsync(
         SslStream tls, TlsHandshake handshake, ConnectionContext connection, TimeProvider time, ILogger log)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, connection.ConnectionClosed);
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.ConnectionClosed);
         try
         {
             await tls.AuthenticateAsServerAsync(handshake.Options, both.Token);
@@ -67,7 +67,7 @@ public static class TlsEndpoint
             or InvalidOperationException)
         {
             log.HandshakeFailed(connection.RemoteEndPoint?.ToString() ?? "",
-                patience.IsCancellationRequested ? "it took too long" : (failure.InnerException ?? failure).Message);
+                timeout.IsCancellationRequested ? "it took too long" : (failure.InnerException ?? failure).Message);
             return false;
         }
     }

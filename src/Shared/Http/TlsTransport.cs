@@ -13,7 +13,7 @@ namespace Orchestrator.Shared.Http;
 internal sealed class TlsTransport : DuplexStream
 {
     /// <summary>The maximum number of bytes that are sent at once. A system call for each record would cost more than the copy.</summary>
-    private const int Most = 128 * 1024;
+    private const int MaxSendBytes = 128 * 1024;
 
     /// <summary>
     /// Records of long data have about 16 KiB. They are sent together: with the first shorter one, or at the flush that Kestrel makes after
@@ -30,7 +30,7 @@ internal sealed class TlsTransport : DuplexStream
         (this.connection, this.socket) = (connection, socket);
 
     /// <summary>The connection as a stream. A transport without a socket is written through its pipe.</summary>
-    internal static Stream Of(ConnectionContext connection) => connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket }
+    internal static Stream Create(ConnectionContext connection) => connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket }
         ? new TlsTransport(connection, socket)
         : new DuplexStream(connection.Transport);
 
@@ -59,9 +59,9 @@ internal sealed class TlsTransport : DuplexStream
 
     private async ValueTask GatherAsync(ReadOnlyMemory<byte> record, CancellationToken stop)
     {
-        if (length + record.Length > Most)
+        if (length + record.Length > MaxSendBytes)
             await FlushAsync(stop);
-        records ??= ArrayPool<byte>.Shared.Rent(Most);
+        records ??= ArrayPool<byte>.Shared.Rent(MaxSendBytes);
         record.CopyTo(records.AsMemory(length));
         length += record.Length;
         if (record.Length < Long)

@@ -27,7 +27,7 @@ public static class UnknownMembers
     /// value only.</param>
     public static IReadOnlyList<Problem> FindLacking(JsonElement body, JsonTypeInfo type, params string[] tolerated) =>
         Find(body, type, (owner, where, name, value) =>
-        MemberRules.Of(owner, ApiVersion.Newest).Named.TryGetValue(name, out var shown) && value.GetRawText() != shown
+        MemberRules.For(owner, ApiVersion.Newest).Named.TryGetValue(name, out var shown) && value.GetRawText() != shown
             && !tolerated.Contains(where) && !tolerated.Contains($"{where}={value.GetRawText()}"));
 
     private static List<Problem> Find(JsonElement body, JsonTypeInfo type, Func<Type, string, string, JsonElement, bool> isRefused)
@@ -66,20 +66,20 @@ public static class UnknownMembers
             var where = Join(path, member.Name);
             if (type.Properties.FirstOrDefault(p => p.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase)) is { } known)
                 Walk(member.Value, type.Options.GetTypeInfo(known.PropertyType), where, isRefused, problems);
-            else if (!SaysNothing(member.Value) && isRefused(type.Type, where, member.Name, member.Value))
+            else if (!IsEmptyValue(member.Value) && isRefused(type.Type, where, member.Name, member.Value))
                 problems.Add(new Problem(where, Reasons.GetValueOrDefault(member.Name, "orch does not support this yet; leave it out")));
         }
     }
 
     private static string Join(string path, string name) => path.Length == 0 ? name : $"{path}.{name}";
 
-    private static bool SaysNothing(JsonElement value) => value.ValueKind switch
+    private static bool IsEmptyValue(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Null or JsonValueKind.False => true,
         JsonValueKind.Number => value.TryGetDouble(out var number) && number == 0,
         JsonValueKind.String => value.ValueEquals(""),
-        JsonValueKind.Array => value.EnumerateArray().All(SaysNothing),
-        JsonValueKind.Object => value.EnumerateObject().All(m => SaysNothing(m.Value)),
+        JsonValueKind.Array => value.EnumerateArray().All(IsEmptyValue),
+        JsonValueKind.Object => value.EnumerateObject().All(m => IsEmptyValue(m.Value)),
         _ => false,
     };
 }

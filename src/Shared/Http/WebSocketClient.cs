@@ -13,10 +13,10 @@ namespace Orchestrator.Shared.Http;
 /// </summary>
 public sealed class WebSocketClient : IAsyncDisposable
 {
-    private const int PieceSize = 16 << 10;
+    private const int ChunkSize = 16 << 10;
 
     /// <summary>The timeout for the client's response to the end of the output.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
     private readonly WebSocket socket;
     private readonly CancellationTokenSource over = new();
@@ -58,12 +58,12 @@ public sealed class WebSocketClient : IAsyncDisposable
     /// <summary>Notifies the client that the output has ended, and waits for its response.</summary>
     public async ValueTask DisposeAsync()
     {
-        using var patience = new CancellationTokenSource(Patience, time);
+        using var timeout = new CancellationTokenSource(CloseTimeout, time);
         try
         {
             await Connection.Output.CompleteAsync();
-            await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, patience.Token);
-            await receiving.WaitAsync(patience.Token);
+            await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, timeout.Token);
+            await receiving.WaitAsync(timeout.Token);
         }
         catch (Exception gone) when (gone is WebSocketException or IOException or OperationCanceledException or InvalidOperationException)
         {
@@ -87,7 +87,7 @@ public sealed class WebSocketClient : IAsyncDisposable
         {
             while (true)
             {
-                var read = await socket.ReceiveAsync(input.GetMemory(PieceSize), over.Token);
+                var read = await socket.ReceiveAsync(input.GetMemory(ChunkSize), over.Token);
                 if (read.MessageType == WebSocketMessageType.Close)
                     break;
                 input.Advance(read.Count);

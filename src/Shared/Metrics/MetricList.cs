@@ -17,12 +17,12 @@ public enum MetricKind
 public sealed record Metric(string Name, MetricKind Kind, string Help, ImmutableArray<MetricPoint> Points);
 
 /// <param name="Value">Of a histogram: the sum of the durations in seconds.</param>
-/// <param name="Ranges">Only a histogram has them.</param>
-public sealed record MetricPoint(ImmutableArray<(string Name, string Value)> Labels, double Value, DurationRanges? Ranges = null);
+/// <param name="Buckets">Only a histogram has them.</param>
+public sealed record MetricPoint(ImmutableArray<(string Name, string Value)> Labels, double Value, HistogramBuckets? Buckets = null);
 
 /// <param name="Limits">The upper limits of the buckets in seconds, ascending.</param>
 /// <param name="Counts">The number of durations in each bucket; the last one is above all limits.</param>
-public sealed record DurationRanges(ImmutableArray<double> Limits, ImmutableArray<long> Counts);
+public sealed record HistogramBuckets(ImmutableArray<double> Limits, ImmutableArray<long> Counts);
 
 /// <summary>
 /// The metrics of one moment, to which each part of the daemon adds its own. No metrics library collects them, because that would bring
@@ -44,7 +44,7 @@ public sealed class MetricList
     public MetricList Gauges(string name, string help, IEnumerable<MetricPoint> points) => Add(name, MetricKind.Gauge, help, [.. points]);
 
     /// <summary>An info metric: a gauge whose labels carry the information, and whose value is always 1.</summary>
-    public MetricList Facts(string name, string help, params ReadOnlySpan<(string Label, string Value)> facts) =>
+    public MetricList Info(string name, string help, params ReadOnlySpan<(string Label, string Value)> facts) =>
         Add(name, MetricKind.Gauge, help, [new([.. facts], 1)]);
 
     public MetricList Counter(string name, string help, double value) => Add(name, MetricKind.Counter, help, [new([], value)]);
@@ -52,16 +52,16 @@ public sealed class MetricList
     public MetricList Counters(string name, string help, string label, IEnumerable<(string Label, double Value)> values) =>
         Add(name, MetricKind.Counter, help, Points(label, values));
 
-    public MetricList Histogram(string name, string help, Durations durations) =>
+    public MetricList Histogram(string name, string help, Histogram durations) =>
         Add(name, MetricKind.Histogram, help, [Point([], durations)]);
 
-    public MetricList Histograms(string name, string help, string label, Actions actions) =>
+    public MetricList Histograms(string name, string help, string label, ActionHistograms actions) =>
         Add(name, MetricKind.Histogram, help, [.. actions.All.Select(a => Point([(label, a.Name)], a.Durations))]);
 
     private static ImmutableArray<MetricPoint> Points(string label, IEnumerable<(string Label, double Value)> values) =>
         [.. values.Select(v => new MetricPoint([(label, v.Label)], v.Value))];
 
-    private static MetricPoint Point(ImmutableArray<(string Name, string Value)> labels, Durations durations) =>
+    private static MetricPoint Point(ImmutableArray<(string Name, string Value)> labels, Histogram durations) =>
         new(labels, durations.Sum.TotalSeconds, new(durations.Limits, durations.Counts));
 
     private MetricList Add(string name, MetricKind kind, string help, ImmutableArray<MetricPoint> points)

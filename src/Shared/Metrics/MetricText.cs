@@ -10,7 +10,7 @@ public static class MetricText
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
-    public static string Of(MetricList metrics)
+    public static string Format(MetricList metrics)
     {
         var text = new StringBuilder();
         foreach (var metric in metrics.All)
@@ -18,7 +18,7 @@ public static class MetricText
             Head(text, metric);
             foreach (var point in metric.Points)
             {
-                if (point.Ranges is { } ranges)
+                if (point.Buckets is { } ranges)
                     Histogram(text, metric.Name, point, ranges);
                 else
                     Sample(text, metric.Name, point.Value, point.Labels);
@@ -44,7 +44,7 @@ public static class MetricText
     }
 
     /// <summary>Buckets are cumulative here: each also counts the durations of the buckets below it.</summary>
-    private static void Histogram(StringBuilder text, string name, MetricPoint point, DurationRanges ranges)
+    private static void Histogram(StringBuilder text, string name, MetricPoint point, HistogramBuckets ranges)
     {
         var all = 0L;
         for (var i = 0; i < ranges.Counts.Length; i++)

@@ -9,7 +9,7 @@ public sealed record BuildExtras
     private static readonly IReadOnlyDictionary<string, byte[]> none = new Dictionary<string, byte[]>();
 
     public const string Header = "X-Orch-Build-Extras";
-    public const int MostBytes = 16 << 20;
+    public const int MaxBytes = 16 << 20;
 
     /// <summary>The parameter of a build with the client's name for exactly the files that it sends, or sent before.</summary>
     public const string Mark = "contextmark";

@@ -50,7 +50,7 @@ public sealed record BuildWatch
     public string Log { get => field ?? ""; init; } = "";
 
     /// <summary>Reads a config; null if it is not a watch.</summary>
-    public static BuildWatch? Of(ConfigSpec spec)
+    public static BuildWatch? FromConfig(ConfigSpec spec)
     {
         string Label(string name) => spec.Labels.GetValueOrDefault(Prefix + name, "");
         return !spec.Labels.ContainsKey(Marker) || !spec.Name.StartsWith(ConfigPrefix, StringComparison.Ordinal) ? null : new()

@@ -5,14 +5,14 @@ namespace Orchestrator.Shared.Model;
 /// <summary>The settings of the cluster's registry.</summary>
 public sealed record RegistrySpec
 {
-    public const int UsualPort = 5000;
-    public const int UsualCopies = 2;
+    public const int DefaultPort = 5000;
+    public const int DefaultCopies = 2;
 
     /// <summary>The port that every node opens.</summary>
-    public int Port { get => field == 0 ? UsualPort : field; init; }
+    public int Port { get => field == 0 ? DefaultPort : field; init; }
 
     /// <summary>The number of nodes that keep each blob.</summary>
-    public int Copies { get => field == 0 ? UsualCopies : field; init; }
+    public int Copies { get => field == 0 ? DefaultCopies : field; init; }
 
     /// <summary>Further names and addresses at which clients reach the nodes. They become part of the nodes' certificates.</summary>
     public IReadOnlyList<string> Names { get; init => field = value ?? []; } = [];
@@ -35,7 +35,7 @@ public sealed record RegistryMirror
 }
 
 /// <summary>The permissions of a token.</summary>
-[JsonConverter(typeof(WordsAlone<RegistryAccess>))]
+[JsonConverter(typeof(StrictEnumConverter<RegistryAccess>))]
 public enum RegistryAccess
 {
     [JsonStringEnumMemberName("pull")] Pull,

@@ -17,19 +17,19 @@ public record ContainerConfig
     public bool StdinOnce { get; init; }
     public IReadOnlyList<string> Env { get; init => field = value ?? []; } = [];
     /// <summary>Null: the image's.</summary>
-    [JsonConverter(typeof(TextOrList))] public IReadOnlyList<string>? Cmd { get; init; }
+    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Cmd { get; init; }
     public HealthConfig? Healthcheck { get; init; }
     public string Image { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, EmptyObject> Volumes { get; init => field = value ?? NoKeys; } = NoKeys;
     public string? WorkingDir { get; init; }
     /// <summary>Null: the image's; empty or one empty string: none.</summary>
-    [JsonConverter(typeof(TextOrList))] public IReadOnlyList<string>? Entrypoint { get; init; }
+    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Entrypoint { get; init; }
     public bool? NetworkDisabled { get; init; }
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
     public string? StopSignal { get; init; }
     /// <summary>Seconds.</summary>
     public int? StopTimeout { get; init; }
-    [JsonConverter(typeof(TextOrList))] public IReadOnlyList<string>? Shell { get; init; }
+    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Shell { get; init; }
 
     private static readonly IReadOnlyDictionary<string, EmptyObject> NoKeys =
         System.Collections.Frozen.FrozenDictionary<string, EmptyObject>.Empty;
@@ -55,8 +55,8 @@ public sealed record HostConfig
     public ContainerRestartPolicy? RestartPolicy { get; init; }
     public bool AutoRemove { get; init; }
     public IReadOnlyList<Mount> Mounts { get; init => field = value ?? []; } = [];
-    [JsonConverter(typeof(TextOrList))] public IReadOnlyList<string> CapAdd { get; init => field = value ?? []; } = [];
-    [JsonConverter(typeof(TextOrList))] public IReadOnlyList<string> CapDrop { get; init => field = value ?? []; } = [];
+    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string> CapAdd { get; init => field = value ?? []; } = [];
+    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string> CapDrop { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> Dns { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> DnsOptions { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> DnsSearch { get; init => field = value ?? []; } = [];

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The run state of a container in the Engine API.</summary>
-[JsonConverter(typeof(WordsAlone<ContainerRunState>))]
+[JsonConverter(typeof(StrictEnumConverter<ContainerRunState>))]
 public enum ContainerRunState
 {
     [JsonStringEnumMemberName("created")] Created,

@@ -11,7 +11,7 @@ public static class GoDuration
     /// <summary>Null for anything else, and for more than some thousand years. Signs are not accepted.</summary>
     public static TimeSpan? Parse(ReadOnlySpan<char> text)
     {
-        const decimal MostTicks = long.MaxValue / 2;
+        const decimal MaxTicks = long.MaxValue / 2;
         var total = 0m; // not a double, which would make 4.35 s a little shorter
         if (text.IsEmpty)
             return null;
@@ -36,11 +36,11 @@ public static class GoDuration
                 "ns" => 0.01m,
                 _ => null,
             };
-            if (ticks is not { } one || number > MostTicks / one)
+            if (ticks is not { } one || number > MaxTicks / one)
                 return null;
             total += number * one;
         }
 
-        return total <= MostTicks ? new TimeSpan((long)total) : null;
+        return total <= MaxTicks ? new TimeSpan((long)total) : null;
     }
 }

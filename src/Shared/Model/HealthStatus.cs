@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The health status of a container. <c>None</c> means that it has no health check.</summary>
-[JsonConverter(typeof(WordsAlone<HealthStatus>))]
+[JsonConverter(typeof(StrictEnumConverter<HealthStatus>))]
 public enum HealthStatus
 {
     [JsonStringEnumMemberName("starting")] Starting,

@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Model;
 /// </summary>
 public sealed partial record ImageReference
 {
-    private const int LongestName = 255;
+    private const int MaxNameLength = 255;
 
     private ImageReference(string domain, string path, string? tag, string? digest) =>
         (Domain, Path, Tag, Digest) = (domain, path, tag, digest);
@@ -52,7 +52,7 @@ public sealed partial record ImageReference
     public override string ToString() => Familiar;
 
     /// <summary>Whether the text is the name of a repository inside a registry.</summary>
-    public static bool IsRepository(string path) => path.Length <= LongestName && PathForm().IsMatch(path);
+    public static bool IsRepository(string path) => path.Length <= MaxNameLength && PathForm().IsMatch(path);
 
     public static bool IsTag(string text) => TagForm().IsMatch(text);
 
@@ -97,8 +97,8 @@ public sealed partial record ImageReference
             return (null, $"invalid reference format: repository name ({rest}) must be lowercase");
         if (!PathForm().IsMatch(path) || !DomainForm().IsMatch(domain))
             return (null, $"invalid reference format: \"{text}\" is not an image name ([registry/]name[:tag][@digest])");
-        if (domain.Length + 1 + path.Length > LongestName)
-            return (null, $"invalid reference format: repository name must not be more than {LongestName} characters");
+        if (domain.Length + 1 + path.Length > MaxNameLength)
+            return (null, $"invalid reference format: repository name must not be more than {MaxNameLength} characters");
         return (new(domain, path, tag ?? (digest is null ? "latest" : null), digest), null);
     }
 

@@ -152,7 +152,7 @@ public sealed record ImageSearchResult
 }
 
 /// <summary>The response of a registry's search service.</summary>
-public sealed record ImageSearchAnswer
+public sealed record ImageSearchResponse
 {
     [JsonPropertyName("results")] public IReadOnlyList<ImageSearchResult> Results { get; init => field = value ?? []; } = [];
 }

@@ -30,7 +30,7 @@ public readonly record struct Ipv4Subnet(uint Address, int PrefixLength)
     }
 
     /// <summary>The subnet of a host's address in CIDR form (<c>10.0.1.7/24</c>); null for anything else.</summary>
-    public static Ipv4Subnet? Around(string? text) =>
+    public static Ipv4Subnet? FromHostAddress(string? text) =>
         text?.Split('/') is [var host, var length] && ParseAddress(host) is { } address
             && int.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out var prefix) && prefix <= 32
             ? new Ipv4Subnet((uint)(address & ~((1UL << (32 - prefix)) - 1)), prefix)

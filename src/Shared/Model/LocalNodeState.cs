@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The local node state: whether the daemon's host is a member of a cluster.</summary>
-[JsonConverter(typeof(WordsAlone<LocalNodeState>))]
+[JsonConverter(typeof(StrictEnumConverter<LocalNodeState>))]
 public enum LocalNodeState
 {
     [JsonStringEnumMemberName("inactive")] Inactive,

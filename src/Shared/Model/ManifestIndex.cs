@@ -9,7 +9,7 @@ public static class ManifestIndex
     private const string DockerManifest = "application/vnd.docker.distribution.manifest.v2+json";
 
     /// <summary>The list's media type and its text.</summary>
-    public static (string MediaType, byte[] Text) Of(ManifestList list)
+    public static (string MediaType, byte[] Text) Build(ManifestList list)
     {
         // An index of the earlier scheme may only contain manifests of that scheme.
         var kind = list.Manifests.All(m => m.MediaType == DockerManifest)

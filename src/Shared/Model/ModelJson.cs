@@ -18,22 +18,22 @@ public static class ModelJson
     public static JsonSerializerOptions Options { get; } = Make(new ModelTypes(), indented: false);
 
     /// <summary>The same, indented for people.</summary>
-    public static JsonSerializerOptions Indented => Laid.Out;
+    public static JsonSerializerOptions Indented => IndentedOptions.Value;
 
     /// <summary>The same rules for a component's own types that contain model types.</summary>
-    public static JsonSerializerOptions For(IJsonTypeInfoResolver room) => Make(room, indented: false);
+    public static JsonSerializerOptions For(IJsonTypeInfoResolver context) => Make(context, indented: false);
 
     /// <summary>The model's types with contracts that are changed once more.</summary>
     public static JsonSerializerOptions With(Action<JsonTypeInfo> change) => Make(new ModelTypes(), indented: false, change);
 
     /// <summary>The serialiser's contract of a model type, for the typed overloads of <see cref="JsonSerializer"/>.</summary>
-    public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
 
-    public static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Of<T>());
+    public static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, TypeInfo<T>());
 
     /// <exception cref="JsonException">The text is not the JSON of a <typeparamref name="T"/>; the path is in the message.</exception>
     public static T Read<T>(ReadOnlySpan<byte> utf8) =>
-        JsonSerializer.Deserialize(utf8, Of<T>()) ?? throw new JsonException($"expected a {typeof(T).Name}, not null");
+        JsonSerializer.Deserialize(utf8, TypeInfo<T>()) ?? throw new JsonException($"expected a {typeof(T).Name}, not null");
 
     /// <summary>SHA-256 of the value's JSON, hex: equal content has an equal digest, since member order is fixed by the contract.</summary>
     public static string Digest<T>(T value) => Convert.ToHexStringLower(SHA256.HashData(Write(value)));
@@ -52,16 +52,16 @@ public static class ModelJson
             IndentSize = 4,
             Converters = { new UtcTimeConverter() },
         };
-        foreach (var converter in NullIsUnset.Converters)
+        foreach (var converter in NullAsDefaultConverter.Converters)
             options.Converters.Add(converter);
         options.MakeReadOnly();
         return options;
     }
 
     /// <summary>Made on first use.</summary>
-    private static class Laid
+    private static class IndentedOptions
     {
-        internal static readonly JsonSerializerOptions Out = Make(new ModelTypes(), indented: true);
+        internal static readonly JsonSerializerOptions Value = Make(new ModelTypes(), indented: true);
     }
 
     /// <summary>
@@ -71,9 +71,9 @@ public static class ModelJson
     private sealed class ModelTypes : IJsonTypeInfoResolver
     {
         public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options) =>
-            ((IJsonTypeInfoResolver)ShortJsonContext.Default).GetTypeInfo(type, options) ?? Whole(type, options);
+            ((IJsonTypeInfoResolver)ShortJsonContext.Default).GetTypeInfo(type, options) ?? FromFullContext(type, options);
 
-        private static JsonTypeInfo? Whole(Type type, JsonSerializerOptions options) =>
+        private static JsonTypeInfo? FromFullContext(Type type, JsonSerializerOptions options) =>
             ((IJsonTypeInfoResolver)ModelJsonContext.Default).GetTypeInfo(type, options);
     }
 
@@ -207,7 +207,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(IReadOnlyList<ImageDeleteItem>))]
 [JsonSerializable(typeof(IReadOnlyList<ImageHistoryItem>))]
 [JsonSerializable(typeof(IReadOnlyList<ImageSearchResult>))]
-[JsonSerializable(typeof(ImageSearchAnswer))]
+[JsonSerializable(typeof(ImageSearchResponse))]
 [JsonSerializable(typeof(ManifestList))]
 [JsonSerializable(typeof(ListedManifest))]
 [JsonSerializable(typeof(VersionReply))]
@@ -242,7 +242,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(Protocol.ContentReply))]
 [JsonSerializable(typeof(Protocol.PortCertificateRequest))]
 [JsonSerializable(typeof(Protocol.PortCertificateReply))]
-[JsonSerializable(typeof(Protocol.KeepRequest))]
+[JsonSerializable(typeof(Protocol.ReplicateRequest))]
 [JsonSerializable(typeof(Protocol.RootRequest))]
 [JsonSerializable(typeof(Protocol.RootReply))]
 [JsonSerializable(typeof(Protocol.IssueRequest))]

@@ -3,7 +3,7 @@ namespace Orchestrator.Shared.Model;
 /// <summary>Generates a name for a container or a service that the user did not name.</summary>
 public static class NamePlan
 {
-    private static readonly string[] Manners =
+    private static readonly string[] Adjectives =
     [
         "brave", "calm", "careful", "clear", "cosy", "eager", "early", "fair", "fond", "frank", "gentle", "glad", "honest", "keen", "kind",
         "lively", "merry", "mild", "neat", "patient", "polite", "proud", "quick", "quiet", "ready", "sharp",
@@ -11,7 +11,7 @@ public static class NamePlan
         "wise", "witty",
     ];
 
-    private static readonly string[] Players =
+    private static readonly string[] Instruments =
     [
         "alto", "banjo", "bassoon", "bell", "bugle", "cello", "cornet", "cymbal", "drum", "fiddle", "flute", "gong",
         "guitar", "harp", "horn",
@@ -23,12 +23,12 @@ public static class NamePlan
     /// <summary>Draws names until one is free. From the fifth on they end in a number, so that there is always a free one.</summary>
     /// <param name="random">Returns random numbers from 0 on.</param>
     /// <param name="take">Takes the name if it is free, and returns whether it was.</param>
-    public static string Free(Func<int> random, Func<string, bool> take)
+    public static string Generate(Func<int> random, Func<string, bool> take)
     {
         for (var attempt = 0; ; attempt++)
         {
             var draw = random();
-            var name = $"{Manners[draw % Manners.Length]}_{Players[draw / Manners.Length % Players.Length]}";
+            var name = $"{Adjectives[draw % Adjectives.Length]}_{Instruments[draw / Adjectives.Length % Instruments.Length]}";
             if (attempt >= 4)
                 name += attempt / 4;
             if (take(name))

@@ -13,16 +13,16 @@ public static class NodeAttributes
     private static readonly string[] Keys = ["node.id", "node.hostname", "node.role", "node.platform.os", "node.platform.arch", Address];
 
     /// <summary>All names, for error messages.</summary>
-    public static string Words { get; } = $"{string.Join(", ", Keys)}, {NodeLabel}NAME or {EngineLabel}NAME";
+    public static string AllNames { get; } = $"{string.Join(", ", Keys)}, {NodeLabel}NAME or {EngineLabel}NAME";
 
-    /// <summary>The attribute's name as <see cref="Of"/> takes it; null when there is no such attribute.</summary>
+    /// <summary>The attribute's name as <see cref="GetValue"/> takes it; null when there is no such attribute.</summary>
     public static string? Find(string key) =>
         Keys.FirstOrDefault(k => k.Equals(key, StringComparison.OrdinalIgnoreCase))
         ?? new[] { NodeLabel, EngineLabel }.Where(p => key.Length > p.Length && key.StartsWith(p, StringComparison.OrdinalIgnoreCase))
             .Select(p => p + key[p.Length..]).FirstOrDefault();
 
     /// <summary>The node's value of an attribute from <see cref="Find"/>; null for a label that the node does not have.</summary>
-    public static string? Of(Node node, string key)
+    public static string? GetValue(Node node, string key)
     {
         var description = node.Description ?? new();
         return key switch

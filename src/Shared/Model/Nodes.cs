@@ -2,14 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model;
 
-[JsonConverter(typeof(WordsAlone<NodeRole>))]
+[JsonConverter(typeof(StrictEnumConverter<NodeRole>))]
 public enum NodeRole
 {
     [JsonStringEnumMemberName("worker")] Worker,
     [JsonStringEnumMemberName("manager")] Manager,
 }
 
-[JsonConverter(typeof(WordsAlone<NodeAvailability>))]
+[JsonConverter(typeof(StrictEnumConverter<NodeAvailability>))]
 public enum NodeAvailability
 {
     [JsonStringEnumMemberName("active")] Active,
@@ -17,7 +17,7 @@ public enum NodeAvailability
     [JsonStringEnumMemberName("drain")] Drain,
 }
 
-[JsonConverter(typeof(WordsAlone<NodeState>))]
+[JsonConverter(typeof(StrictEnumConverter<NodeState>))]
 public enum NodeState
 {
     [JsonStringEnumMemberName("unknown")] Unknown,
@@ -26,7 +26,7 @@ public enum NodeState
     [JsonStringEnumMemberName("disconnected")] Disconnected,
 }
 
-[JsonConverter(typeof(WordsAlone<Reachability>))]
+[JsonConverter(typeof(StrictEnumConverter<Reachability>))]
 public enum Reachability
 {
     [JsonStringEnumMemberName("unknown")] Unknown,
@@ -35,8 +35,8 @@ public enum Reachability
 }
 
 /// <summary>A manager's state in the gossip between the managers.</summary>
-[JsonConverter(typeof(WordsAlone<SightState>))]
-public enum SightState
+[JsonConverter(typeof(StrictEnumConverter<MemberState>))]
+public enum MemberState
 {
     [JsonStringEnumMemberName("reachable")] Reachable,
 
@@ -171,13 +171,14 @@ public sealed record ManagerStatus
     /// This manager's gossip status, as the responding manager sees it. Not in Docker's API. Null: there is no gossip about it, as with
     /// managers of release 0.1.0, or there is no other manager.
     /// </summary>
-    public ManagerSeen? Seen { get; init; }
+    [JsonPropertyName("Seen")]
+    public GossipStatus? GossipStatus { get; init; }
 }
 
 /// <summary>A manager's status in the gossip, as the responding manager sees it.</summary>
-public sealed record ManagerSeen
+public sealed record GossipStatus
 {
-    public SightState State { get; init; }
+    public MemberState State { get; init; }
 
     /// <summary>The start of this state, by the clock of the responding manager.</summary>
     public DateTimeOffset Since { get; init; }

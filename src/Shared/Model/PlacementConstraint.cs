@@ -28,7 +28,7 @@ public sealed record PlacementConstraint(string Key, bool Equal, string Value)
         var known = NodeAttributes.Find(key);
         if (known is null)
         {
-            problem = $"constraint key '{key}' is unknown: use {NodeAttributes.Words}";
+            problem = $"constraint key '{key}' is unknown: use {NodeAttributes.AllNames}";
             return null;
         }
 
@@ -50,7 +50,7 @@ public sealed record PlacementConstraint(string Key, bool Equal, string Value)
     }
 
     /// <summary>Whether the node satisfies the constraint. A missing label differs from every value.</summary>
-    public bool Holds(Node node) => Matches(NodeAttributes.Of(node, Key)) == Equal;
+    public bool Holds(Node node) => Matches(NodeAttributes.GetValue(node, Key)) == Equal;
 
     /// <summary>Whether the node satisfies every constraint of a placement. No node satisfies one that cannot be parsed.</summary>
     public static bool AllHold(Placement? placement, Node node) =>

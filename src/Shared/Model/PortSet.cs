@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model;
 
-/// <summary>A multiset of published ports that answers <see cref="PortConfig.Meets"/> for all of them in constant time.</summary>
+/// <summary>A multiset of published ports that answers <see cref="PortConfig.ConflictsWith"/> for all of them in constant time.</summary>
 public sealed class PortSet
 {
     /// <summary>The limit for the ports of a service or a container: every port of TCP and of UDP.</summary>
@@ -14,7 +14,7 @@ public sealed class PortSet
     /// <summary>Removes a port that was added.</summary>
     public void Remove(PortConfig port) => Change(port, -1);
 
-    public bool Meets(PortConfig port) => string.IsNullOrEmpty(port.HostIp) ? Has(port, null) : Has(port, "") || Has(port, port.HostIp);
+    public bool ConflictsWith(PortConfig port) => string.IsNullOrEmpty(port.HostIp) ? Has(port, null) : Has(port, "") || Has(port, port.HostIp);
 
     private bool Has(PortConfig port, string? address) => counts.GetValueOrDefault((port.PublishedPort, port.Protocol, address)) > 0;
 

@@ -52,7 +52,7 @@ public sealed record RegistryAuth
 
     /// <summary>Whether the image's registry may get them. Credentials that name no registry are not bound to one.</summary>
     public bool IsFor(string image) =>
-        string.IsNullOrEmpty(ServerAddress) || RegistryNames.AreSame(RegistryNames.Of(ServerAddress), RegistryNames.Split(image).Registry);
+        string.IsNullOrEmpty(ServerAddress) || RegistryNames.AreSame(RegistryNames.Parse(ServerAddress), RegistryNames.Split(image).Registry);
 
     /// <summary>The header's value.</summary>
     public string ToHeader() => Base64Url.EncodeToString(ModelJson.Write(this));
@@ -74,7 +74,7 @@ public sealed record RegistryAuth
         if (!string.IsNullOrEmpty(value))
         {
             foreach (var (server, credentials) in Read<IReadOnlyDictionary<string, RegistryAuth>>(value, HeaderOfAll))
-                all[RegistryNames.Of(server)] = credentials;
+                all[RegistryNames.Parse(server)] = credentials;
         }
         return all;
     }

@@ -13,7 +13,7 @@ public static class RegistryNames
     private const string HubKey = "https://index.docker.io/v1/";
 
     /// <summary>A registry's name in image names, given its name or address; null or empty means Docker Hub.</summary>
-    public static string Of(string? server)
+    public static string Parse(string? server)
     {
         if (string.IsNullOrEmpty(server))
             return Hub;
@@ -42,5 +42,5 @@ public static class RegistryNames
     /// <summary>The registry's key in a file of credentials.</summary>
     public static string KeyOf(string registry) => registry == Hub ? HubKey : registry;
 
-    private static string Canonical(string name) => Of(name.EndsWith(":443", StringComparison.Ordinal) ? name[..^4] : name);
+    private static string Canonical(string name) => Parse(name.EndsWith(":443", StringComparison.Ordinal) ? name[..^4] : name);
 }

@@ -24,7 +24,7 @@ public sealed record ServiceDependency
     public bool Optional { get; init; }
 }
 
-[JsonConverter(typeof(WordsAlone<DependencyCondition>))]
+[JsonConverter(typeof(StrictEnumConverter<DependencyCondition>))]
 public enum DependencyCondition
 {
     /// <summary>One of its containers has been started.</summary>

@@ -84,7 +84,7 @@ public sealed record PortConfig
     public string? HostIp { get; init; }
 
     /// <summary>Whether the two ports conflict on one host.</summary>
-    public bool Meets(PortConfig other) =>
+    public bool ConflictsWith(PortConfig other) =>
         PublishedPort == other.PublishedPort && Protocol == other.Protocol
         && (string.IsNullOrEmpty(HostIp) || string.IsNullOrEmpty(other.HostIp) || HostIp == other.HostIp);
 }

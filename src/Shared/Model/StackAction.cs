@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The action that a deploy or a removal takes on one object of a stack.</summary>
-[JsonConverter(typeof(WordsAlone<StackAction>))]
+[JsonConverter(typeof(StrictEnumConverter<StackAction>))]
 public enum StackAction
 {
     [JsonStringEnumMemberName("created")] Created,

@@ -65,7 +65,7 @@ public sealed record InfoReply
     [JsonPropertyName("NCPU")] public int Ncpu { get; init; }
     public long MemTotal { get; init; }
     public string IndexServerAddress { get => field ?? ""; init; } = "";
-    public RegistryFacts? RegistryConfig { get; init; }
+    public RegistryServiceConfig? RegistryConfig { get; init; }
     /// <summary>The proxies through which the daemon reaches registries, from its environment.</summary>
     public string? HttpProxy { get; init; }
     public string? HttpsProxy { get; init; }
@@ -93,7 +93,7 @@ public sealed record InfoReply
 }
 
 /// <summary>The daemon's settings for registries.</summary>
-public sealed record RegistryFacts
+public sealed record RegistryServiceConfig
 {
     /// <summary>Ranges of addresses whose registries need no valid certificate.</summary>
     [JsonPropertyName("InsecureRegistryCIDRs")] public IReadOnlyList<string> InsecureRanges { get; init => field = value ?? []; } = [];
@@ -151,7 +151,8 @@ public sealed record PeerNode
     /// <summary>
     /// This manager's gossip status, as the responding manager sees it. Not in Docker's API. Null: there is no gossip about it.
     /// </summary>
-    public ManagerSeen? Seen { get; init; }
+    [JsonPropertyName("Seen")]
+    public GossipStatus? GossipStatus { get; init; }
 }
 
 /// <summary>Response of <c>GET /orch/health</c>.</summary>

@@ -21,7 +21,7 @@ public sealed record TaskNetwork
     public NetworkDriver? DriverState { get; init; }
     [JsonPropertyName("IPAMOptions")] public TaskIpam? IpamOptions { get; init; }
 
-    public static TaskNetwork Of(Network network)
+    public static TaskNetwork From(Network network)
     {
         var ipam = new TaskIpam
         {

@@ -226,7 +226,7 @@ public sealed record DiscreteGenericResource
     public long Value { get; init; }
 }
 
-[JsonConverter(typeof(WordsAlone<RestartCondition>))]
+[JsonConverter(typeof(StrictEnumConverter<RestartCondition>))]
 public enum RestartCondition
 {
     [JsonStringEnumMemberName("any")] Any,
@@ -268,12 +268,12 @@ public sealed record SpreadOver
 
     /// <summary>A warning for the user when the descriptor makes no groups; null when it does.</summary>
     public string? Warning() => NodeAttributes.Find(SpreadDescriptor) is null
-        ? $"placement preference 'spread={SpreadDescriptor}' has no effect: tasks spread over {NodeAttributes.Words}"
+        ? $"placement preference 'spread={SpreadDescriptor}' has no effect: tasks spread over {NodeAttributes.AllNames}"
         : null;
 
     /// <summary>The node's group. Nodes without the label share the empty one.</summary>
     public static string Value(string descriptor, Node node) =>
-        NodeAttributes.Find(descriptor) is { } key ? NodeAttributes.Of(node, key) ?? "" : "";
+        NodeAttributes.Find(descriptor) is { } key ? NodeAttributes.GetValue(node, key) ?? "" : "";
 }
 
 public sealed record LogDriver

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The stage of a task's lifecycle. A task's observed state only moves forward.</summary>
-[JsonConverter(typeof(WordsAlone<TaskState>))]
+[JsonConverter(typeof(StrictEnumConverter<TaskState>))]
 public enum TaskState
 {
     [JsonStringEnumMemberName("new")] New = 0,
@@ -73,14 +73,15 @@ public sealed record ServiceTask
     public IReadOnlyList<PortConfig> HostPorts { get; init => field = value ?? []; } = [];
 
     /// <summary>Set when the task replaces one on a drained or unresponsive node.</summary>
-    public TaskRelief? Relief { get; init; }
+    [JsonPropertyName("Relief")]
+    public TaskReplacement? Replaces { get; init; }
 }
 
 /// <summary>
 /// The link from a replacement to the task that it replaces. A task on a drained or unresponsive node keeps its slot until its replacement
 /// runs.
 /// </summary>
-public sealed record TaskRelief
+public sealed record TaskReplacement
 {
     /// <summary>The task to stop.</summary>
     [JsonPropertyName("TaskID")] public required TaskId TaskId { get; init; }

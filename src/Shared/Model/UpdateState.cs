@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The state of a service's update or rollback.</summary>
-[JsonConverter(typeof(WordsAlone<UpdateState>))]
+[JsonConverter(typeof(StrictEnumConverter<UpdateState>))]
 public enum UpdateState
 {
     [JsonStringEnumMemberName("updating")] Updating,

@@ -39,7 +39,7 @@ public static class CertificatesRpc
     public static ICertificates Client(RpcChannel channel) => new Caller(channel);
 
     private static RpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name) => new(
-        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.Of<TRequest>()), new JsonCodec<TReply>(ModelJson.Of<TReply>()))
+        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()), new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
     {
         MaxMessageBytes = 1 << 20,
     };

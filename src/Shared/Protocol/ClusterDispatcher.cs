@@ -17,7 +17,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
 {
     private readonly Dictionary<string, (NodeId Node, DispatcherLink Link)> links = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<ManagerPeer> managers = options.Managers;
-    private volatile AskedManager? current;
+    private volatile SessionAttempt? current;
     private string? lost;
 
     /// <summary>The last known managers.</summary>
@@ -27,7 +27,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     public ManagerPeer? Leader => current?.Peer;
 
     /// <summary>Takes over a list of managers from elsewhere, for example from the reply to a join.</summary>
-    public void Learn(IReadOnlyList<ManagerPeer> known) => managers = known.Count > 0 ? known : managers;
+    public void SetManagers(IReadOnlyList<ManagerPeer> known) => managers = known.Count > 0 ? known : managers;
 
     public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -39,9 +39,9 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
             do
             {
                 var message = found.Messages.Current;
-                if (message.Managers is { Count: > 0 } told)
-                    managers = told;
-                options.Heard(message);
+                if (message.Managers is { Count: > 0 } reported)
+                    managers = reported;
+                options.OnMessage(message);
                 yield return message;
             }
             while (await found.Messages.MoveNextAsync());
@@ -84,35 +84,35 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
         links.Clear();
     }
 
-    private AskedManager Current() => current ?? throw new RpcException(RpcStatus.Unavailable, "this node has no session with a manager");
+    private SessionAttempt Current() => current ?? throw new RpcException(RpcStatus.Unavailable, "this node has no session with a manager");
 
     /// <summary>Asks managers until one sends its first message.</summary>
-    private async Task<AskedManager> FindAsync(SessionRequest request, CancellationToken stop)
+    private async Task<SessionAttempt> FindAsync(SessionRequest request, CancellationToken stop)
     {
         var began = options.Time.GetTimestamp();
-        var order = new DialOrder(managers, lost, options.Hedge, options.Again, options.Jitter);
+        var order = new DialOrder(managers, lost, options.HedgeDelay, options.RetryBackoff, options.Jitter);
         var reasons = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var silences = new Dictionary<string, int>(StringComparer.Ordinal);
-        var asked = new List<AskedManager>();
-        AskedManager? found = null;
+        var asked = new List<SessionAttempt>();
+        SessionAttempt? found = null;
         try
         {
             while (true)
             {
                 stop.ThrowIfCancellationRequested();
                 var now = Now();
-                if (now >= options.Patience)
+                if (now >= options.Timeout)
                     throw None(asked, reasons);
                 while (order.Take(now) is { } peer)
                 {
                     if (Link(peer) is { } link)
                         asked.Add(
-                            new(peer, link, request, now + options.Silence.Delay(1 + silences.GetValueOrDefault(peer.Address), 0), stop));
+                            new(peer, link, request, now + options.FirstMessageTimeout.Delay(1 + silences.GetValueOrDefault(peer.Address), 0), stop));
                     else
                         Refuse(peer, $"'{peer.Address}' is not a valid address", leader: null);
                 }
 
-                await AnyAsync(asked, Earlier(order.Next, asked.Select(s => s.Until).Append(options.Patience).Min()) - now, stop);
+                await AnyAsync(asked, Earlier(order.Next, asked.Select(s => s.Deadline).Append(options.Timeout).Min()) - now, stop);
                 await LeaveSilentAsync();
                 foreach (var done in asked.Where(s => s.First.IsCompleted).ToList())
                 {
@@ -145,7 +145,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
         async Task LeaveSilentAsync()
         {
             var now = Now();
-            foreach (var silent in asked.Where(s => !s.First.IsCompleted && s.Until <= now).ToList())
+            foreach (var silent in asked.Where(s => !s.First.IsCompleted && s.Deadline <= now).ToList())
             {
                 asked.Remove(silent);
                 silent.IsDead = true;
@@ -163,7 +163,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
         }
     }
 
-    private static RpcException None(List<AskedManager> silent, SortedDictionary<string, string> reasons)
+    private static RpcException None(List<SessionAttempt> silent, SortedDictionary<string, string> reasons)
     {
         foreach (var search in silent)
             reasons[search.Peer.Address] = "no answer";
@@ -172,11 +172,11 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
             : $"no manager accepted this node's session: {string.Join("; ", reasons.Select(r => string.Create(CultureInfo.InvariantCulture, $"{r.Key}: {r.Value}")))}");
     }
 
-    /// <summary>Completes when the first manager has answered, or after <paramref name="most"/>.</summary>
-    private async Task AnyAsync(List<AskedManager> asked, TimeSpan most, CancellationToken stop)
+    /// <summary>Completes when the first manager has answered, or after <paramref name="maxWait"/>.</summary>
+    private async Task AnyAsync(List<SessionAttempt> asked, TimeSpan maxWait, CancellationToken stop)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var clock = Task.Delay(most.RoundedUp(), options.Time, ends.Token);
+        var clock = Task.Delay(maxWait.RoundedUp(), options.Time, ends.Token);
         await Task.WhenAny([clock, .. asked.Select(s => s.First)]);
         ends.Cancel();
     }
@@ -204,7 +204,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     /// <summary>
     /// Closes the connections to managers that are no longer managers or did not answer, so that the next attempt opens new ones.
     /// </summary>
-    private void Forget(IEnumerable<AskedManager> searches, AskedManager? kept)
+    private void Forget(IEnumerable<SessionAttempt> searches, SessionAttempt? kept)
     {
         var dead = searches.Where(s => s.IsDead).Select(s => s.Peer.Address).ToHashSet(StringComparer.Ordinal);
         foreach (var gone in links.Keys.Where(a => a != kept?.Peer.Address && (dead.Contains(a) || !managers.Any(m => m.Address == a)))

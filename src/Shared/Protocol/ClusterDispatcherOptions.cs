@@ -22,23 +22,23 @@ public sealed record ClusterDispatcherOptions
     public Func<SessionRequest, SessionRequest> Complete { get; init; } = request => request;
 
     /// <summary>Receives every message of a session before the agent does. The node handles the managers, role and roots in it.</summary>
-    public Action<Assignments> Heard { get; init; } = _ => { };
+    public Action<Assignments> OnMessage { get; init; } = _ => { };
 
     /// <summary>The time without a response from a manager after which the next one is asked, too.</summary>
-    public TimeSpan Hedge
+    public TimeSpan HedgeDelay
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The timeout for a manager's first message. It grows each time that it expires. A leader responds at once.</summary>
-    public Backoff Silence { get; init; } = new() { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromSeconds(3), Factor = 1.5 };
+    public Backoff FirstMessageTimeout { get; init; } = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(3), Factor = 1.5 };
 
     /// <summary>The delay before a manager that refused is asked again.</summary>
-    public Backoff Again { get; init; } = new() { First = TimeSpan.FromMilliseconds(100), Most = TimeSpan.FromSeconds(1) };
+    public Backoff RetryBackoff { get; init; } = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(1) };
 
     /// <summary>The time limit of the search for a session, after which the caller gets an error.</summary>
-    public TimeSpan Patience
+    public TimeSpan Timeout
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));

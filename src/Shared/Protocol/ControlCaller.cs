@@ -7,12 +7,12 @@ namespace Orchestrator.Shared.Protocol;
 /// <param name="dial">Returns a client for an address; null when the address is not valid.</param>
 public sealed class ControlCaller(Func<IReadOnlyList<ManagerPeer>> managers, Func<string, IControl?> dial, TimeProvider time)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     /// <param name="call">The call, which may be made several times.</param>
-    /// <param name="patience">The time to keep trying while there is no leader.</param>
+    /// <param name="timeout">The time to keep trying while there is no leader.</param>
     /// <exception cref="RpcException">The leader's refusal, or the last manager's failure when no leader was found in time.</exception>
-    public async Task<T> CallAsync<T>(Func<IControl, CancellationToken, Task<T>> call, TimeSpan patience, CancellationToken stop)
+    public async Task<T> CallAsync<T>(Func<IControl, CancellationToken, Task<T>> call, TimeSpan timeout, CancellationToken stop)
     {
         var began = time.GetTimestamp();
         var last = new RpcException(RpcStatus.Unavailable, "this node knows no manager");
@@ -37,9 +37,9 @@ public sealed class ControlCaller(Func<IReadOnlyList<ManagerPeer>> managers, Fun
                 }
             }
 
-            if (time.GetElapsedTime(began) + Pause > patience)
+            if (time.GetElapsedTime(began) + RetryDelay > timeout)
                 throw last;
-            await Task.Delay(Pause, time, stop);
+            await Task.Delay(RetryDelay, time, stop);
         }
     }
 }

@@ -43,7 +43,7 @@ public static class DispatcherRpc
     /// <summary>The client.</summary>
     public static IDispatcher Client(RpcChannel channel) => new Caller(channel);
 
-    private static JsonCodec<T> Codec<T>() => new(ModelJson.Of<T>());
+    private static JsonCodec<T> Codec<T>() => new(ModelJson.TypeInfo<T>());
 
     private static IDispatcher Require(Func<IDispatcher?> current, NodeId node, RpcServerCall call)
     {
@@ -59,7 +59,7 @@ public static class DispatcherRpc
         /// <summary>
         /// A manager that does not answer such a small call in this time counts as gone, and the agent looks for another one.
         /// </summary>
-        private static readonly RpcCallOptions Beat = new() { Timeout = TimeSpan.FromSeconds(2) };
+        private static readonly RpcCallOptions HeartbeatOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
 
         public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
         {
@@ -68,7 +68,7 @@ public static class DispatcherRpc
         }
 
         public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop) =>
-            channel.CallAsync(Heartbeat, request, Beat, stop);
+            channel.CallAsync(Heartbeat, request, HeartbeatOptions, stop);
 
         public Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop) =>
             channel.CallAsync(Report, report, Short, stop);

@@ -10,7 +10,7 @@ public interface IHostNetworks
     Task<IReadOnlyList<Network>> ListAsync(CancellationToken stop);
 
     /// <summary>The cluster's networks that exist on this host. A worker knows no others.</summary>
-    Task<IReadOnlyList<Network>> ListStandingAsync(CancellationToken stop);
+    Task<IReadOnlyList<Network>> ListExistingAsync(CancellationToken stop);
 
     /// <summary>The containers of this host on a network, by container id. Also for the cluster's networks.</summary>
     Task<IReadOnlyDictionary<string, NetworkContainer>> ContainersAsync(NetworkId id, CancellationToken stop);

@@ -18,11 +18,11 @@ public sealed class MemberHealth
     public MemberHealth()
     {
         service.SetStatus("", HealthCheckResponse.Types.ServingStatus.Serving);
-        TellManager(serves: false);
+        SetManagerStatus(serves: false);
     }
 
     /// <summary>Sets whether a manager runs on this node. Clients that watch the status are notified.</summary>
-    public void TellManager(bool serves) =>
+    public void SetManagerStatus(bool serves) =>
         service.SetStatus(
             Manager, serves ? HealthCheckResponse.Types.ServingStatus.Serving : HealthCheckResponse.Types.ServingStatus.NotServing);
 

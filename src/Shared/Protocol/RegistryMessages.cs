@@ -98,7 +98,8 @@ public sealed record NameQuery
     /// <summary>Only names that contain this text.</summary>
     public string Words { get => field ?? ""; init; } = "";
 
-    public int Most { get; init; }
+    [JsonPropertyName("Most")]
+    public int Limit { get; init; }
 }
 
 public sealed record NameReply
@@ -141,7 +142,7 @@ public sealed record PortCertificateReply
 }
 
 /// <summary>The request of a node that received a push for another node to store a replica.</summary>
-public sealed record KeepRequest
+public sealed record ReplicateRequest
 {
     public IReadOnlyList<RegistryBlob> Blobs { get; init => field = value ?? []; } = [];
 }

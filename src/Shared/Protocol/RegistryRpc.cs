@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Protocol;
 /// The catalog of the cluster's registry (repositories, tags and manifests), as a manager offers it. Reads return the newest state, or
 /// without a leader what this manager knows: images can still be pulled then.
 /// </summary>
-public interface IRegistryBook
+public interface IRegistryCatalog
 {
     Task<ManifestReply> FindAsync(ManifestQuery query, CancellationToken stop);
 
@@ -46,7 +46,7 @@ public static class RegistryRpc
     /// <summary>
     /// Serves calls from the catalog that <paramref name="current"/> returns; null means that this node is not a manager.
     /// </summary>
-    public static void Map(RpcServer server, Func<IRegistryBook?> current) => server
+    public static void Map(RpcServer server, Func<IRegistryCatalog?> current) => server
         .MapUnary(Find, RpcAccess.Member, (request, call) => Require(current).FindAsync(request, call.Stop))
         .MapUnary(Blobs, RpcAccess.Member, (request, call) => Require(current).BlobsAsync(request, call.Stop))
         .MapUnary(Names, RpcAccess.Member, (request, call) => Require(current).NamesAsync(request, call.Stop))
@@ -56,19 +56,19 @@ public static class RegistryRpc
         .MapUnary(Certify, RpcAccess.Member, (request, call) => Require(current).CertifyAsync(request, call.Peer!, call.Stop));
 
     /// <summary>The client. The server knows the peer from the connection, so that argument is not sent.</summary>
-    public static IRegistryBook Client(RpcChannel channel) => new Caller(channel);
+    public static IRegistryCatalog Client(RpcChannel channel) => new Caller(channel);
 
     private static RpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name) => new(
-        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.Of<TRequest>()), new JsonCodec<TReply>(ModelJson.Of<TReply>()))
+        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()), new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
     {
         MaxMessageBytes = 64 << 20, // the list of all content
     };
 
-    private static IRegistryBook Require(Func<IRegistryBook?> current) =>
+    private static IRegistryCatalog Require(Func<IRegistryCatalog?> current) =>
         current() ?? throw new RpcException(
             RpcStatus.Unavailable, "this node is not a manager, and only managers know the registry's names");
 
-    private sealed class Caller(RpcChannel channel) : IRegistryBook
+    private sealed class Caller(RpcChannel channel) : IRegistryCatalog
     {
         private static readonly RpcCallOptions Short = new() { Timeout = TimeSpan.FromSeconds(30) };
 

@@ -20,10 +20,10 @@ public sealed record TaskLogsRequest
 public static class TaskLogsRpc
 {
     /// <summary>A message is sent once its records have this many bytes.</summary>
-    private const int SendAt = 64 << 10;
+    private const int FlushThreshold = 64 << 10;
 
     private static readonly RpcMethod<TaskLogsRequest, IReadOnlyList<LogRecord>> Read = new(
-        RpcKind.ServerStreaming, "orch.TaskLogs", "Read", new JsonCodec<TaskLogsRequest>(ModelJson.Of<TaskLogsRequest>()),
+        RpcKind.ServerStreaming, "orch.TaskLogs", "Read", new JsonCodec<TaskLogsRequest>(ModelJson.TypeInfo<TaskLogsRequest>()),
         LogRecordsCodec.Instance)
         {
             MaxMessageBytes = 64 << 20,
@@ -56,7 +56,7 @@ public static class TaskLogsRpc
         while (true)
         {
             var next = NextAsync(reader);
-            if (batch.Count > 0 && (size >= SendAt || !next.IsCompleted))
+            if (batch.Count > 0 && (size >= FlushThreshold || !next.IsCompleted))
             {
                 check();
                 yield return batch;

@@ -34,11 +34,11 @@ public static class MutualTls
     /// <summary>Connects with this node's certificate, and only to the expected node.</summary>
     /// <exception cref="PeerRefusedException">Thrown when connecting: another node answers.</exception>
     public static RpcConnect Client(
-        RpcConnect transport, CredentialBox box, TimeProvider time, PeerExpectation expected,
+        RpcConnect transport, CredentialHolder box, TimeProvider time, PeerExpectation expected,
         SslApplicationProtocol? protocol = null) => stop =>
     {
         var own = box.Current;
-        return ShakeAsync(transport, Client(own, time, expected, protocol ?? Http2), stop);
+        return HandshakeAsync(transport, Client(own, time, expected, protocol ?? Http2), stop);
     };
 
     /// <summary>The options for one handshake.</summary>
@@ -57,7 +57,7 @@ public static class MutualTls
     };
 
     /// <summary>Connects without a certificate to a manager whose root certificate matches the join token.</summary>
-    public static RpcConnect Joining(RpcConnect transport, X509Certificate2 root, TimeProvider time) => stop => ShakeAsync(
+    public static RpcConnect Joining(RpcConnect transport, X509Certificate2 root, TimeProvider time) => stop => HandshakeAsync(
         transport,
         new()
         {
@@ -76,7 +76,7 @@ public static class MutualTls
     /// Connects without checking the server's certificate. Use it only to fetch the roots, which are then compared with the join token's
     /// digest before anything secret is sent.
     /// </summary>
-    public static RpcConnect Unverified(RpcConnect transport) => stop => ShakeAsync(
+    public static RpcConnect Unverified(RpcConnect transport) => stop => HandshakeAsync(
         transport,
         new()
         {
@@ -95,7 +95,7 @@ public static class MutualTls
     /// does. A client with an invalid certificate gets through the handshake, because a TLS alert cannot carry an error message; then every
     /// call over the connection is refused with <see cref="IPeerFeature.Refusal"/>.
     /// </summary>
-    public static void Server(ListenOptions endpoint, CredentialBox box, TimeProvider time, ILogger log) =>
+    public static void Server(ListenOptions endpoint, CredentialHolder box, TimeProvider time, ILogger log) =>
         endpoint.UseTls(() => Handshake(box.Current, time, log, endpoint.IPEndPoint?.ToString() ?? ""), time, log);
 
     private static TlsHandshake Handshake(NodeCredentials own, TimeProvider time, ILogger log, string endpoint)
@@ -112,7 +112,7 @@ public static class MutualTls
                 ClientCertificateRequired = true, // asks for a certificate, but also accepts a client without one
                 CertificateChainPolicy = CertificateTrust.Policy(own.Roots, time.GetUtcNow()),
                 RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                    peer.Judge(certificate, chain, own.ClusterId, time.GetUtcNow()),
+                    peer.Verify(certificate, chain, own.ClusterId, time.GetUtcNow()),
             },
             () => peer);
     }
@@ -122,7 +122,7 @@ public static class MutualTls
     {
         if (certificate is not X509Certificate2 presented || chain is null)
             throw new PeerRefusedException("the server at this address has no certificate: it is not a node of a cluster");
-        var verdict = CertificateTrust.Judge(presented, chain, clusterId, now);
+        var verdict = CertificateTrust.Verify(presented, chain, clusterId, now);
         if (verdict.Identity is not { } identity)
             throw new PeerRefusedException($"the server at this address is refused: {verdict.Refusal}");
         if (expected.Role is { } role && identity.Role != role)
@@ -132,7 +132,7 @@ public static class MutualTls
         return true;
     }
 
-    private static async ValueTask<Stream> ShakeAsync(RpcConnect transport, SslClientAuthenticationOptions options, CancellationToken stop)
+    private static async ValueTask<Stream> HandshakeAsync(RpcConnect transport, SslClientAuthenticationOptions options, CancellationToken stop)
     {
         var tls = new SslStream(await transport(stop), leaveInnerStreamOpen: false);
         try
@@ -154,11 +154,11 @@ public static class MutualTls
         public string? Refusal { get; private set; }
 
         /// <summary>Stores the verdict. The handshake continues if there is a verdict, or no certificate to check.</summary>
-        internal bool Judge(X509Certificate? certificate, X509Chain? chain, string clusterId, DateTimeOffset now)
+        internal bool Verify(X509Certificate? certificate, X509Chain? chain, string clusterId, DateTimeOffset now)
         {
             if (certificate is not X509Certificate2 presented || chain is null)
                 return certificate is null;
-            var verdict = CertificateTrust.Judge(presented, chain, clusterId, now);
+            var verdict = CertificateTrust.Verify(presented, chain, clusterId, now);
             (Identity, Refusal) = (verdict.Identity, verdict.Refusal);
             if (Refusal is not null)
                 log.PeerRefused(endpoint, Refusal);

@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Rpc;
 /// <summary>Checks every call against its method's rule: before any of it is read, and again at each message in either direction.</summary>
 /// <param name="ruleOf">Returns the rule for a path.</param>
 /// <param name="callerOf">Returns the caller's identity.</param>
-internal sealed class RpcAccessInterceptor(Func<string, RpcRule> ruleOf, Func<HttpContext, PeerIdentity?> callerOf) : Interceptor
+internal sealed class RpcAccessInterceptor(Func<string, RpcAccessRule> ruleOf, Func<HttpContext, PeerIdentity?> callerOf) : Interceptor
 {
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
@@ -24,13 +24,13 @@ internal sealed class RpcAccessInterceptor(Func<string, RpcRule> ruleOf, Func<Ht
             new Requests<TRequest>(requestStream, rule, peer), new Responses<TResponse>(responseStream, rule, peer), context);
     }
 
-    private sealed class Requests<T>(IAsyncStreamReader<T> stream, RpcRule rule, IPeerFeature? peer) : IAsyncStreamReader<T>
+    private sealed class Requests<T>(IAsyncStreamReader<T> stream, RpcAccessRule rule, IPeerFeature? peer) : IAsyncStreamReader<T>
     {
         public T Current
         {
             get
             {
-                rule.StillHolds(peer);
+                rule.Recheck(peer);
                 return stream.Current;
             }
         }
@@ -38,7 +38,7 @@ internal sealed class RpcAccessInterceptor(Func<string, RpcRule> ruleOf, Func<Ht
         public Task<bool> MoveNext(CancellationToken cancellationToken) => stream.MoveNext(cancellationToken);
     }
 
-    private sealed class Responses<T>(IServerStreamWriter<T> stream, RpcRule rule, IPeerFeature? peer) : IServerStreamWriter<T>
+    private sealed class Responses<T>(IServerStreamWriter<T> stream, RpcAccessRule rule, IPeerFeature? peer) : IServerStreamWriter<T>
     {
         public WriteOptions? WriteOptions
         {
@@ -48,7 +48,7 @@ internal sealed class RpcAccessInterceptor(Func<string, RpcRule> ruleOf, Func<Ht
 
         public Task WriteAsync(T message)
         {
-            rule.StillHolds(peer);
+            rule.Recheck(peer);
             return stream.WriteAsync(message);
         }
     }

@@ -3,7 +3,7 @@ using Grpc.Core;
 namespace Orchestrator.Shared.Rpc;
 
 /// <summary>Adds a service that gRPC's own tools generated. Its methods take single requests, and all have the same access rule.</summary>
-internal sealed class RpcBinder(Action<RpcAnswer> add, RpcAccess access) : ServiceBinderBase
+internal sealed class RpcBinder(Action<RpcHandler> add, RpcAccess access) : ServiceBinderBase
 {
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler) =>

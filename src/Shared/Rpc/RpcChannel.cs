@@ -75,7 +75,7 @@ public sealed class RpcChannel : IDisposable
         RpcMethod<TRequest, TResponse> method, TRequest request, RpcCallOptions? call = null, CancellationToken stop = default)
     {
         Check(method, RpcKind.Unary);
-        using var made = InvokerOf(method).AsyncUnaryCall(RpcWire.Caller(method), null, Options(call, stop), request!);
+        using var made = InvokerOf(method).AsyncUnaryCall(GrpcMethodAdapter.ForClient(method), null, Options(call, stop), request!);
         try
         {
             return (TResponse)await made.ResponseAsync;
@@ -83,7 +83,7 @@ public sealed class RpcChannel : IDisposable
         catch (Grpc.Core.RpcException ended)
         {
             stop.ThrowIfCancellationRequested();
-            throw RpcEnd.Received(ended);
+            throw RpcErrors.FromGrpc(ended);
         }
     }
 
@@ -93,7 +93,7 @@ public sealed class RpcChannel : IDisposable
     {
         Check(method, RpcKind.ClientStreaming);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var made = InvokerOf(method).AsyncClientStreamingCall(RpcWire.Caller(method), null, Options(call, over.Token));
+        using var made = InvokerOf(method).AsyncClientStreamingCall(GrpcMethodAdapter.ForClient(method), null, Options(call, over.Token));
         var sending = RpcStreams.SendAsync(requests, made.RequestStream, over);
         try
         {
@@ -101,7 +101,7 @@ public sealed class RpcChannel : IDisposable
         }
         catch (Grpc.Core.RpcException ended)
         {
-            throw await RpcStreams.WhyAsync(ended, sending, over, stop);
+            throw await RpcStreams.GetFailureAsync(ended, sending, over, stop);
         }
         finally
         {
@@ -117,7 +117,7 @@ public sealed class RpcChannel : IDisposable
         return RpcStreams.ReadAsync<TResponse>(
             over =>
             {
-                var made = InvokerOf(method).AsyncServerStreamingCall(RpcWire.Caller(method), null, Options(call, over.Token), request!);
+                var made = InvokerOf(method).AsyncServerStreamingCall(GrpcMethodAdapter.ForClient(method), null, Options(call, over.Token), request!);
                 return (made, made.ResponseStream, Task.FromResult<Exception?>(null));
             },
             stop);
@@ -135,7 +135,7 @@ public sealed class RpcChannel : IDisposable
         return RpcStreams.ReadAsync<TResponse>(
             over =>
             {
-                var made = InvokerOf(method).AsyncDuplexStreamingCall(RpcWire.Caller(method), null, Options(call, over.Token));
+                var made = InvokerOf(method).AsyncDuplexStreamingCall(GrpcMethodAdapter.ForClient(method), null, Options(call, over.Token));
                 return (made, made.ResponseStream, RpcStreams.SendAsync(requests, made.RequestStream, over));
             },
             stop);

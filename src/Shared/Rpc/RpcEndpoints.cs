@@ -14,7 +14,7 @@ using Microsoft.Extensions.Options;
 namespace Orchestrator.Shared.Rpc;
 
 /// <summary>A method on the server, with its handler.</summary>
-internal sealed record RpcAnswer(
+internal sealed record RpcHandler(
     Method<object, object> Method, RpcAccess Access, int MaxMessageBytes, DuplexStreamingServerMethod<object, object> Run);
 
 /// <summary>
@@ -27,7 +27,7 @@ internal sealed class RpcEndpoints
     private readonly RequestDelegate unimplemented;
     private readonly ServiceProvidersFeature services;
 
-    internal RpcEndpoints(IReadOnlyDictionary<string, RpcAnswer> answers, RpcAccessInterceptor access, RpcStatusInterceptor status)
+    internal RpcEndpoints(IReadOnlyDictionary<string, RpcHandler> methods, RpcAccessInterceptor access, RpcStatusInterceptor status)
     {
         var collection = new ServiceCollection();
         collection.AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance) // the interceptor logs what a handler throws
@@ -36,7 +36,7 @@ internal sealed class RpcEndpoints
             .PostConfigure<GrpcServiceOptions>(
                 options => options.CompressionProviders.Clear()) // a few compressed bytes may unpack to more than the limit
             .AddSingleton<IServiceMethodProvider<RpcEndpoints>>(
-                s => new Provider(answers.Values, s.GetRequiredService<IOptions<GrpcServiceOptions<RpcEndpoints>>>().Value))
+                s => new Provider(methods.Values, s.GetRequiredService<IOptions<GrpcServiceOptions<RpcEndpoints>>>().Value))
             .AddGrpc(options =>
             {
                 options.Interceptors.Add<RpcStatusInterceptor>();
@@ -59,16 +59,16 @@ internal sealed class RpcEndpoints
         return (handlers.GetValueOrDefault(context.Request.Path.Value ?? "") ?? unimplemented)(context);
     }
 
-    private sealed class Provider(IEnumerable<RpcAnswer> answers, GrpcServiceOptions options) : IServiceMethodProvider<RpcEndpoints>
+    private sealed class Provider(IEnumerable<RpcHandler> methods, GrpcServiceOptions options) : IServiceMethodProvider<RpcEndpoints>
     {
         public void OnServiceMethodDiscovery(ServiceMethodProviderContext<RpcEndpoints> context)
         {
-            foreach (var answer in answers)
+            foreach (var mapped in methods)
             {
                 // The package has one limit for a service, and reads it when each method is added.
-                (options.MaxReceiveMessageSize, options.MaxSendMessageSize) = (answer.MaxMessageBytes, answer.MaxMessageBytes);
+                (options.MaxReceiveMessageSize, options.MaxSendMessageSize) = (mapped.MaxMessageBytes, mapped.MaxMessageBytes);
                 context.AddDuplexStreamingMethod(
-                    answer.Method, [], (_, requests, responses, call) => answer.Run(requests, responses, call));
+                    mapped.Method, [], (_, requests, responses, call) => mapped.Run(requests, responses, call));
             }
         }
     }

@@ -12,13 +12,13 @@ public sealed class RpcServer
     private static readonly WriteOptions WithStatus = new(WriteFlags.BufferHint);
 
     private readonly TimeProvider time;
-    private readonly Dictionary<string, RpcAnswer> answers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RpcHandler> handlers = new(StringComparer.Ordinal);
     private readonly Lazy<RpcEndpoints> endpoints;
 
     public RpcServer(TimeProvider time, ILogger log)
     {
         this.time = time;
-        endpoints = new(() => new(answers, new(RuleOf, CallerOf), new(time, log)));
+        endpoints = new(() => new(handlers, new(RuleOf, CallerOf), new(time, log)));
     }
 
     /// <summary>
@@ -33,7 +33,7 @@ public sealed class RpcServer
     public Func<PeerIdentity, RpcAccess, string?> Gate { get; init; } = (_, _) => null;
 
     /// <summary>Every method by its path, and the callers that it allows.</summary>
-    public IReadOnlyDictionary<string, RpcAccess> Methods => answers.ToDictionary(m => m.Key, m => m.Value.Access, StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, RpcAccess> Methods => handlers.ToDictionary(m => m.Key, m => m.Value.Access, StringComparer.Ordinal);
 
     public RpcServer MapUnary<TRequest, TResponse>(
         RpcMethod<TRequest, TResponse> method, RpcAccess access, Func<TRequest, RpcServerCall, Task<TResponse>> handler) =>
@@ -88,7 +88,7 @@ public sealed class RpcServer
     /// <summary>Checks a call that is not gRPC against the same rule, on a port that accepts both.</summary>
     /// <exception cref="RpcException">The caller is refused; the detail is a sentence.</exception>
     public void Admit(HttpContext context, RpcAccess access) =>
-        new RpcRule(access, Gate, time).Enter(context.Request.Path, context.Features.Get<IPeerFeature>(), CallerOf(context));
+        new RpcAccessRule(access, Gate, time).Enter(context.Request.Path, context.Features.Get<IPeerFeature>(), CallerOf(context));
 
     private static async Task<TRequest> OneAsync<TRequest>(IAsyncStreamReader<object> requests, RpcServerCall call) =>
         await requests.MoveNext(call.Stop)
@@ -116,14 +116,14 @@ public sealed class RpcServer
     {
         if (method.Kind != kind)
             throw new ArgumentException($"{method.Path} is {method.Kind}, not {kind}", nameof(method));
-        Add(new(RpcWire.Answerer(method), access, method.MaxMessageBytes, (requests, responses, context) =>
+        Add(new(GrpcMethodAdapter.ForServer(method), access, method.MaxMessageBytes, (requests, responses, context) =>
             run(requests, responses, new(context, CallerOf(context.GetHttpContext())))));
         return this;
     }
 
-    private void Add(RpcAnswer answer) => answers.Add(answer.Method.FullName, answer);
+    private void Add(RpcHandler mapped) => handlers.Add(mapped.Method.FullName, mapped);
 
     private PeerIdentity? CallerOf(HttpContext http) => http.Features.Get<IPeerFeature>() is { } peer ? peer.Identity : Local();
 
-    private RpcRule RuleOf(string path) => new(answers[path].Access, Gate, time);
+    private RpcAccessRule RuleOf(string path) => new(handlers[path].Access, Gate, time);
 }

@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Rpc;
 internal sealed class RpcStatusInterceptor(TimeProvider time, ILogger log) : Interceptor
 {
     /// <summary>A caller that ends its call makes the next read fail, and cancels the call a moment later.</summary>
-    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CancelGrace = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// COR_E_IO: an exception that .NET code made itself, like the server's for a reset stream. Failures of the disk have the kernel's
@@ -28,7 +28,7 @@ internal sealed class RpcStatusInterceptor(TimeProvider time, ILogger log) : Int
         }
         catch (RpcException refusal)
         {
-            throw RpcEnd.Sent(refusal);
+            throw RpcErrors.ToGrpc(refusal);
         }
         // After a cancellation there is no caller to answer, and the cancellation caused the exception.
         catch (Exception failure) when (failure is not Grpc.Core.RpcException && !context.CancellationToken.IsCancellationRequested)
@@ -36,13 +36,13 @@ internal sealed class RpcStatusInterceptor(TimeProvider time, ILogger log) : Int
             if (failure is IOException { HResult: NoKernelError } && await EndsAsync(context.CancellationToken))
                 throw;
             log.HandlerFailed(failure, context.Method);
-            throw RpcEnd.Sent(new(RpcStatus.Internal, $"the handler failed: {failure.Message}"));
+            throw RpcErrors.ToGrpc(new(RpcStatus.Internal, $"the handler failed: {failure.Message}"));
         }
     }
 
     private async Task<bool> EndsAsync(CancellationToken call)
     {
-        await Task.Delay(Moment, time, call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(CancelGrace, time, call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return call.IsCancellationRequested;
     }
 }

@@ -32,7 +32,7 @@ internal static class RpcStreams
                     }
                     catch (Grpc.Core.RpcException ended)
                     {
-                        throw await WhyAsync(ended, sending, over, both.Token);
+                        throw await GetFailureAsync(ended, sending, over, both.Token);
                     }
 
                     if (!any)
@@ -84,7 +84,7 @@ internal static class RpcStreams
     }
 
     /// <summary>The exception for the caller: its own cancellation, its own sequence's failure, or how the call ended.</summary>
-    internal static async Task<Exception> WhyAsync(
+    internal static async Task<Exception> GetFailureAsync(
         Grpc.Core.RpcException ended, Task<Exception?> sending, CancellationTokenSource over, CancellationToken stop)
     {
         await over.CancelAsync();
@@ -92,6 +92,6 @@ internal static class RpcStreams
         stop.ThrowIfCancellationRequested();
         if (ours is not null)
             ExceptionDispatchInfo.Throw(ours);
-        return RpcEnd.Received(ended);
+        return RpcErrors.FromGrpc(ended);
     }
 }

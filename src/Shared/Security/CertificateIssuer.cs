@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Security;
 public sealed record CertificateIssuer(string Subject, string PublicKey)
 {
     /// <summary>The issuer with this CA certificate.</summary>
-    public static CertificateIssuer Of(X509Certificate2 authority) => new(
+    public static CertificateIssuer From(X509Certificate2 authority) => new(
         Convert.ToBase64String(authority.SubjectName.RawData),
         Convert.ToBase64String(authority.PublicKey.ExportSubjectPublicKeyInfo()));
 }

@@ -27,7 +27,7 @@ internal static class CertificateSerial
     /// The time at which the certificate was issued, to the millisecond. For a certificate with another kind of serial number it is
     /// NotBefore, which is no later.
     /// </summary>
-    internal static DateTimeOffset MadeAt(X509Certificate2 certificate)
+    internal static DateTimeOffset IssuedAt(X509Certificate2 certificate)
     {
         var serial = certificate.SerialNumberBytes.Span;
         var begins = new DateTimeOffset(certificate.NotBefore);

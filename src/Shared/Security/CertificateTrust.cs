@@ -27,19 +27,19 @@ public static class CertificateTrust
         return policy;
     }
 
-    public static PeerVerdict Judge(
+    public static PeerVerdict Verify(
         X509Certificate2 certificate, X509Certificate2Collection between, X509Certificate2Collection roots, string clusterId,
         DateTimeOffset now)
     {
         using var chain = new X509Chain { ChainPolicy = Policy(roots, now) };
         chain.ChainPolicy.ExtraStore.AddRange(between);
         chain.Build(certificate);
-        return Judge(certificate, chain, clusterId, now);
+        return Verify(certificate, chain, clusterId, now);
     }
 
     /// <param name="clusterId">The cluster that the certificate has to name; null accepts any, because a host that joins does not know it
     /// yet.</param>
-    internal static PeerVerdict Judge(X509Certificate2 certificate, X509Chain chain, string? clusterId, DateTimeOffset now)
+    internal static PeerVerdict Verify(X509Certificate2 certificate, X509Chain chain, string? clusterId, DateTimeOffset now)
     {
         if (NodeSubject.Read(certificate) is not { } named)
             return Refused(
@@ -65,7 +65,7 @@ public static class CertificateTrust
         if (faults != X509ChainStatusFlags.NoError || chain.ChainElements.Count < 2)
             return Refused($"the certificate of the CA that issued the one of node {named.NodeId} has expired or is not valid yet");
         var issuer = chain.ChainElements[1].Certificate;
-        return new(named with { Issuer = CertificateIssuer.Of(issuer) }, null);
+        return new(named with { Issuer = CertificateIssuer.From(issuer) }, null);
     }
 
     private static PeerVerdict Refused(string sentence) => new(null, sentence);

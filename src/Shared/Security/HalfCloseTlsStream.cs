@@ -11,7 +11,7 @@ namespace Orchestrator.Shared.Security;
 /// </summary>
 public sealed class HalfCloseTlsStream(SslStream inner) : AsyncForwardStream
 {
-    private readonly SemaphoreSlim reading = new(1);
+    private readonly SemaphoreSlim readLock = new(1);
     private readonly CancellationTokenSource asked = new();
     private readonly TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int ends;
@@ -34,14 +34,14 @@ public sealed class HalfCloseTlsStream(SslStream inner) : AsyncForwardStream
         }
 
         asked.Cancel();
-        await reading.WaitAsync();
+        await readLock.WaitAsync();
         try
         {
             await inner.ShutdownAsync();
         }
         finally
         {
-            reading.Release();
+            readLock.Release();
             ended.SetResult();
         }
     }
@@ -53,7 +53,7 @@ public sealed class HalfCloseTlsStream(SslStream inner) : AsyncForwardStream
             var interruptible = !asked.IsCancellationRequested;
             if (!interruptible)
                 await ended.Task.WaitAsync(cancellationToken);
-            await reading.WaitAsync(cancellationToken);
+            await readLock.WaitAsync(cancellationToken);
             using var either = interruptible ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, asked.Token) : null;
             try
             {
@@ -66,7 +66,7 @@ public sealed class HalfCloseTlsStream(SslStream inner) : AsyncForwardStream
             }
             finally
             {
-                reading.Release();
+                readLock.Release();
             }
         }
     }
@@ -77,16 +77,16 @@ public sealed class HalfCloseTlsStream(SslStream inner) : AsyncForwardStream
     /// <summary>Reads through a rented array: the read is asynchronous, and a span cannot outlive an await.</summary>
     public override int Read(Span<byte> buffer)
     {
-        var borrowed = ArrayPool<byte>.Shared.Rent(buffer.Length);
+        var rented = ArrayPool<byte>.Shared.Rent(buffer.Length);
         try
         {
-            var count = Read(borrowed, 0, buffer.Length);
-            borrowed.AsSpan(0, count).CopyTo(buffer);
+            var count = Read(rented, 0, buffer.Length);
+            rented.AsSpan(0, count).CopyTo(buffer);
             return count;
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(borrowed);
+            ArrayPool<byte>.Shared.Return(rented);
         }
     }
 

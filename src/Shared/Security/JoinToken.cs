@@ -21,7 +21,7 @@ public sealed record JoinToken(string RootDigest, string Secret)
     /// <summary>36^50 is the first power above 2^256.</summary>
     private const int DigestLength = 50;
 
-    public static JoinToken Of(X509Certificate2 root, string secret) => new(Digest(root), secret);
+    public static JoinToken Create(X509Certificate2 root, string secret) => new(Digest(root), secret);
 
     /// <summary>The digest of a root certificate, in the form of the token.</summary>
     public static string Digest(X509Certificate2 root)

@@ -37,7 +37,7 @@ public sealed class NodeCredentials
     public X509Certificate2Collection Roots { get; }
 
     /// <summary>The times at which the certificate was issued and at which it expires.</summary>
-    public (DateTimeOffset Begins, DateTimeOffset Ends) Life =>
+    public (DateTimeOffset Begins, DateTimeOffset Ends) Validity =>
         (Self.Issued ?? new DateTimeOffset(Certificate.NotBefore), new DateTimeOffset(Certificate.NotAfter));
 
     public string RootsPem => Pem(Roots);
@@ -94,7 +94,7 @@ public sealed class NodeCredentials
     }
 
     /// <summary>Without its key.</summary>
-    public override string ToString() => $"{Role} {NodeId} of {ClusterId}, until {Life.Ends:u}";
+    public override string ToString() => $"{Role} {NodeId} of {ClusterId}, until {Validity.Ends:u}";
 
     private static NodeCredentials Make(
         X509Certificate2 certificate, X509Certificate2Collection chain, X509Certificate2Collection roots, DateTimeOffset? now)
@@ -104,7 +104,7 @@ public sealed class NodeCredentials
             $"the certificate of {certificate.Subject} is not a node's");
 
         // A certificate from a file may have expired. The node still presents it, and other nodes refuse it as expired.
-        var verdict = CertificateTrust.Judge(
+        var verdict = CertificateTrust.Verify(
             certificate, between, roots, named.ClusterId, now ?? new DateTimeOffset(certificate.NotAfter).AddSeconds(-1));
         return new(verdict.Identity ?? throw new CryptographicException(verdict.Refusal), certificate, between, roots);
     }

@@ -50,5 +50,5 @@ public sealed class NodeCredentialsFile(string folder)
     }
 
     private static void Replace(string path, string text, UnixFileMode mode) =>
-        WholeFile.Replace(path, System.Text.Encoding.ASCII.GetBytes(text), mode);
+        AtomicFile.Replace(path, System.Text.Encoding.ASCII.GetBytes(text), mode);
 }

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Shared.Security;
 
 /// <summary>The certificate of one end of the Engine API over TCP, and the CAs that it trusts.</summary>
-public sealed record TlsParts(X509Certificate2Collection Authorities, SslStreamCertificateContext Own);
+public sealed record TlsCertificates(X509Certificate2Collection Authorities, SslStreamCertificateContext Own);
 
 /// <summary>The three PEM files that each end of the Engine API over TCP needs, named as in docker's flags.</summary>
 /// <param name="Authority">The CA that is trusted. The file may contain several.</param>
@@ -26,12 +26,12 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     /// Reads all three files. When they are not valid, returns null and adds every problem to <paramref name="problems"/>, with the flag
     /// that names the file.
     /// </summary>
-    public TlsParts? Read(List<Problem> problems, DateTimeOffset now)
+    public TlsCertificates? Read(List<Problem> problems, DateTimeOffset now)
     {
         var before = problems.Count;
         var authorities = Certificates(AuthorityFlag, Authority, problems);
-        if (authorities is { Count: > 0 } && authorities.All(a => OutOfTime(a, now) is not null))
-            problems.Add(new(AuthorityFlag, $"{Authority}: {OutOfTime(authorities[0], now)}"));
+        if (authorities is { Count: > 0 } && authorities.All(a => CheckValidity(a, now) is not null))
+            problems.Add(new(AuthorityFlag, $"{Authority}: {CheckValidity(authorities[0], now)}"));
         var own = ReadOwn(problems, now);
         return problems.Count > before || authorities is null || own is null ? null : new(authorities, own);
     }
@@ -41,7 +41,7 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     {
         var before = problems.Count;
         var chain = Certificates(CertificateFlag, Certificate, problems);
-        if (chain is not null && OutOfTime(chain[0], now) is { } late)
+        if (chain is not null && CheckValidity(chain[0], now) is { } late)
             problems.Add(new(CertificateFlag, $"{Certificate}: {late}"));
         var own = WithKey(chain?[0], Text(KeyFlag, Key, problems), problems);
         return problems.Count > before || chain is null || own is null
@@ -50,7 +50,7 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
     }
 
     /// <summary>An error if the certificate is not valid at that time; otherwise null.</summary>
-    internal static string? OutOfTime(X509Certificate2 certificate, DateTimeOffset now) =>
+    internal static string? CheckValidity(X509Certificate2 certificate, DateTimeOffset now) =>
         now >= new DateTimeOffset(certificate.NotAfter)
             ? $"the certificate '{certificate.Subject}' expired at {certificate.NotAfter.ToUniversalTime():u}"
         : now < new DateTimeOffset(certificate.NotBefore) ? $"the certificate '{certificate.Subject}' is valid from {certificate.NotBefore.ToUniversalTime():u}, but here it is {now.UtcDateTime:u}"

@@ -33,8 +33,8 @@ internal sealed class ContainerInput(SafeFileHandle target, bool once)
         }
     }
 
-    /// <summary>Returns the number of bytes written, -1 when the container accepts none now, or <see cref="Fifo.NobodyReads"/>.</summary>
-    internal int Write(ReadOnlySpan<byte> bytes) => Closed ? Fifo.NobodyReads : Fifo.Write(target, bytes);
+    /// <summary>Returns the number of bytes written, -1 when the container accepts none now, or <see cref="Fifo.NoReader"/>.</summary>
+    internal int Write(ReadOnlySpan<byte> bytes) => Closed ? Fifo.NoReader : Fifo.Write(target, bytes);
 
     /// <summary>Calls <paramref name="ready"/> once, when the input is writable or the container no longer reads.</summary>
     internal void WhenReady(EventLoop loop, Action ready)
@@ -56,7 +56,7 @@ internal sealed class ContainerInput(SafeFileHandle target, bool once)
         if (Closed)
             return;
         if (token != 0)
-            loop.Forget(target, token);
+            loop.Unwatch(target, token);
         token = 0;
         target.Dispose();
         released.TrySetResult();
@@ -65,7 +65,7 @@ internal sealed class ContainerInput(SafeFileHandle target, bool once)
 
     private void Wake(EventLoop loop)
     {
-        loop.Forget(target, token);
+        loop.Unwatch(target, token);
         token = 0;
         Resume();
     }

@@ -14,7 +14,7 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
 
     private readonly Dictionary<int, Session> all = [];
     private int lastId;
-    private Traits? traits; // null: the container has not started
+    private ProcessSettings? settings; // null: the container has not started
     private ContainerInput? input;
 
     /// <summary>The container's input, if it has one.</summary>
@@ -25,8 +25,8 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
     /// <summary>Opens a session. It gets the output from now on, or from the first byte if the container has not started.</summary>
     internal SessionFiles Open(EventLoop loop)
     {
-        var terminal = traits?.Terminal ?? false;
-        var hasInput = traits is null || input is { Closed: false };
+        var terminal = settings?.Terminal ?? false;
+        var hasInput = settings is null || input is { Closed: false };
         var (inputReader, inputWriter) = hasInput ? Pipe(oursReads: true) : default;
         var (outputReader, outputWriter) = Pipe(oursReads: false);
         var (errorReader, errorWriter) = terminal ? default : Pipe(oursReads: false);
@@ -35,15 +35,15 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
             new SessionOutput(outputWriter!, spillDirectory, gaveUp),
             errorWriter is null ? null : new SessionOutput(errorWriter, spillDirectory, gaveUp));
         all.Add(++lastId, session);
-        if (traits is not null)
+        if (settings is not null)
             session.Input?.Begin(loop, input);
         return new SessionFiles { Id = lastId, Input = inputWriter, Output = outputReader!, Error = errorReader };
     }
 
     /// <summary>Called when the container has started.</summary>
-    internal void Begin(EventLoop loop, Traits container, ContainerInput? containerInput)
+    internal void Begin(EventLoop loop, ProcessSettings container, ContainerInput? containerInput)
     {
-        traits = container;
+        settings = container;
         input = containerInput;
         foreach (var session in all.Values)
         {
@@ -76,7 +76,7 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
             return;
         session.Output.Close(loop);
         session.Error?.Close(loop);
-        if (traits is null)
+        if (settings is null)
             session.Input?.Close(loop);
     }
 
@@ -96,10 +96,10 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
     private static (SafeFileHandle? Reader, SafeFileHandle? Writer) Pipe(bool oursReads)
     {
         var (reader, writer) = KernelFile.Pipe();
-        Fifo.DoNotBlock(reader, KernelFile.ReadOnly);
-        Fifo.DoNotBlock(writer, KernelFile.WriteOnly);
+        Fifo.SetNonBlocking(reader, KernelFile.ReadOnly);
+        Fifo.SetNonBlocking(writer, KernelFile.WriteOnly);
         if (!oursReads)
-            Fifo.Widen(writer, PipeSize);
+            Fifo.Enlarge(writer, PipeSize);
         return (reader, writer);
     }
 

@@ -44,7 +44,7 @@ internal sealed class SessionInput(SafeFileHandle pipe)
             if (start == end && !Fill(loop, target))
                 return;
             var count = target.Write(buffer.AsSpan(start, end - start));
-            if (count == Fifo.NobodyReads)
+            if (count == Fifo.NoReader)
             {
                 Close(loop);
                 return;
@@ -88,7 +88,7 @@ internal sealed class SessionInput(SafeFileHandle pipe)
     private void Pause(EventLoop loop)
     {
         if (token != 0)
-            loop.Forget(pipe, token);
+            loop.Unwatch(pipe, token);
         token = 0;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
     /// A session that is this many bytes behind is closed: its reader has probably stopped for good, and the disk is needed for other
     /// things, too.
     /// </summary>
-    internal const long MostBehind = 1L << 30;
+    internal const long MaxBacklogBytes = 1L << 30;
 
     private SafeFileHandle? spill;
     private long read;
@@ -37,7 +37,7 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
             if (read == written)
             {
                 var count = Fifo.Write(pipe, bytes);
-                if (count == Fifo.NobodyReads)
+                if (count == Fifo.NoReader)
                 {
                     Close(loop);
                     return;
@@ -68,7 +68,7 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
         if (Closed)
             return;
         if (token != 0)
-            loop.Forget(pipe, token);
+            loop.Unwatch(pipe, token);
         token = 0;
         pipe.Dispose();
         spill?.Dispose();
@@ -76,8 +76,8 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
 
     private void Keep(EventLoop loop, ReadOnlySpan<byte> bytes)
     {
-        if (written - read + bytes.Length > MostBehind)
-            throw new IOException($"its client is {MostBehind >> 20} MiB behind");
+        if (written - read + bytes.Length > MaxBacklogBytes)
+            throw new IOException($"its client is {MaxBacklogBytes >> 20} MiB behind");
         spill ??= UnnamedFile.Create(spillDirectory);
         RandomAccess.Write(spill, bytes, written);
         written += bytes.Length;
@@ -94,7 +94,7 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
             {
                 var length = RandomAccess.Read(spill!, buffer.AsSpan(0, (int)Math.Min(ChunkSize, written - read)), read);
                 var count = Fifo.Write(pipe, buffer.AsSpan(0, length));
-                if (count == Fifo.NobodyReads)
+                if (count == Fifo.NoReader)
                 {
                     Close(loop);
                     return;
@@ -107,7 +107,7 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
                 return;
             RandomAccess.SetLength(spill!, 0);
             read = written = 0;
-            loop.Forget(pipe, token);
+            loop.Unwatch(pipe, token);
             token = 0;
             if (ending)
                 Close(loop);

@@ -18,7 +18,7 @@ internal sealed class AttachedSessions(ContainerTable containers, EventLoop loop
     internal Task<SessionFiles> OpenAsync(string id, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        return loop.CallAsync(() => Of(id).Open(loop));
+        return loop.CallAsync(() => SessionsFor(id).Open(loop));
     }
 
     /// <summary>Marks that the session's input ends when its pipe is closed.</summary>
@@ -41,7 +41,7 @@ internal sealed class AttachedSessions(ContainerTable containers, EventLoop loop
         var container = containers.Get(id);
         if (container.Exit is not null)
             throw EnterPlan.Ended(id);
-        if (!container.Traits.Terminal)
+        if (!container.Settings.Terminal)
             throw new RuntimeException($"The container {id} has no terminal.");
         return loop.CallAsync(() =>
         {
@@ -59,11 +59,11 @@ internal sealed class AttachedSessions(ContainerTable containers, EventLoop loop
     {
         if (!awaited.Remove(container.Id, out var sessions))
             sessions = New(container.Id);
-        sessions.Begin(loop, container.Traits, container.Input);
+        sessions.Begin(loop, container.Settings, container.Input);
         container.Output.Sessions = sessions;
     }
 
-    private ContainerSessions Of(string id)
+    private ContainerSessions SessionsFor(string id)
     {
         if (Find(id) is { } known)
             return containers.Find(id)?.Exit is null ? known : throw EnterPlan.Ended(id);

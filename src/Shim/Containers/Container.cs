@@ -24,7 +24,7 @@ internal sealed class Container
 
     internal required string Id { get; init; }
 
-    internal required StartedNote Started { get; init; }
+    internal required StartedRecord Started { get; init; }
 
     internal int Pid => Started.Pid;
 
@@ -39,12 +39,12 @@ internal sealed class Container
     internal required Parent Parent { get; init; }
 
     /// <summary>The state files in the directory of the container's FIFOs.</summary>
-    internal required ContainerNotes Notes { get; init; }
+    internal required ContainerStateFiles StateFiles { get; init; }
 
     /// <summary>The container's stdin or terminal, if it has one.</summary>
     internal required ContainerInput? Input { get; init; }
 
-    internal required Traits Traits { get; init; }
+    internal required ProcessSettings Settings { get; init; }
 
     /// <summary>The event loop's registration of <see cref="PidFd"/>.</summary>
     internal ulong Token { get; set; }

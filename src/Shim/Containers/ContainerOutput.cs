@@ -51,10 +51,10 @@ internal sealed class ContainerOutput : IDisposable
         this.spool = spool;
         this.time = time;
         this.failed = failed;
-        var output = new Stream(0, ends.Stdout, new LineSplitter("stdout"u8.ToArray(), LineFormat.Of(target)));
+        var output = new Stream(0, ends.Stdout, new LineSplitter("stdout"u8.ToArray(), LineFormat.For(target)));
         streams = ends.Stderr is null
             ? [output]
-            : [output, new Stream(1, ends.Stderr, new LineSplitter("stderr"u8.ToArray(), LineFormat.Of(target)))];
+            : [output, new Stream(1, ends.Stderr, new LineSplitter("stderr"u8.ToArray(), LineFormat.For(target)))];
     }
 
     /// <summary>
@@ -64,7 +64,7 @@ internal sealed class ContainerOutput : IDisposable
     {
         if (spool.Resume() is not { } noted)
             return;
-        log.CutTo(noted.Size, noted.Inode);
+        log.TruncateTo(noted.Size, noted.Inode);
         foreach (var stream in streams)
         {
             stream.Splitter.Take(spool.Unlogged(stream.Number), time.GetUtcNow(), lines);
@@ -109,7 +109,7 @@ internal sealed class ContainerOutput : IDisposable
 
     private LogPosition Position => new(log.Size, log.Inode);
 
-    private void Read(EventLoop loop, Stream stream, int turns)
+    private void Read(EventLoop loop, Stream stream, int maxReads)
     {
         if (stream.Fifo.IsClosed)
             return;
@@ -117,7 +117,7 @@ internal sealed class ContainerOutput : IDisposable
         try
         {
             // A container that writes without a pause must not delay the others, so the rest is read in the next turn.
-            for (var turn = 0; turn < turns; turn++)
+            for (var turn = 0; turn < maxReads; turn++)
             {
                 var count = spool.Take(stream.Number, stream.Fifo, buffer, Position);
                 if (count < 0)
@@ -148,7 +148,7 @@ internal sealed class ContainerOutput : IDisposable
         stream.Splitter.Finish(time.GetUtcNow(), lines);
         Flush();
         spool.Commit(stream.Number, 0, Position);
-        loop.Forget(stream.Fifo, stream.Token);
+        loop.Unwatch(stream.Fifo, stream.Token);
         stream.Fifo.Dispose();
     }
 
@@ -184,7 +184,7 @@ internal sealed class ContainerOutput : IDisposable
         internal void Widen()
         {
             if (!wide)
-                Linux.Fifo.Widen(Fifo, WideFifo);
+                Linux.Fifo.Enlarge(Fifo, WideFifo);
             wide = true;
         }
     }

@@ -38,7 +38,7 @@ internal sealed class ContainerRemoval(ContainerTable containers, WorkThreads th
             await threads.RunAsync(() =>
             {
                 container.Cgroup.Remove();
-                container.Notes.Delete();
+                container.StateFiles.Delete();
                 container.PidFd.Dispose();
                 return true;
             });

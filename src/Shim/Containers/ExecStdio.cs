@@ -44,17 +44,17 @@ internal static class ExecStdio
             var (reader, writer) = KernelFile.Pipe();
             var (theirs, ours) = programReads ? (reader, writer) : (writer, reader);
             files.Own(name, theirs);
-            Fifo.DoNotBlock(ours, programReads ? KernelFile.WriteOnly : KernelFile.ReadOnly);
+            Fifo.SetNonBlocking(ours, programReads ? KernelFile.WriteOnly : KernelFile.ReadOnly);
             var (uid, gid) = OnHost(launch, container);
             if (uid != 0 || gid != 0)
-                Fifo.Give(theirs, uid, gid);
+                Fifo.ChangeOwner(theirs, uid, gid);
             return ours;
         }
     }
 
     private static (uint Uid, uint Gid) OnHost(ExecLaunch launch, Container container) => (
-        IdMap.ToHost(container.Traits.UserIds, launch.Process.User.Uid, "user"),
-        IdMap.ToHost(container.Traits.GroupIds, launch.Process.User.Gid, "group"));
+        IdMap.ToHost(container.Settings.UserIds, launch.Process.User.Uid, "user"),
+        IdMap.ToHost(container.Settings.GroupIds, launch.Process.User.Gid, "group"));
 
     private static StdioFiles MakeTerminal(ExecLaunch launch, Container container, OpenFiles files)
     {
@@ -64,7 +64,7 @@ internal static class ExecStdio
             var slave = Terminal.OpenSlave(master);
             files.Own(EnterPlan.Terminal, slave);
             if (OnHost(launch, container).Uid is not 0 and var uid)
-                Fifo.Give(slave, uid, uint.MaxValue); // the terminal keeps its group
+                Fifo.ChangeOwner(slave, uid, uint.MaxValue); // the terminal keeps its group
             if (launch.Console is { } size)
                 Terminal.Resize(master, size.Rows, size.Columns);
             return new StdioFiles { Master = master };

@@ -14,10 +14,10 @@ internal static class LaunchFactsReader
     {
         Kernel = Environment.OSVersion.Version,
         Cgroups = CgroupLayout.Discover(),
-        Bounding = Self.BoundingCapabilities(),
-        Permitted = Self.PermittedCapabilities(),
+        Bounding = CurrentProcess.BoundingCapabilities(),
+        Permitted = CurrentProcess.PermittedCapabilities(),
         Known = (2UL << int.Parse(File.ReadAllText("/proc/sys/kernel/cap_last_cap"), CultureInfo.InvariantCulture)) - 1,
-        HardLimits = [.. Enumerable.Range(0, LimitCount).Select(Self.HardLimit)],
+        HardLimits = [.. Enumerable.Range(0, LimitCount).Select(CurrentProcess.HardLimit)],
         OomScoreAdj = int.Parse(File.ReadAllText("/proc/self/oom_score_adj"), CultureInfo.InvariantCulture),
     };
 }

@@ -23,7 +23,7 @@ internal sealed partial class Launcher
                 files.Own(name, file);
             files.Borrow(EnterPlan.Container, container.PidFd);
             stdio = ExecStdio.Make(launch, container, files, nothing);
-            var steps = EnterPlan.For(new(container.Id, groups.Select(g => g.Name), container.Traits), launch, host, warnings);
+            var steps = EnterPlan.For(new(container.Id, groups.Select(g => g.Name), container.Settings), launch, host, warnings);
             using var program = new LaunchProgram(steps, files.Numbers);
             var process = container.Cgroup.CloneInto(container.Pid, group => program.Run(0, group, container.PidFd));
             return (process, stdio, warnings);

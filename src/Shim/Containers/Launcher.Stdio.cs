@@ -26,7 +26,7 @@ internal sealed partial class Launcher
             undo.Push(master.Dispose);
             var writer = Fifo.Duplicate(master);
             undo.Push(writer.Dispose);
-            return (new ContainerOutput(request.Log, new(master, null), new OutputSpool(own, SpoolFrom.Terminal), time, logFailed),
+            return (new ContainerOutput(request.Log, new(master, null), new OutputSpool(own, SpoolSource.Terminal), time, logFailed),
                 new ContainerInput(writer, once: false));
         }
         SafeFileHandle? input = null;
@@ -41,7 +41,7 @@ internal sealed partial class Launcher
         }
         var output = new ContainerOutput(
             request.Log, new(OpenFifo(own, FifoNames.Stdout, user, files), OpenFifo(own, FifoNames.Stderr, user, files)),
-            new OutputSpool(own, SpoolFrom.Fifos), time, logFailed);
+            new OutputSpool(own, SpoolSource.Fifos), time, logFailed);
         return (output, input is null ? null : new ContainerInput(input, request.StdinOnce));
     }
 
@@ -58,7 +58,7 @@ internal sealed partial class Launcher
         var writer = KernelFile.Open(path, KernelFile.WriteOnly | KernelFile.NonBlocking);
         files.Own(FifoNames.Stdin, KernelFile.Open(path, KernelFile.ReadOnly));
         if (user.Uid != 0 || user.Gid != 0)
-            Fifo.Give(writer, user.Uid, user.Gid);
+            Fifo.ChangeOwner(writer, user.Uid, user.Gid);
         return writer;
     }
 
@@ -79,7 +79,7 @@ internal sealed partial class Launcher
             var slave = Terminal.OpenSlave(master);
             files.Own(EnterPlan.Terminal, slave);
             if (user.Uid != 0)
-                Fifo.Give(slave, user.Uid, uint.MaxValue); // the terminal keeps its group
+                Fifo.ChangeOwner(slave, user.Uid, uint.MaxValue); // the terminal keeps its group
             if (request.Console is { } size)
                 Terminal.Resize(master, size.Rows, size.Columns);
             return master;
@@ -95,7 +95,7 @@ internal sealed partial class Launcher
     /// Restores a container's process settings from its launch record. The default filter is not in the record, because it only depends on
     /// the container's capabilities.
     /// </summary>
-    internal Traits TraitsOf(LaunchNote note) =>
-        note.DefaultFilterFor is { IsDefault: false } capabilities ? note.Traits with { Filter = DefaultFilter(capabilities) }
-        : note.Traits.Filter is { } own ? note.Traits with { Filter = Shared(own) } : note.Traits;
+    internal ProcessSettings SettingsOf(LaunchRecord launchRecord) =>
+        launchRecord.DefaultFilterFor is { IsDefault: false } capabilities ? launchRecord.Settings with { Filter = DefaultFilter(capabilities) }
+        : launchRecord.Settings.Filter is { } own ? launchRecord.Settings with { Filter = Shared(own) } : launchRecord.Settings;
 }

@@ -21,7 +21,7 @@ internal sealed partial class Launcher : IDisposable
     private readonly TimeProvider time;
     private readonly LaunchFacts host = LaunchFactsReader.Read();
     private readonly SafeFileHandle nothing = KernelFile.Open("/dev/null", KernelFile.ReadWrite);
-    private readonly SafeFileHandle init = Self.SealedFile("orch-init", InitProgram.Image());
+    private readonly SafeFileHandle init = CurrentProcess.SealedFile("orch-init", InitProgram.Image());
     private readonly ConcurrentDictionary<ulong, SeccompFilter> filters = new();
     private readonly ConcurrentDictionary<string, SeccompFilter> compiled = new();
     private readonly ConcurrentDictionary<string, PathKind> kernelPaths = new();
@@ -51,18 +51,18 @@ internal sealed partial class Launcher : IDisposable
         var path = spec.Linux.CgroupsPath ?? $"/orch/{request.Id}";
         var groups = CgroupPlan.For(host.Cgroups, path, spec.Linux.Resources);
         var filter = Filter(request);
-        var traits = Traits.Of(request, filter);
-        var plan = LaunchPlan.For(request, host, groups, filter, Look);
+        var settings = ProcessSettings.From(request, filter);
+        var plan = LaunchPlan.For(request, host, groups, filter, GetPathKind);
 
         var undo = new Stack<Action>();
         try
         {
             var own = OwnFolder(request);
-            var notes = new ContainerNotes(own);
+            var stateFiles = new ContainerStateFiles(own);
             if (!KernelFile.MakeDirectory(own, 0x1c0))
                 throw new RuntimeException($"{own} already exists: an earlier container {request.Id} could not be removed completely.");
-            undo.Push(notes.Delete);
-            notes.Write(LaunchNote.Of(request, path, traits));
+            undo.Push(stateFiles.Delete);
+            stateFiles.Write(LaunchRecord.From(request, path, settings));
             var cgroup = Cgroup.Create(groups);
             undo.Push(cgroup.Remove);
             using var files = new OpenFiles();
@@ -73,12 +73,12 @@ internal sealed partial class Launcher : IDisposable
             var warnings = plan.Warnings.Concat(cgroup.DroppedLimits()).ToList();
             var process = Run(request, plan, cgroup, files, warnings);
             undo.Push(() => End(process));
-            var started = new StartedNote(process.Pid, ProcessStat.Read(process.Pid)?.StartTime ?? 0, time.GetUtcNow());
-            notes.Write(started);
+            var started = new StartedRecord(process.Pid, ProcessStat.Read(process.Pid)?.StartTime ?? 0, time.GetUtcNow());
+            stateFiles.Write(started);
             var container = new Container
             {
                 Id = request.Id, Started = started, PidFd = process.PidFd, Parent = Parent.This, Cgroup = cgroup, Output = output,
-                Input = input, Notes = notes, Traits = traits,
+                Input = input, StateFiles = stateFiles, Settings = settings,
             };
             return (container, warnings);
         }
@@ -136,7 +136,7 @@ internal sealed partial class Launcher : IDisposable
         var reader = KernelFile.Open(path, KernelFile.ReadOnly | KernelFile.NonBlocking);
         files.Own(name, KernelFile.Open(path, KernelFile.ReadWrite));
         if (user.Uid != 0 || user.Gid != 0)
-            Fifo.Give(reader, user.Uid, user.Gid);
+            Fifo.ChangeOwner(reader, user.Uid, user.Gid);
         return reader;
     }
 
@@ -163,12 +163,12 @@ internal sealed partial class Launcher : IDisposable
     /// <summary>
     /// Checks what exists at a path. The content of /proc and /sys does not change while the shim runs, so these results are cached.
     /// </summary>
-    private PathKind Look(string path) =>
+    private PathKind GetPathKind(string path) =>
         path.StartsWith("/proc/", StringComparison.Ordinal) || path.StartsWith("/sys/", StringComparison.Ordinal)
-        ? kernelPaths.GetOrAdd(path, LookNow)
-        : LookNow(path);
+        ? kernelPaths.GetOrAdd(path, ReadPathKind)
+        : ReadPathKind(path);
 
-    private static PathKind LookNow(string path) =>
+    private static PathKind ReadPathKind(string path) =>
         Directory.Exists(path) ? PathKind.Directory : File.Exists(path) ? PathKind.File : PathKind.Missing;
 
     private static Exception Undo(Stack<Action> undo, RuntimeException failure)

@@ -24,13 +24,13 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     private readonly LoopWork work;
     private readonly ContainerTable containers = new();
     private readonly StartGate starts = new();
-    private readonly UsedParents parents = new();
+    private readonly CgroupParentTracker parents = new();
     private readonly ExitFeed exits = new();
     private readonly OomFeed oomFeed = new();
-    private readonly OomWatch oomWatch;
+    private readonly OomWatcher oomWatch;
     private readonly OrphanReaper orphans;
-    private readonly ContainerLimits limits;
-    private readonly ContainerEnds ends;
+    private readonly ContainerResources limits;
+    private readonly ContainerExitHandler ends;
     private readonly ContainerRemoval removal;
     private readonly TaskCompletionSource<Exception> broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -43,19 +43,19 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         this.time = time;
         launcher = new Launcher(directory, time);
         work = new LoopWork("shim", time, log);
-        loop = new EventLoop(time, error => work.Bear("handling an event of a container", error), error =>
+        loop = new EventLoop(time, error => work.ReportFailure("handling an event of a container", error), error =>
         {
             log.LoopDied(error);
             exits.Fail(error);
             broken.TrySetResult(error);
         });
-        oomWatch = new OomWatch(loop, container => oomFeed.Publish(container.Id));
+        oomWatch = new OomWatcher(loop, container => oomFeed.Publish(container.Id));
         orphans = new OrphanReaper(pid => containers.Started.Any(c => c.Pid == pid) || Execs!.Has(pid));
-        limits = new ContainerLimits(containers, threads, launcher.Layout, log);
+        limits = new ContainerResources(containers, threads, launcher.Layout, log);
         removal = new ContainerRemoval(containers, threads, Broken, log);
-        ends = new ContainerEnds(loop, work, exits, time, log);
+        ends = new ContainerExitHandler(loop, work, exits, time, log);
         Sessions = new AttachedSessions(containers, loop, directory, log);
-        Execs = new ContainerExecs(containers, launcher, loop, orphans, new(time, log));
+        Execs = new ExecLauncher(containers, launcher, loop, orphans, new(time, log));
     }
 
     /// <summary>
@@ -68,7 +68,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
 
     internal AttachedSessions Sessions { get; }
 
-    internal ContainerExecs Execs { get; }
+    internal ExecLauncher Execs { get; }
 
     public Task<StartedContainer> StartAsync(LaunchRequest request, CancellationToken stop)
     {
@@ -140,7 +140,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         Execs.Watch(exec);
         var program = new ExecProgram(exec.Pid, ElsewhereAsync(exec.Ended), number =>
         {
-            ContainerExecs.Signal(exec, number);
+            ExecLauncher.Signal(exec, number);
             return Task.CompletedTask;
         });
         return new ExecSession(program, stdio, loop, () => ValueTask.CompletedTask);
@@ -161,7 +161,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     /// <param name="instanceGroup">The cgroup that contains only this runtime's containers and the shim's own group; null: unknown.</param>
     internal Task TakeOverAsync(string? instanceGroup)
     {
-        new EarlierShim(directory, launcher, parents, time, log).TakeOver(instanceGroup, Continue);
+        new ShimRecovery(directory, launcher, parents, time, log).TakeOver(instanceGroup, Continue);
         return loop.CallAsync(() => true); // after everything that was posted for the containers
     }
 
@@ -199,7 +199,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     {
         try
         {
-            parents.AddOf(request.Spec.Linux.CgroupsPath);
+            parents.AddParentOf(request.Spec.Linux.CgroupsPath);
             var (container, warnings) = launcher.Launch(request, error => log.LogBroken(error, request.Id));
             foreach (var warning in warnings)
                 log.Warned(request.Id, warning);
@@ -219,9 +219,9 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     private void Continue(Container container)
     {
         containers.Add(container);
-        if (container.Notes.Exit is { } exit)
+        if (container.StateFiles.Exit is { } exit)
         {
-            loop.Post(() => ends.EndAsNoted(container, exit));
+            loop.Post(() => ends.EndAsRecorded(container, exit));
         }
         else if (!container.PidFd.IsInvalid)
         {
@@ -241,10 +241,10 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     private void Watch(Container container)
     {
         bool Runs() => container.Exit is null;
-        loop.UntilDone(() => Sessions.Begin(container), Runs);
-        loop.UntilDone(() => container.Output.Start(loop), Runs);
-        loop.UntilDone(() => WatchMemory(container), Runs);
-        loop.UntilDone(() => container.Token = loop.Watch(container.PidFd, () => Collect(container)), Runs);
+        loop.RetryUntilDone(() => Sessions.Begin(container), Runs);
+        loop.RetryUntilDone(() => container.Output.Start(loop), Runs);
+        loop.RetryUntilDone(() => WatchMemory(container), Runs);
+        loop.RetryUntilDone(() => container.Token = loop.Watch(container.PidFd, () => Collect(container)), Runs);
     }
 
     /// <summary>If the cgroup has already been removed, there is nothing to watch.</summary>
@@ -265,7 +265,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         var status = container.Parent == Parent.This ? PidFd.TryWait(container.PidFd) : PidFd.StatusOfOther(container.PidFd, container.Pid);
         if (status is null && (container.Parent == Parent.This || !PidFd.HasEnded(container.PidFd)))
             return;
-        loop.Forget(container.PidFd, container.Token);
+        loop.Unwatch(container.PidFd, container.Token);
         work.Try($"watching the memory of container {container.Id}", () => oomWatch.Stop(container));
         ends.End(container, status);
         orphans.Collect();
@@ -275,8 +275,8 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     {
         var inputs = containers.Started.Select(c => (c.Id, File: c.Input?.Duplicate())).Where(i => i.File is not null).ToList();
         foreach (var (_, file) in inputs)
-            Self.KeepOverExecute((int)file!.DangerousGetHandle(), keep: true);
-        var failure = Self.Execute(
+            CurrentProcess.KeepOverExecute((int)file!.DangerousGetHandle(), keep: true);
+        var failure = CurrentProcess.Execute(
             arguments, [.. environment, ShimInputs.Variable(inputs.Select(i => (i.Id, (int)i.File!.DangerousGetHandle())))]);
         foreach (var (_, file) in inputs)
             file!.Dispose();

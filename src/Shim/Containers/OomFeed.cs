@@ -8,7 +8,7 @@ namespace Orchestrator.Shim.Containers;
 /// </summary>
 internal sealed class OomFeed
 {
-    private const int Most = 256;
+    private const int Capacity = 256;
 
     private readonly Lock gate = new();
     private readonly List<Channel<string>> watchers = [];
@@ -27,7 +27,7 @@ internal sealed class OomFeed
         // A container may run out of memory again and again. For a slow watcher the oldest events are dropped, so that they do not fill our
         // memory.
         var channel = Channel.CreateBounded<string>(
-            new BoundedChannelOptions(Most) { SingleReader = true, FullMode = BoundedChannelFullMode.DropOldest });
+            new BoundedChannelOptions(Capacity) { SingleReader = true, FullMode = BoundedChannelFullMode.DropOldest });
         lock (gate)
             watchers.Add(channel);
         try

@@ -14,7 +14,7 @@ namespace Orchestrator.Shim.Containers;
 /// The files are not synced, because they only have to survive the shim and not a crash of the machine. They are created at the first
 /// output and take at most 128 KiB for each stream. If they cannot be written (the disk is full), output is read without a spool.
 /// </remarks>
-internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposable
+internal sealed class OutputSpool(string directory, SpoolSource source) : IDisposable
 {
     private const int Reclaim = 64 * 1024;
     private const int StateSize = 4 * sizeof(long);
@@ -35,7 +35,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
         {
             if (part.File is null)
                 Open(part, log);
-            if (source == SpoolFrom.Terminal)
+            if (source == SpoolSource.Terminal)
                 return Copy(part, fifo, buffer);
             var count = SpoolFile.Move(fifo, part.File!, part.Length, buffer.Length);
             if (count > 0)
@@ -61,13 +61,13 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
         try
         {
             part.Done = part.Length - held;
-            Note(log);
+            WritePositions(log);
             if (held == 0 && part.Length > Reclaim)
             {
                 // If the next shim finds the file shorter than the recorded position, there is nothing left to log.
                 RandomAccess.SetLength(part.File, 0);
                 part.Length = part.Done = part.Dropped = 0;
-                Note(log);
+                WritePositions(log);
             }
             else if (part.Done - part.Dropped > Reclaim)
             {
@@ -133,7 +133,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
         if (state is not null)
             return;
         state = SpoolFile.Open(StatePath);
-        Note(log);
+        WritePositions(log);
     }
 
     private void Resume(Part part, long done)
@@ -183,7 +183,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
     }
 
     /// <summary>Writes all positions at once within one page, so that a kill comes before or after the write, never in between.</summary>
-    private void Note(LogPosition log)
+    private void WritePositions(LogPosition log)
     {
         Span<byte> noted = stackalloc byte[StateSize];
         BinaryPrimitives.WriteInt64LittleEndian(noted, parts[0].Done);
@@ -220,7 +220,7 @@ internal sealed class OutputSpool(string directory, SpoolFrom source) : IDisposa
 }
 
 /// <summary>The source of a container's output: FIFOs or a terminal.</summary>
-internal enum SpoolFrom
+internal enum SpoolSource
 {
     Fifos,
     Terminal,

@@ -26,7 +26,7 @@ internal static partial class RuntimeLog
     public static partial void NotRemoved(this ILogger log, Exception error, string id);
 
     [LoggerMessage(20, LogLevel.Warning, "The exit of container {Id} could not be saved: the next shim will not know it")]
-    public static partial void NotNoted(this ILogger log, Exception error, string id);
+    public static partial void ExitNotRecorded(this ILogger log, Exception error, string id);
 
     [LoggerMessage(21, LogLevel.Information, "Took over container {Id}, process {Pid}")]
     public static partial void TookOver(this ILogger log, string id, int pid);

@@ -28,75 +28,75 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
             {
                 case ContainerOperations.Start:
                     var started = await runtime.StartAsync(Read(request, RuntimeJson.Default.LaunchRequest), stop);
-                    await AnswerAsync(new RuntimeReply { Started = started });
+                    await RespondAsync(new RuntimeReply { Started = started });
                     break;
                 case ContainerOperations.Signal:
                     var signal = Read(request, RuntimeJson.Default.SignalRequest);
                     await runtime.SignalAsync(signal.Id, signal.Number, stop);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Delete:
                     await runtime.DeleteAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.List:
-                    await AnswerAsync(new RuntimeReply { Containers = await runtime.ListAsync(stop) });
+                    await RespondAsync(new RuntimeReply { Containers = await runtime.ListAsync(stop) });
                     break;
                 case ContainerOperations.Exits:
                     await foreach (var exit in runtime.WatchExitsAsync(stop))
-                        await AnswerAsync(new RuntimeReply { Exit = exit });
+                        await RespondAsync(new RuntimeReply { Exit = exit });
                     break;
                 case ContainerOperations.Exec:
-                    await ExecAsync(Read(request, RuntimeJson.Default.ExecRequest), (answer, files) => reply(Message(answer, files)), stop);
+                    await ExecAsync(Read(request, RuntimeJson.Default.ExecRequest), (result, files) => reply(Message(result, files)), stop);
                     break;
                 case ContainerOperations.Attach:
                     await AttachAsync(
-                        Read(request, RuntimeJson.Default.SignalRequest).Id, (answer, files) => reply(Message(answer, files)), stop);
+                        Read(request, RuntimeJson.Default.SignalRequest).Id, (result, files) => reply(Message(result, files)), stop);
                     break;
                 case ContainerOperations.HoldInput:
                     await HoldInputAsync(
-                        Read(request, RuntimeJson.Default.SignalRequest).Id, (answer, files) => reply(Message(answer, files)), stop);
+                        Read(request, RuntimeJson.Default.SignalRequest).Id, (result, files) => reply(Message(result, files)), stop);
                     break;
                 case ContainerOperations.MarkInputFinal:
-                    var final = Read(request, RuntimeJson.Default.SessionRequest);
+                    var final = Read(request, RuntimeJson.Default.StdioSessionRequest);
                     await runtime.Sessions.MarkInputFinalAsync(final.Id, final.Session);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Resize:
                     var size = Read(request, RuntimeJson.Default.ResizeRequest);
                     await runtime.ResizeAsync(size.Id, size.Rows, size.Columns, stop);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.SignalExec:
                     var kill = Read(request, RuntimeJson.Default.ExecSignalRequest);
                     runtime.Execs.Signal(kill.Id, kill.ExecId, kill.Number);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Pause:
                     await runtime.PauseAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Resume:
                     await runtime.ResumeAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop);
-                    await AnswerAsync(new RuntimeReply());
+                    await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Update:
                     var update = Read(request, RuntimeJson.Default.UpdateRequest);
-                    await AnswerAsync(new RuntimeReply { Warnings = await runtime.UpdateAsync(update.Id, update.Resources, stop) });
+                    await RespondAsync(new RuntimeReply { Warnings = await runtime.UpdateAsync(update.Id, update.Resources, stop) });
                     break;
                 case ContainerOperations.OutOfMemory:
                     await foreach (var id in runtime.WatchOutOfMemoryAsync(stop))
-                        await AnswerAsync(new RuntimeReply { OutOfMemory = id });
+                        await RespondAsync(new RuntimeReply { OutOfMemory = id });
                     break;
                 case ContainerOperations.Usage:
-                    await AnswerAsync(
+                    await RespondAsync(
                         new RuntimeReply
                         {
                             Usage = await runtime.ReadUsageAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop),
                         });
                     break;
                 case ContainerOperations.Processes:
-                    await AnswerAsync(
+                    await RespondAsync(
                         new RuntimeReply
                         {
                             Processes = await runtime.ListProcessesAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop),
@@ -108,33 +108,33 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
         }
         catch (RuntimeException refused)
         {
-            await AnswerAsync(new RuntimeReply { Failure = refused.Message, FailureExitCode = refused.ExitCode });
+            await RespondAsync(new RuntimeReply { Failure = refused.Message, FailureExitCode = refused.ExitCode });
         }
 
-        ValueTask AnswerAsync(RuntimeReply answer) => reply(Message(answer, []));
+        ValueTask RespondAsync(RuntimeReply result) => reply(Message(result, []));
     }
 
     /// <summary>Sends the process with its stdio as open files, and later its exit.</summary>
     private async Task ExecAsync(
-        ExecRequest request, Func<RuntimeReply, ImmutableArray<SafeFileHandle>, ValueTask> answer, CancellationToken stop)
+        ExecRequest request, Func<RuntimeReply, ImmutableArray<SafeFileHandle>, ValueTask> result, CancellationToken stop)
     {
         var (exec, stdio) = await runtime.Execs.LaunchAsync(request.Id, request.Launch, stop);
-        ValueTask told;
+        ValueTask reported;
         try
         {
             // Files are closed here once they have been sent, so that only the daemon has them.
-            told = answer(new RuntimeReply { Exec = new ExecStarted(exec.Pid) }, stdio.All);
+            reported = result(new RuntimeReply { Exec = new ExecStarted(exec.Pid) }, stdio.All);
         }
         finally
         {
             runtime.Execs.Watch(exec); // even while a slow daemon has not received the reply yet
         }
-        await told;
-        await answer(new RuntimeReply { Exit = await exec.Ended.WaitAsync(stop) }, []);
+        await reported;
+        await result(new RuntimeReply { Exit = await exec.Ended.WaitAsync(stop) }, []);
     }
 
-    private static ShimMessage Message(RuntimeReply answer, ImmutableArray<SafeFileHandle> files) =>
-        new(JsonSerializer.SerializeToUtf8Bytes(answer, RuntimeJson.Default.RuntimeReply), files);
+    private static ShimMessage Message(RuntimeReply result, ImmutableArray<SafeFileHandle> files) =>
+        new(JsonSerializer.SerializeToUtf8Bytes(result, RuntimeJson.Default.RuntimeReply), files);
 
     private static T Read<T>(ReadOnlyMemory<byte> request, JsonTypeInfo<T> type) =>
         JsonSerializer.Deserialize(request.Span, type) ?? throw new ShimException("The request is null.");

@@ -17,7 +17,7 @@ internal static class TmpfsCopy
         try
         {
             using var top = FileOps.OpenDirectory(root);
-            using var source = FileOps.FindInRoot(top, tmpfs.Target, LastLink.Followed);
+            using var source = FileOps.FindInRoot(top, tmpfs.Target, FinalSymlink.Followed);
             if (source is not null && FileOps.Status(source) is { Kind: FileKind.Directory } status)
             {
                 using var target = FileOps.OpenDirectory(FileOps.PathOf(tree));

@@ -26,7 +26,7 @@ internal readonly record struct DnsQuery
 }
 
 /// <summary>The response code (RCODE) of a query, RFC 1035 section 4.1.1.</summary>
-internal enum DnsResult
+internal enum DnsResponseCode
 {
     Ok = 0,
     FormatError = 1,
@@ -53,13 +53,13 @@ internal static class DnsCodec
     private const ushort FlagRecursionAvailable = 0x0080;
     private const ushort OpcodeMask = 0x7800;
     private const ushort PointerToQuestion = 0xC000 | HeaderLength;
-    private const int MaximumName = 255;
+    private const int MaxNameLength = 255;
 
     /// <summary>
     /// Reads a query. False if it is not a standard query with one question. Then <paramref name="problem"/> is the error to respond with;
     /// null: send no response.
     /// </summary>
-    internal static bool TryReadQuery(ReadOnlySpan<byte> message, out DnsQuery query, out DnsResult? problem)
+    internal static bool TryReadQuery(ReadOnlySpan<byte> message, out DnsQuery query, out DnsResponseCode? problem)
     {
         query = default;
         problem = null;
@@ -70,11 +70,11 @@ internal static class DnsCodec
             return false;
         if ((flags & OpcodeMask) != 0)
         {
-            problem = DnsResult.NotImplemented;
+            problem = DnsResponseCode.NotImplemented;
             return false;
         }
 
-        problem = DnsResult.FormatError;
+        problem = DnsResponseCode.FormatError;
         if (BinaryPrimitives.ReadUInt16BigEndian(message[4..]) != 1 || !TryReadName(message, HeaderLength, out var name, out var end)
             || end + 4 > message.Length)
             return false;
@@ -110,7 +110,7 @@ internal static class DnsCodec
                 return true;
             }
 
-            if (length > 63 || end + length > message.Length || end + length - start > MaximumName)
+            if (length > 63 || end + length > message.Length || end + length - start > MaxNameLength)
                 return false;
             if (text.Length > 0)
                 text.Append('.');
@@ -125,66 +125,66 @@ internal static class DnsCodec
     /// Writes a response with addresses. If <paramref name="limit"/> is too small for all of them, the response is marked as truncated.
     /// </summary>
     internal static int WriteAddresses(
-        ReadOnlySpan<byte> request, in DnsQuery query, ReadOnlySpan<IPAddress> addresses, int limit, Span<byte> answer)
+        ReadOnlySpan<byte> request, in DnsQuery query, ReadOnlySpan<IPAddress> addresses, int limit, Span<byte> response)
     {
         const int recordLength = 16;
-        var room = limit - query.QuestionEnd - (query.EdnsSize is null ? 0 : OptLength);
-        var count = Math.Min(addresses.Length, Math.Max(0, room / recordLength));
-        var end = Start(request, query, DnsResult.Ok, count, answer);
+        var available = limit - query.QuestionEnd - (query.EdnsSize is null ? 0 : OptLength);
+        var count = Math.Min(addresses.Length, Math.Max(0, available / recordLength));
+        var end = Start(request, query, DnsResponseCode.Ok, count, response);
         if (count < addresses.Length)
-            answer[2] |= FlagTruncated >> 8;
+            response[2] |= FlagTruncated >> 8;
         for (var i = 0; i < count; i++)
         {
-            end = WriteRecordHeader(answer, end, TypeA, 4);
-            addresses[i].TryWriteBytes(answer[end..], out var written);
+            end = WriteRecordHeader(response, end, TypeA, 4);
+            addresses[i].TryWriteBytes(response[end..], out var written);
             end += written;
         }
 
-        return Finish(query, answer, end);
+        return Finish(query, response, end);
     }
 
     /// <summary>
     /// Writes a response with a name. Users choose names, so one may be too long for DNS: then the response has no record.
     /// </summary>
-    internal static int WritePointer(ReadOnlySpan<byte> request, in DnsQuery query, string name, Span<byte> answer)
+    internal static int WritePointer(ReadOnlySpan<byte> request, in DnsQuery query, string name, Span<byte> response)
     {
         var labels = name.Split('.', StringSplitOptions.RemoveEmptyEntries);
-        if (labels.Sum(label => 1 + Math.Min(label.Length, 63)) >= MaximumName)
-            return WriteEmpty(request, query, DnsResult.Ok, answer);
-        var end = Start(request, query, DnsResult.Ok, 1, answer);
+        if (labels.Sum(label => 1 + Math.Min(label.Length, 63)) >= MaxNameLength)
+            return WriteEmpty(request, query, DnsResponseCode.Ok, response);
+        var end = Start(request, query, DnsResponseCode.Ok, 1, response);
         var start = end;
-        end = WriteRecordHeader(answer, end, TypePtr, 0);
+        end = WriteRecordHeader(response, end, TypePtr, 0);
         var data = end;
         foreach (var label in labels)
         {
-            var length = Encoding.Latin1.GetBytes(label.Length > 63 ? label[..63] : label, answer[(end + 1)..]);
-            answer[end] = (byte)length;
+            var length = Encoding.Latin1.GetBytes(label.Length > 63 ? label[..63] : label, response[(end + 1)..]);
+            response[end] = (byte)length;
             end += 1 + length;
         }
 
-        answer[end++] = 0;
-        BinaryPrimitives.WriteUInt16BigEndian(answer[(start + 10)..], (ushort)(end - data));
-        return Finish(query, answer, end);
+        response[end++] = 0;
+        BinaryPrimitives.WriteUInt16BigEndian(response[(start + 10)..], (ushort)(end - data));
+        return Finish(query, response, end);
     }
 
     /// <summary>Writes a response without records: a known name without that type, or a failure.</summary>
-    internal static int WriteEmpty(ReadOnlySpan<byte> request, in DnsQuery query, DnsResult result, Span<byte> answer)
-        => Finish(query, answer, Start(request, query, result, 0, answer));
+    internal static int WriteEmpty(ReadOnlySpan<byte> request, in DnsQuery query, DnsResponseCode result, Span<byte> response)
+        => Finish(query, response, Start(request, query, result, 0, response));
 
     /// <summary>Writes only the header, as the response to a query that could not be read.</summary>
-    internal static int WriteProblem(ReadOnlySpan<byte> request, DnsResult result, Span<byte> answer)
+    internal static int WriteProblem(ReadOnlySpan<byte> request, DnsResponseCode result, Span<byte> response)
     {
-        answer[..HeaderLength].Clear();
-        request[..2].CopyTo(answer);
+        response[..HeaderLength].Clear();
+        request[..2].CopyTo(response);
         var flags = BinaryPrimitives.ReadUInt16BigEndian(request[2..]) & (OpcodeMask | FlagRecursionDesired);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[2..], (ushort)(flags | FlagResponse | (int)result));
+        BinaryPrimitives.WriteUInt16BigEndian(response[2..], (ushort)(flags | FlagResponse | (int)result));
         return HeaderLength;
     }
 
     /// <summary>
     /// Whether a datagram from another resolver answers this query: it has the same id and the same question, and is a response.
     /// </summary>
-    internal static bool Answers(ReadOnlySpan<byte> response, ReadOnlySpan<byte> request, in DnsQuery query)
+    internal static bool IsResponseTo(ReadOnlySpan<byte> response, ReadOnlySpan<byte> request, in DnsQuery query)
         => response.Length >= query.QuestionEnd && response[..2].SequenceEqual(request[..2]) && (response[2] & 0x80) != 0
             && IsSameQuestion(response[HeaderLength..query.QuestionEnd], request[HeaderLength..query.QuestionEnd]);
 
@@ -205,37 +205,37 @@ internal static class DnsCodec
         return true;
     }
 
-    private static int Start(ReadOnlySpan<byte> request, in DnsQuery query, DnsResult result, int answers, Span<byte> answer)
+    private static int Start(ReadOnlySpan<byte> request, in DnsQuery query, DnsResponseCode result, int answerCount, Span<byte> response)
     {
-        request[..query.QuestionEnd].CopyTo(answer);
+        request[..query.QuestionEnd].CopyTo(response);
         var flags = FlagResponse | FlagRecursionAvailable | (query.Flags & FlagRecursionDesired) | (int)result;
-        BinaryPrimitives.WriteUInt16BigEndian(answer[2..], (ushort)flags);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[4..], 1);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[6..], (ushort)answers);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[8..], 0);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[10..], 0);
+        BinaryPrimitives.WriteUInt16BigEndian(response[2..], (ushort)flags);
+        BinaryPrimitives.WriteUInt16BigEndian(response[4..], 1);
+        BinaryPrimitives.WriteUInt16BigEndian(response[6..], (ushort)answerCount);
+        BinaryPrimitives.WriteUInt16BigEndian(response[8..], 0);
+        BinaryPrimitives.WriteUInt16BigEndian(response[10..], 0);
         return query.QuestionEnd;
     }
 
-    private static int Finish(in DnsQuery query, Span<byte> answer, int end)
+    private static int Finish(in DnsQuery query, Span<byte> response, int end)
     {
         if (query.EdnsSize is null)
             return end;
-        answer.Slice(end, OptLength).Clear();
-        BinaryPrimitives.WriteUInt16BigEndian(answer[(end + 1)..], TypeOpt);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[(end + 3)..], EdnsDatagram);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[10..], 1);
+        response.Slice(end, OptLength).Clear();
+        BinaryPrimitives.WriteUInt16BigEndian(response[(end + 1)..], TypeOpt);
+        BinaryPrimitives.WriteUInt16BigEndian(response[(end + 3)..], EdnsDatagram);
+        BinaryPrimitives.WriteUInt16BigEndian(response[10..], 1);
         return end + OptLength;
     }
 
     // Time to live 0, so that clients do not cache the answer: a moment later the address may belong to another task.
-    private static int WriteRecordHeader(Span<byte> answer, int at, ushort type, ushort length)
+    private static int WriteRecordHeader(Span<byte> response, int at, ushort type, ushort length)
     {
-        BinaryPrimitives.WriteUInt16BigEndian(answer[at..], PointerToQuestion);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[(at + 2)..], type);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[(at + 4)..], ClassInternet);
-        BinaryPrimitives.WriteUInt32BigEndian(answer[(at + 6)..], 0);
-        BinaryPrimitives.WriteUInt16BigEndian(answer[(at + 10)..], length);
+        BinaryPrimitives.WriteUInt16BigEndian(response[at..], PointerToQuestion);
+        BinaryPrimitives.WriteUInt16BigEndian(response[(at + 2)..], type);
+        BinaryPrimitives.WriteUInt16BigEndian(response[(at + 4)..], ClassInternet);
+        BinaryPrimitives.WriteUInt32BigEndian(response[(at + 6)..], 0);
+        BinaryPrimitives.WriteUInt16BigEndian(response[(at + 10)..], length);
         return at + 12;
     }
 

@@ -23,7 +23,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     private readonly NamespaceThread thread = new("orch names");
     private readonly Dictionary<string, SandboxResolver> resolvers = new(StringComparer.Ordinal);
     private readonly HostSockets host;
-    private readonly Forwarder forwarder;
+    private readonly DnsForwarder forwarder;
     private readonly TimeProvider time;
     private readonly ILogger<DnsShimService> log;
     private volatile NameIndex index = new(DnsTable.Empty);
@@ -31,7 +31,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     internal DnsShimService(string? hostNetnsPath, string resolvConfPath, TimeProvider time, ILogger<DnsShimService> log)
     {
         host = new HostSockets(hostNetnsPath);
-        forwarder = new Forwarder(host, new(resolvConfPath), time);
+        forwarder = new DnsForwarder(host, new(resolvConfPath), time);
         this.time = time;
         this.log = log;
     }

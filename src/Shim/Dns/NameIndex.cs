@@ -14,7 +14,7 @@ internal sealed class NameIndex
     private readonly FrozenDictionary<string, Entry> networks;
 
     internal NameIndex(DnsTable table) =>
-        networks = table.Networks.ToFrozenDictionary(network => network.Id, Entry.Of, StringComparer.Ordinal);
+        networks = table.Networks.ToFrozenDictionary(network => network.Id, Entry.From, StringComparer.Ordinal);
 
     /// <summary>
     /// The addresses of the name on the first of the networks that has it; null when none does. <c>NAME.NETWORK</c> asks one network; both
@@ -75,7 +75,7 @@ internal sealed class NameIndex
     {
         internal bool IsNamed(ReadOnlySpan<char> name) => Name.Length > 0 && name.Equals(Name, StringComparison.OrdinalIgnoreCase);
 
-        internal static Entry Of(DnsNetwork network) => new(
+        internal static Entry From(DnsNetwork network) => new(
             network.Name,
             network.Names.GroupBy(name => name.Name, StringComparer.OrdinalIgnoreCase)
                 .ToFrozenDictionary(group => group.Key, group => group.SelectMany(name => name.Addresses).Distinct().ToImmutableArray(),

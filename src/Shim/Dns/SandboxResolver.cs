@@ -15,30 +15,30 @@ internal sealed record ResolverSockets(int Port, Socket Datagrams, Socket Stream
 /// </summary>
 internal sealed class SandboxResolver : IAsyncDisposable
 {
-    private const int MaximumQuery = 4096;
-    private const int MaximumAnswer = 65535;
-    private const int MaximumUnderWay = 256;
-    private static readonly TimeSpan StreamPatience = TimeSpan.FromSeconds(10);
+    private const int MaxQuerySize = 4096;
+    private const int MaxResponseSize = 65535;
+    private const int MaxInFlight = 256;
+    private static readonly TimeSpan StreamTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Socket datagrams;
     private readonly Socket streams;
     private readonly Func<NameIndex> names;
-    private readonly Forwarder forwarder;
+    private readonly DnsForwarder forwarder;
     private readonly TimeProvider time;
     private readonly ILogger log;
     private readonly CancellationTokenSource stop = new();
-    private readonly LoopWork beside;
+    private readonly LoopWork background;
     private readonly Task running;
     private volatile DnsListen listen;
     private uint turn;
 
-    internal SandboxResolver(DnsListen listen, ResolverSockets sockets, Func<NameIndex> names, Forwarder forwarder, LoopServices services)
+    internal SandboxResolver(DnsListen listen, ResolverSockets sockets, Func<NameIndex> names, DnsForwarder forwarder, LoopServices services)
     {
         (this.listen, this.names, this.forwarder) = (listen, names, forwarder);
         (Port, datagrams, streams) = (sockets.Port, sockets.Datagrams, sockets.Streams);
         (time, log) = (services.Time, services.Log);
-        beside = Work();
-        running = Task.WhenAll(AnswerDatagramsAsync(), AcceptStreamsAsync());
+        background = Work();
+        running = Task.WhenAll(ServeDatagramsAsync(), AcceptStreamsAsync());
     }
 
     internal DnsListen Listen => listen;
@@ -58,7 +58,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
     }
 
     /// <summary>Answers from the table of names; null when another resolver has to be asked.</summary>
-    internal int? AnswerLocally(ReadOnlySpan<byte> request, in DnsQuery query, int limit, Span<byte> answer)
+    internal int? ResolveLocally(ReadOnlySpan<byte> request, in DnsQuery query, int limit, Span<byte> response)
     {
         if (query.Class != DnsCodec.ClassInternet)
             return null;
@@ -66,37 +66,37 @@ internal sealed class SandboxResolver : IAsyncDisposable
         if (index.Find(Listen.Networks, query.Name) is { } addresses)
         {
             return query.Type is DnsCodec.TypeA or DnsCodec.TypeAny
-                ? DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(addresses, Interlocked.Increment(ref turn)), limit, answer)
-                : DnsCodec.WriteEmpty(request, query, DnsResult.Ok, answer);
+                ? DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(addresses, Interlocked.Increment(ref turn)), limit, response)
+                : DnsCodec.WriteEmpty(request, query, DnsResponseCode.Ok, response);
         }
 
         return query.Type == DnsCodec.TypePtr && index.FindReverse(Listen.Networks, query.Name) is { } name
-            ? DnsCodec.WritePointer(request, query, name, answer)
+            ? DnsCodec.WritePointer(request, query, name, response)
             : null;
     }
 
-    private async Task AnswerDatagramsAsync()
+    private async Task ServeDatagramsAsync()
     {
         var work = Work();
-        var buffer = new byte[MaximumQuery];
-        var answer = new byte[MaximumQuery];
+        var buffer = new byte[MaxQuerySize];
+        var response = new byte[MaxQuerySize];
         var address = new System.Net.SocketAddress(AddressFamily.InterNetwork);
         var underWay = new List<Task>();
         await work.ForeverAsync("answering a datagram", async () =>
         {
             var count = await datagrams.ReceiveFromAsync(buffer, SocketFlags.None, address, stop.Token);
-            if (Answer(buffer.AsSpan(0, count), answer) is { } length)
+            if (Respond(buffer.AsSpan(0, count), response) is { } length)
             {
                 if (length > 0)
-                    await datagrams.SendToAsync(answer.AsMemory(0, length), SocketFlags.None, address, stop.Token);
+                    await datagrams.SendToAsync(response.AsMemory(0, length), SocketFlags.None, address, stop.Token);
                 return;
             }
 
             underWay.RemoveAll(task => task.IsCompleted);
-            if (underWay.Count >= MaximumUnderWay)
+            if (underWay.Count >= MaxInFlight)
                 return;
-            var (request, asker) = (buffer.AsSpan(0, count).ToArray(), Copy(address));
-            underWay.Add(AsideAsync("passing on a datagram", () => ForwardDatagramAsync(request, asker)));
+            var (request, sender) = (buffer.AsSpan(0, count).ToArray(), Copy(address));
+            underWay.Add(RunInBackgroundAsync("passing on a datagram", () => ForwardDatagramAsync(request, sender)));
         }, stop.Token);
         await Task.WhenAll(underWay);
     }
@@ -106,11 +106,11 @@ internal sealed class SandboxResolver : IAsyncDisposable
     /// </summary>
     private LoopWork Work() => new($"names of sandbox {Listen.SandboxId}", time, log);
 
-    private async Task AsideAsync(string piece, Func<Task> answer)
+    private async Task RunInBackgroundAsync(string operation, Func<Task> response)
     {
         try
         {
-            await beside.TryAsync(piece, answer, stop.Token);
+            await background.TryAsync(operation, response, stop.Token);
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {
@@ -119,25 +119,25 @@ internal sealed class SandboxResolver : IAsyncDisposable
     }
 
     /// <summary>Returns the length of the response; 0 for no response, null when another resolver has to be asked.</summary>
-    private int? Answer(ReadOnlySpan<byte> request, Span<byte> answer)
+    private int? Respond(ReadOnlySpan<byte> request, Span<byte> response)
     {
         if (!DnsCodec.TryReadQuery(request, out var query, out var problem))
-            return problem is { } result ? DnsCodec.WriteProblem(request, result, answer) : 0;
-        var limit = Math.Min(query.EdnsSize ?? DnsCodec.PlainDatagram, answer.Length);
-        return AnswerLocally(request, query, limit, answer);
+            return problem is { } result ? DnsCodec.WriteProblem(request, result, response) : 0;
+        var limit = Math.Min(query.EdnsSize ?? DnsCodec.PlainDatagram, response.Length);
+        return ResolveLocally(request, query, limit, response);
     }
 
-    private async Task ForwardDatagramAsync(byte[] request, System.Net.SocketAddress asker) =>
-        await datagrams.SendToAsync(await ForwardAsync(request, SocketType.Dgram), SocketFlags.None, asker, stop.Token);
+    private async Task ForwardDatagramAsync(byte[] request, System.Net.SocketAddress sender) =>
+        await datagrams.SendToAsync(await ForwardAsync(request, SocketType.Dgram), SocketFlags.None, sender, stop.Token);
 
     private async Task<ReadOnlyMemory<byte>> ForwardAsync(byte[] request, SocketType transport)
     {
         DnsCodec.TryReadQuery(request, out var query, out _);
-        var servers = !Listen.Forward ? [] : Listen.Upstreams.IsEmpty ? forwarder.Usual : Listen.Upstreams;
-        if (await forwarder.AskAsync(servers, request, query, transport, stop.Token) is { } answer)
-            return answer;
+        var servers = !Listen.Forward ? [] : Listen.Upstreams.IsEmpty ? forwarder.HostServers : Listen.Upstreams;
+        if (await forwarder.AskAsync(servers, request, query, transport, stop.Token) is { } response)
+            return response;
         var failure = new byte[DnsCodec.HeaderLength + request.Length];
-        return failure.AsMemory(0, DnsCodec.WriteEmpty(request, query, DnsResult.ServerFailure, failure));
+        return failure.AsMemory(0, DnsCodec.WriteEmpty(request, query, DnsResponseCode.ServerFailure, failure));
     }
 
     private async Task AcceptStreamsAsync()
@@ -148,8 +148,8 @@ internal sealed class SandboxResolver : IAsyncDisposable
         {
             var client = await streams.AcceptAsync(stop.Token);
             underWay.RemoveAll(task => task.IsCompleted);
-            if (underWay.Count < MaximumUnderWay)
-                underWay.Add(AsideAsync("answering a connection", () => AnswerStreamAsync(client)));
+            if (underWay.Count < MaxInFlight)
+                underWay.Add(RunInBackgroundAsync("answering a connection", () => ServeStreamAsync(client)));
             else
                 client.Dispose();
         }, stop.Token);
@@ -157,32 +157,32 @@ internal sealed class SandboxResolver : IAsyncDisposable
     }
 
     // RFC 1035 section 4.2.2: two bytes of length before each message.
-    private async Task AnswerStreamAsync(Socket client)
+    private async Task ServeStreamAsync(Socket client)
     {
         await using var stream = new NetworkStream(client, ownsSocket: true);
         var length = new byte[2];
-        var answer = new byte[MaximumAnswer + 2];
+        var response = new byte[MaxResponseSize + 2];
         try
         {
             while (true)
             {
-                using var patience = new CancellationTokenSource(StreamPatience, time);
-                using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stop.Token);
+                using var timeout = new CancellationTokenSource(StreamTimeout, time);
+                using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop.Token);
                 await stream.ReadExactlyAsync(length, both.Token);
                 var request = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
                 await stream.ReadExactlyAsync(request, both.Token);
-                var count = AnswerStream(request, answer.AsSpan(2));
+                var count = RespondOnStream(request, response.AsSpan(2));
                 if (count is null)
                 {
                     var forwarded = await ForwardAsync(request, SocketType.Stream);
-                    forwarded.CopyTo(answer.AsMemory(2));
+                    forwarded.CopyTo(response.AsMemory(2));
                     count = forwarded.Length;
                 }
 
                 if (count == 0)
                     return;
-                BinaryPrimitives.WriteUInt16BigEndian(answer, (ushort)count.Value);
-                await stream.WriteAsync(answer.AsMemory(0, count.Value + 2), both.Token);
+                BinaryPrimitives.WriteUInt16BigEndian(response, (ushort)count.Value);
+                await stream.WriteAsync(response.AsMemory(0, count.Value + 2), both.Token);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
@@ -191,11 +191,11 @@ internal sealed class SandboxResolver : IAsyncDisposable
         }
     }
 
-    private int? AnswerStream(ReadOnlySpan<byte> request, Span<byte> answer)
+    private int? RespondOnStream(ReadOnlySpan<byte> request, Span<byte> response)
     {
         if (!DnsCodec.TryReadQuery(request, out var query, out var problem))
-            return problem is { } result ? DnsCodec.WriteProblem(request, result, answer) : 0;
-        return AnswerLocally(request, query, MaximumAnswer, answer);
+            return problem is { } result ? DnsCodec.WriteProblem(request, result, response) : 0;
+        return ResolveLocally(request, query, MaxResponseSize, response);
     }
 
     private static System.Net.SocketAddress Copy(System.Net.SocketAddress address)

@@ -9,7 +9,7 @@ internal abstract class LineFormat
 {
     internal static LineFormat Json => new JsonLines([]);
 
-    internal static LineFormat Of(LogTarget target) => target.Format switch
+    internal static LineFormat For(LogTarget target) => target.Format switch
     {
         LogFormat.Json => new JsonLines(JsonLine.Attributes(target.Attributes)),
         LogFormat.Compact => new CompactLines(),

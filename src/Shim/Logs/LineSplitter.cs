@@ -9,12 +9,12 @@ namespace Orchestrator.Shim.Logs;
 /// </summary>
 internal sealed class LineSplitter(ReadOnlyMemory<byte> stream, LineFormat? format = null)
 {
-    private const int Longest = LogLines.LongestPiece;
+    private const int MaxLineLength = LogRecordLimits.MaxChunkSize;
 
     private readonly LineFormat format = format ?? LineFormat.Json;
     private byte[] pending = [];
     private int held;
-    private DateTimeOffset? pieceTime;
+    private DateTimeOffset? chunkTime;
 
     /// <summary>The number of bytes of the current, incomplete line.</summary>
     internal int Held => held;
@@ -24,21 +24,21 @@ internal sealed class LineSplitter(ReadOnlyMemory<byte> stream, LineFormat? form
     {
         while (!bytes.IsEmpty)
         {
-            var room = bytes[..Math.Min(bytes.Length, Longest - held)];
-            var end = room.IndexOf((byte)'\n');
+            var available = bytes[..Math.Min(bytes.Length, MaxLineLength - held)];
+            var end = available.IndexOf((byte)'\n');
             if (end >= 0)
             {
-                Emit(room[..end], complete: true, now, lines);
+                Emit(available[..end], complete: true, now, lines);
                 bytes = bytes[(end + 1)..];
             }
-            else if (held + room.Length == Longest)
+            else if (held + available.Length == MaxLineLength)
             {
-                Emit(room, complete: false, now, lines);
-                bytes = bytes[room.Length..];
+                Emit(available, complete: false, now, lines);
+                bytes = bytes[available.Length..];
             }
             else
             {
-                Hold(room);
+                Hold(available);
                 return;
             }
         }
@@ -53,7 +53,7 @@ internal sealed class LineSplitter(ReadOnlyMemory<byte> stream, LineFormat? form
 
     private void Emit(ReadOnlySpan<byte> rest, bool complete, DateTimeOffset now, ArrayBufferWriter<byte> lines)
     {
-        var time = pieceTime ?? now;
+        var time = chunkTime ?? now;
         if (held > 0)
         {
             Hold(rest);
@@ -64,13 +64,13 @@ internal sealed class LineSplitter(ReadOnlyMemory<byte> stream, LineFormat? form
         {
             format.Write(lines, rest, complete, stream.Span, time);
         }
-        pieceTime = complete ? null : time;
+        chunkTime = complete ? null : time;
     }
 
     private void Hold(ReadOnlySpan<byte> bytes)
     {
         if (pending.Length < held + bytes.Length)
-            Array.Resize(ref pending, Math.Min(Longest, Math.Max(256, 2 * (held + bytes.Length))));
+            Array.Resize(ref pending, Math.Min(MaxLineLength, Math.Max(256, 2 * (held + bytes.Length))));
         bytes.CopyTo(pending.AsSpan(held));
         held += bytes.Length;
     }

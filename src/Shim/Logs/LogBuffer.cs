@@ -9,7 +9,7 @@ internal sealed class LogBuffer : IDisposable
 {
     internal delegate void Writer(ReadOnlySpan<byte> lines);
 
-    private readonly long most;
+    private readonly long maxBytes;
     private readonly Writer write;
     private readonly Lock gate = new();
     private readonly SemaphoreSlim waiting = new(0, 1);
@@ -18,9 +18,9 @@ internal sealed class LogBuffer : IDisposable
     private ArrayBufferWriter<byte> emptying = new();
     private bool closed;
 
-    internal LogBuffer(long most, Writer write)
+    internal LogBuffer(long maxBytes, Writer write)
     {
-        this.most = most;
+        this.maxBytes = maxBytes;
         this.write = write;
         draining = Task.Run(DrainAsync);
     }
@@ -28,11 +28,11 @@ internal sealed class LogBuffer : IDisposable
     /// <summary>
     /// Adds lines. False: the buffer is full, and the lines were not added. An empty buffer accepts lines of any length, as in Docker.
     /// </summary>
-    internal bool Offer(ReadOnlySpan<byte> lines)
+    internal bool TryAdd(ReadOnlySpan<byte> lines)
     {
         lock (gate)
         {
-            if (filling.WrittenCount > 0 && filling.WrittenCount + lines.Length > most)
+            if (filling.WrittenCount > 0 && filling.WrittenCount + lines.Length > maxBytes)
                 return false;
             filling.Write(lines);
             if (waiting.CurrentCount == 0)

@@ -30,8 +30,8 @@ internal sealed class LogFile : IDisposable
         if (target.Format == LogFormat.None)
             return;
         file = Reopen();
-        if (target.BufferBytes is { } most)
-            buffer = new LogBuffer(most, Write);
+        if (target.BufferBytes is { } maxBytes)
+            buffer = new LogBuffer(maxBytes, Write);
     }
 
     /// <summary>Appends complete lines. A line is never split over two files.</summary>
@@ -41,14 +41,14 @@ internal sealed class LogFile : IDisposable
             return;
         if (buffer is null)
             Write(lines);
-        else if (!buffer.Offer(lines))
+        else if (!buffer.TryAdd(lines))
             Interlocked.Add(ref dropped, lines.Length);
     }
 
     public void Dispose()
     {
         buffer?.Dispose();
-        TellDropped();
+        ReportDropped();
         rotation.Dispose();
         file?.Dispose();
     }
@@ -69,7 +69,7 @@ internal sealed class LogFile : IDisposable
                 }
                 RandomAccess.Write(file, lines[..fit], size);
                 size += fit;
-                TellDropped();
+                ReportDropped();
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
@@ -92,7 +92,7 @@ internal sealed class LogFile : IDisposable
     internal ulong Inode => buffer is null ? inode : 0;
 
     /// <summary>Cuts the file back to a size, if it is still the file with this inode number. After a rotation nothing happens.</summary>
-    internal void CutTo(long length, ulong of)
+    internal void TruncateTo(long length, ulong of)
     {
         if (of == 0 || of != Inode || length >= size || file is null)
             return;
@@ -114,7 +114,7 @@ internal sealed class LogFile : IDisposable
         }
     }
 
-    private void TellDropped()
+    private void ReportDropped()
     {
         if (dropped > 0 && Interlocked.Exchange(ref dropped, 0) is > 0 and var lost)
             failed(new IOException($"{lost} bytes could not be written to {target.Path} and were dropped"));

@@ -67,7 +67,7 @@ internal sealed record Bundle(string Folder, string Root, OciSpec Spec)
         if (spec.Linux.Namespaces.Any(n => n is { Type: "user", Path: null or "" })
             && (spec.Linux.UidMappings.IsEmpty || spec.Linux.GidMappings.IsEmpty))
             yield return "config.json: a new user namespace needs linux.uidMappings and linux.gidMappings";
-        foreach (var (name, hooks) in HookList.Of(spec))
+        foreach (var (name, hooks) in HookList.From(spec))
         {
             foreach (var hook in hooks.Where(h => !h.Path.StartsWith('/')))
                 yield return $"config.json: hooks.{name}: {hook.Path} is not an absolute path";

@@ -39,7 +39,7 @@ internal sealed class ContainerFolder
 
     /// <summary>Another command sees the old state or the new one, never a part.</summary>
     internal void Save(SavedContainer container) =>
-        WholeFile.ReplaceUnsynced(StatePath, JsonSerializer.SerializeToUtf8Bytes(container, SavedJson.Default.SavedContainer));
+        AtomicFile.ReplaceUnsynced(StatePath, JsonSerializer.SerializeToUtf8Bytes(container, SavedJson.Default.SavedContainer));
 
     /// <summary>Null when there is no such container.</summary>
     internal SavedContainer? Find()
@@ -61,11 +61,11 @@ internal sealed class ContainerFolder
     /// <exception cref="RuntimeException">There is no such container.</exception>
     internal SavedContainer Load() => Find() ?? throw new RuntimeException($"container \"{Id}\" does not exist");
 
-    internal ContainerStatus Status(SavedContainer container, Cgroup cgroup) =>
-        ProcessStat.Read(container.Pid) is not { Ended: false } stat || stat.StartTime != container.StartTime ? ContainerStatus.Stopped
-        : File.Exists(GatePath) ? ContainerStatus.Created
-        : cgroup.IsFrozen ? ContainerStatus.Paused
-        : ContainerStatus.Running;
+    internal OciStatus Status(SavedContainer container, Cgroup cgroup) =>
+        ProcessStat.Read(container.Pid) is not { Ended: false } stat || stat.StartTime != container.StartTime ? OciStatus.Stopped
+        : File.Exists(GatePath) ? OciStatus.Created
+        : cgroup.IsFrozen ? OciStatus.Paused
+        : OciStatus.Running;
 
     internal static Cgroup CgroupOf(CgroupLayout layout, SavedContainer container) =>
         Cgroup.Adopt(CgroupPlan.For(layout, container.CgroupsPath, new OciResources()));

@@ -64,7 +64,7 @@ internal sealed class HeldLaunch(ContainerFolder folder, LaunchRequest request, 
                 ? ExecPlan.Explain(request.Spec.Process, failure)
                 : new RuntimeException($"The process of container {folder.Id} was killed while it was being created.");
         }
-        if (LateExecPlan.Judge(request.Spec.Process, program!.Kept) is { } missing)
+        if (DeferredExecPlan.LookupError(request.Spec.Process, program!.Kept) is { } missing)
             throw missing;
     }
 
@@ -106,6 +106,6 @@ internal sealed class HeldLaunch(ContainerFolder folder, LaunchRequest request, 
             return;
         }
         foreach (var (name, number) in new[] { (FifoNames.Stdin, 0), (FifoNames.Stdout, 1), (FifoNames.Stderr, 2) })
-            files.Borrow(name, OwnStdio.Give(number, user));
+            files.Borrow(name, InheritedStdio.Give(number, user));
     }
 }

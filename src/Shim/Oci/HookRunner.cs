@@ -15,10 +15,10 @@ namespace Orchestrator.Shim.Oci;
 /// <param name="Process">The container's first process; null: the hook runs on the host.</param>
 /// <param name="Namespaces">The namespaces of the process that the hook enters.</param>
 /// <param name="Folder">The hook's working directory, as the container's process sees it.</param>
-internal sealed record HookPlace(SafeFileHandle? Process, ulong Namespaces, string Folder)
+internal sealed record HookTarget(SafeFileHandle? Process, ulong Namespaces, string Folder)
 {
     /// <summary>All namespaces of the container but the one for processes, which a process enters only when it is created.</summary>
-    internal static HookPlace In(SafeFileHandle process, OciSpec spec, string folder) => new(
+    internal static HookTarget In(SafeFileHandle process, OciSpec spec, string folder) => new(
         process, spec.Linux.Namespaces.Where(ns => ns.Type != "pid").Aggregate(0UL, (flags, ns) => flags | NamespacePlan.Flags[ns.Type]),
         folder);
 }
@@ -27,7 +27,7 @@ internal sealed record HookPlace(SafeFileHandle? Process, ulong Namespaces, stri
 internal static class HookRunner
 {
     private const string Temporary = "/tmp";
-    private const int MostOutput = 4096;
+    private const int MaxOutputBytes = 4096;
 
     /// <summary>Runs hooks on the host.</summary>
     /// <exception cref="RuntimeException">A hook failed. Those after it did not run.</exception>
@@ -39,24 +39,24 @@ internal static class HookRunner
 
     /// <summary>Runs hooks in a container.</summary>
     /// <exception cref="RuntimeException">A hook failed. Those after it did not run.</exception>
-    internal static void InContainer(string name, ImmutableArray<OciHook> hooks, ContainerState state, HookPlace place)
+    internal static void InContainer(string name, ImmutableArray<OciHook> hooks, ContainerState state, HookTarget target)
     {
         foreach (var hook in hooks)
-            Run(name, hook, state, place);
+            Run(name, hook, state, target);
     }
 
-    private static void Run(string name, OciHook hook, ContainerState state, HookPlace place)
+    private static void Run(string name, OciHook hook, ContainerState state, HookTarget target)
     {
-        var container = place.Process;
+        var container = target.Process;
         using var files = new OpenFiles();
         // Files, not pipes: no end has to be read or written while the hook runs.
         var (input, output) = (UnnamedFile.Create(Temporary), UnnamedFile.Create(Temporary));
-        files.Own(HookPlan.Input, input);
-        files.Own(HookPlan.Output, output);
+        files.Own(OciHookPlan.Input, input);
+        files.Own(OciHookPlan.Output, output);
         RandomAccess.Write(input, JsonSerializer.SerializeToUtf8Bytes(state, SavedJson.Default.ContainerState), 0);
         if (container is not null)
-            files.Borrow(HookPlan.Container, container);
-        var steps = HookPlan.For(hook, place.Namespaces, place.Folder, OwnEnvironment());
+            files.Borrow(OciHookPlan.Container, container);
+        var steps = OciHookPlan.For(hook, target.Namespaces, target.Folder, OwnEnvironment());
         LaunchedProcess process;
         try
         {
@@ -69,21 +69,21 @@ internal static class HookRunner
         }
         using (process.PidFd)
         {
-            if (!PidFd.Ends(process.PidFd, hook.Timeout is { } seconds ? TimeSpan.FromSeconds(seconds) : null))
+            if (!PidFd.WaitForExit(process.PidFd, hook.Timeout is { } seconds ? TimeSpan.FromSeconds(seconds) : null))
             {
                 PidFd.Signal(process.PidFd, 9);
                 PidFd.Wait(process.PidFd);
-                throw new RuntimeException($"the {name} hook {hook.Path} did not end within {hook.Timeout} s and was killed{Said(output)}");
+                throw new RuntimeException($"the {name} hook {hook.Path} did not end within {hook.Timeout} s and was killed{ReadOutput(output)}");
             }
             var status = PidFd.Wait(process.PidFd);
             if (status.ExitCode != 0)
-                throw new RuntimeException($"the {name} hook {hook.Path} ended with {status.ExitCode}{Said(output)}");
+                throw new RuntimeException($"the {name} hook {hook.Path} ended with {status.ExitCode}{ReadOutput(output)}");
         }
     }
 
-    private static string Said(SafeFileHandle output)
+    private static string ReadOutput(SafeFileHandle output)
     {
-        var text = new byte[Math.Min(RandomAccess.GetLength(output), MostOutput)];
+        var text = new byte[Math.Min(RandomAccess.GetLength(output), MaxOutputBytes)];
         var length = RandomAccess.Read(output, text, 0);
         return length == 0 ? "" : $": {Encoding.UTF8.GetString(text, 0, length).Trim()}";
     }

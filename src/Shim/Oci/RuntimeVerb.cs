@@ -14,9 +14,9 @@ internal sealed record RuntimeVerb(string Name, string Arguments, string Help, p
     private const string NoCheckpoints = "orch cannot save or restore running containers";
 
     /// <summary>The allowed number of arguments.</summary>
-    public int Least { get; init; } = 1;
+    public int MinArguments { get; init; } = 1;
 
-    public int Most { get; init; } = 1;
+    public int MaxArguments { get; init; } = 1;
 
     /// <summary>Whether everything after the first argument belongs to another program.</summary>
     public bool PassesOn { get; init; }
@@ -60,7 +60,7 @@ internal sealed record RuntimeVerb(string Name, string Arguments, string Help, p
         new("start", "CONTAINER", "Execute the program of a created container"),
         new("state", "CONTAINER", "Print a container's state as JSON"),
         new("kill", "CONTAINER [SIGNAL]", "Send a signal (default SIGTERM) to a container's first process", new RuntimeFlag("all",
-            "Send it to all processes", null, 'a')) { Most = 2 },
+            "Send it to all processes", null, 'a')) { MaxArguments = 2 },
         new("delete", "CONTAINER", "Remove what is left of a container",
             new RuntimeFlag("force", "Kill the container first if it runs", null, 'f')),
         new("exec", "CONTAINER COMMAND [ARG...]", "Run another program in a container",
@@ -77,9 +77,9 @@ internal sealed record RuntimeVerb(string Name, string Arguments, string Help, p
             new("apparmor", "The AppArmor profile of the program", "profile"),
             new("cgroup", "", "path", Refusal: "the program always joins the container's own cgroup"),
             new("ignore-paused", "", Refusal: "a program in a paused container would wait until it is resumed"))
-        { Most = int.MaxValue, PassesOn = true },
+        { MaxArguments = int.MaxValue, PassesOn = true },
         new("ps", "CONTAINER", "List the processes in a container", Format),
-        new("list", "", "List containers", Format, new("quiet", "Print ids only", null, 'q')) { Least = 0, Most = 0 },
+        new("list", "", "List containers", Format, new("quiet", "Print ids only", null, 'q')) { MinArguments = 0, MaxArguments = 0 },
         new("pause", "CONTAINER", "Freeze all processes of a container"),
         new("resume", "CONTAINER", "Let the processes of a paused container go on"),
         new("update", "CONTAINER", "Change the limits of a container", UpdateFlags.All),
@@ -87,9 +87,9 @@ internal sealed record RuntimeVerb(string Name, string Arguments, string Help, p
             new("stats", "Print the usage once"), new("interval", "Time between two outputs (default 5s)", "duration")),
         new("spec", "", "Write a config.json to start from", Bundle, new("rootless", "", Refusal: "orch runtime needs root"))
         {
-            Least = 0, Most = 0,
+            MinArguments = 0, MaxArguments = 0,
         },
-        new("features", "", "Print what this runtime supports as JSON") { Least = 0, Most = 0 },
+        new("features", "", "Print what this runtime supports as JSON") { MinArguments = 0, MaxArguments = 0 },
     ];
 
     /// <summary>Commands of runc that orch does not have, with the reason.</summary>

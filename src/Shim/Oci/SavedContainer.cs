@@ -27,18 +27,18 @@ internal sealed record ContainerState
     public required string OciVersion { get; init; }
     public required string Id { get; init; }
     public int Pid { get; init; }
-    public required ContainerStatus Status { get; init; }
+    public required OciStatus Status { get; init; }
     public required string Bundle { get; init; }
     public ImmutableDictionary<string, string>? Annotations { get; init; }
     public string? Rootfs { get; init; }
     public DateTimeOffset? Created { get; init; }
     public string? Owner { get; init; }
 
-    internal static ContainerState Of(SavedContainer saved, ContainerStatus status) => new()
+    internal static ContainerState From(SavedContainer saved, OciStatus status) => new()
     {
         OciVersion = saved.Spec.OciVersion,
         Id = saved.Id,
-        Pid = status == ContainerStatus.Stopped ? 0 : saved.Pid,
+        Pid = status == OciStatus.Stopped ? 0 : saved.Pid,
         Status = status,
         Bundle = saved.Bundle,
         Annotations = saved.Spec.Annotations.IsEmpty ? null : saved.Spec.Annotations,
@@ -49,8 +49,8 @@ internal sealed record ContainerState
 }
 
 /// <summary>The status of a container in the OCI runtime specification, and runc's <c>paused</c>.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<ContainerStatus>))]
-internal enum ContainerStatus
+[JsonConverter(typeof(JsonStringEnumConverter<OciStatus>))]
+internal enum OciStatus
 {
     [JsonStringEnumMemberName("creating")] Creating,
     [JsonStringEnumMemberName("created")] Created,
@@ -61,7 +61,7 @@ internal enum ContainerStatus
 
 internal static class ContainerStatusNames
 {
-    internal static string ToWireName(this ContainerStatus status) => status.ToString().ToLowerInvariant();
+    internal static string ToWireName(this OciStatus status) => status.ToString().ToLowerInvariant();
 }
 
 [JsonSourceGenerationOptions(

@@ -33,7 +33,7 @@ internal static class UpdateFlags
     ];
 
     /// <param name="readFile">Returns the content of the file that <c>--resources</c> names.</param>
-    internal static OciResources Read(RuntimeCall call, Func<string, byte[]> readFile)
+    internal static OciResources Read(RuntimeArguments call, Func<string, byte[]> readFile)
     {
         // Devices are dropped as in runc: some clients always send them, although they cannot be changed.
         if (call.Get("resources") is { Length: > 0 } path)
@@ -74,18 +74,18 @@ internal static class UpdateFlags
         }
     }
 
-    private static long? Number(RuntimeCall call, string flag) => call.Get(flag) is not { Length: > 0 } text ? null
+    private static long? Number(RuntimeArguments call, string flag) => call.Get(flag) is not { Length: > 0 } text ? null
         : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number
         : throw new RuntimeException($"--{flag} {text}: expected a number");
 
-    private static ulong? Positive(RuntimeCall call, string flag) => Number(call, flag) switch
+    private static ulong? Positive(RuntimeArguments call, string flag) => Number(call, flag) switch
     {
         null => null,
         >= 0 and var number => (ulong)number,
         var number => throw new RuntimeException($"--{flag} {number}: expected a number from 0 on"),
     };
 
-    private static long? Size(RuntimeCall call, string flag)
+    private static long? Size(RuntimeArguments call, string flag)
     {
         if (call.Get(flag) is not { Length: > 0 } text)
             return null;

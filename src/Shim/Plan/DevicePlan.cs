@@ -7,12 +7,12 @@ using Orchestrator.Runtime.Spec;
 namespace Orchestrator.Shim.Plan;
 
 /// <summary>Device nodes and the usual links in /dev (runtime-spec, default devices).</summary>
-internal sealed class DevicePlan(OciSpec spec, Func<string, PathKind> look)
+internal sealed class DevicePlan(OciSpec spec, Func<string, PathKind> pathKind)
 {
     private const uint CharacterDevice = 0x2000;
     private const uint BlockDevice = 0x6000;
     private const uint Pipe = 0x1000;
-    private const uint EverybodyMay = 0x1b6;
+    private const uint DefaultMode = 0x1b6;
     private const int AtCwd = -100;
 
     private static readonly ImmutableArray<OciDevice> Always =
@@ -41,7 +41,7 @@ internal sealed class DevicePlan(OciSpec spec, Func<string, PathKind> look)
     };
 
     /// <summary>Permission bits of a node.</summary>
-    internal static uint Mode(OciDevice device) => device.FileMode ?? EverybodyMay;
+    internal static uint Mode(OciDevice device) => device.FileMode ?? DefaultMode;
 
     /// <param name="made">Whether the nodes already exist.</param>
     internal IEnumerable<LaunchStep> Steps(bool made)
@@ -49,7 +49,7 @@ internal sealed class DevicePlan(OciSpec spec, Func<string, PathKind> look)
         // The container sees the host's own /dev. It has the nodes, and ours must not be created on the host.
         if (spec.Mounts.Any(m => m.Destination == "/dev" && m.Type != "tmpfs"))
             return [];
-        var core = look("/proc/kcore") == PathKind.Missing ? [] : new[] { ("/dev/core", "/proc/kcore") };
+        var core = pathKind("/proc/kcore") == PathKind.Missing ? [] : new[] { ("/dev/core", "/proc/kcore") };
         return (made ? [] : Nodes(spec)).SelectMany(Make)
             .Concat(Links.Concat(core)
                 .Select(l => new LaunchStep($"link {l.Item1}", SystemCall.symlinkat, l.Item2, AtCwd, l.Item1)

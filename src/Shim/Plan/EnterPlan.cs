@@ -11,7 +11,7 @@ namespace Orchestrator.Shim.Plan;
 /// <param name="Id">Names its keyring.</param>
 /// <param name="LegacyGroups">Its groups in the v1 hierarchies. The launching process provides the <c>tasks</c> file of each. In the v2
 /// group the process is created directly.</param>
-internal sealed record EnteredContainer(string Id, IEnumerable<string> LegacyGroups, Traits Traits);
+internal sealed record EnteredContainer(string Id, IEnumerable<string> LegacyGroups, ProcessSettings Settings);
 
 /// <summary>
 /// The plan for a further process in a running container. It is created directly in the container's pid namespace, because a running
@@ -35,15 +35,15 @@ internal static class EnterPlan
         EnteredContainer container, ExecLaunch launch, LaunchFacts host, ImmutableArray<string>.Builder warnings) =>
     [
         .. ProcessPlan.OfTheHost(launch.Process, host, warnings),
-        .. container.LegacyGroups.Select(d => new LaunchStep($"join cgroup {d}", SystemCall.write, Operand.File(d), "0", 1)),
-        new LaunchStep("enter the container's namespaces", SystemCall.setns, Operand.File(Container),
-            (long)(container.Traits.UserIds.IsEmpty ? OtherNamespaces : OtherNamespaces | UserNamespace)),
+        .. container.LegacyGroups.Select(d => new LaunchStep($"join cgroup {d}", SystemCall.write, SyscallArgument.File(d), "0", 1)),
+        new LaunchStep("enter the container's namespaces", SystemCall.setns, SyscallArgument.File(Container),
+            (long)(container.Settings.UserIds.IsEmpty ? OtherNamespaces : OtherNamespaces | UserNamespace)),
         new LaunchStep("setsid", SystemCall.setsid),
         new LaunchStep("join the container's keyring", SystemCall.keyctl, KeyctlJoinSession, $"_ses.{container.Id}")
         {
             Tolerate = [Errno.ENOSYS, Errno.EPERM, Errno.EDQUOT, Errno.EACCES],
         },
-        .. container.Traits.UserIds.IsEmpty ? Step.None :
+        .. container.Settings.UserIds.IsEmpty ? Step.None :
         [
             // Become the container's root, because the host's root may have any id there.
             new LaunchStep("become group 0", SystemCall.setresgid, 0, 0, 0),
@@ -52,8 +52,8 @@ internal static class EnterPlan
         .. StdioPlan.For(launch.Process.Terminal),
         new LaunchStep("close descriptors", SystemCall.close_range, 3, uint.MaxValue, 0),
         .. ProcessPlan.For(
-            launch.Process, new ProcessPlace(IsSecond: true, !container.Traits.UserIds.IsEmpty, UnderInit: false), host,
-            container.Traits.Filter, warnings),
+            launch.Process, new ProcessContext(IsSecond: true, !container.Settings.UserIds.IsEmpty, UnderInit: false), host,
+            container.Settings.Filter, warnings),
     ];
 
     /// <summary>Explains a failure with Docker's message and exit code.</summary>

@@ -46,27 +46,27 @@ internal static class HeldPlan
         var (progress, gate) = (FirstFile + options.PassedFiles, FirstFile + options.PassedFiles + 1);
         return
         [
-            .. steps.Take(steps.IndexOf(ExecPlan.Heeded[0])).SelectMany(step => step.Call switch
+            .. steps.Take(steps.IndexOf(ExecPlan.ResetSignals[0])).SelectMany(step => step.Call switch
             {
                 SystemCall.keyctl when !options.NewKeyring => Step.None,
-                SystemCall.pivot_root when options.HooksFirst => [.. Wait(Hooks, Operand.File(Progress), Operand.File(Gate)), step],
+                SystemCall.pivot_root when options.HooksFirst => [.. Wait(Hooks, SyscallArgument.File(Progress), SyscallArgument.File(Gate)), step],
                 SystemCall.close_range =>
                 [
-                    new LaunchStep("keep the pipe", SystemCall.dup3, Operand.File(Progress), progress, CloseOnExec),
-                    new LaunchStep("keep the gate", SystemCall.dup3, Operand.File(Gate), gate, CloseOnExec),
+                    new LaunchStep("keep the pipe", SystemCall.dup3, SyscallArgument.File(Progress), progress, CloseOnExec),
+                    new LaunchStep("keep the gate", SystemCall.dup3, SyscallArgument.File(Gate), gate, CloseOnExec),
                     new LaunchStep("close descriptors", SystemCall.close_range, gate + 1, uint.MaxValue, 0),
                 ],
                 _ => ImmutableArray.Create(step),
             }),
-            .. LateExecPlan.Look(process),
+            .. DeferredExecPlan.Lookup(process),
             .. Wait(Ready, progress, gate),
-            .. LateExecPlan.Execute(process),
+            .. DeferredExecPlan.Execute(process),
         ];
     }
 
-    private static ImmutableArray<LaunchStep> Wait(char stage, Operand progress, Operand gate) =>
+    private static ImmutableArray<LaunchStep> Wait(char stage, SyscallArgument progress, SyscallArgument gate) =>
     [
         new LaunchStep("tell how far the launch is", SystemCall.write, progress, $"{stage}", 1),
-        new LaunchStep("wait", SystemCall.read, gate, Operand.Bytes([.. new byte[8]]), 1),
+        new LaunchStep("wait", SystemCall.read, gate, SyscallArgument.Bytes([.. new byte[8]]), 1),
     ];
 }

@@ -71,23 +71,23 @@ internal sealed record LaunchPlan
 
     /// <param name="cgroup">The container's cgroups.</param>
     /// <param name="filter">The compiled system call filter, if there is one.</param>
-    /// <param name="look">Returns the kind of file at a path on the host.</param>
+    /// <param name="pathKind">Returns the kind of file at a path on the host.</param>
     internal static LaunchPlan For(
-        LaunchRequest request, LaunchFacts host, CgroupPlan cgroup, SeccompFilter? filter, Func<string, PathKind> look)
+        LaunchRequest request, LaunchFacts host, CgroupPlan cgroup, SeccompFilter? filter, Func<string, PathKind> pathKind)
     {
         var spec = request.Spec;
         var warnings = ImmutableArray.CreateBuilder<string>();
         var namespaces = NamespacePlan.For(spec.Linux.Namespaces);
         if (request.Init && !namespaces.Creates("pid"))
             throw new RuntimeException("A container with an init needs its own pid namespace.");
-        var root = new RootPlan(request, host, cgroup, namespaces, look);
+        var root = new RootPlan(request, host, cgroup, namespaces, pathKind);
         ImmutableArray<LaunchStep> steps =
         [
             .. namespaces.TakesTwoProcesses ? ProcessPlan.OfTheHost(spec.Process, host, warnings) : Step.None,
             .. namespaces.UserPath is null
                 ? Step.None
                 : [new LaunchStep($"chdir {request.Root.Merged}", SystemCall.chdir, request.Root.Merged)],
-            .. cgroup.LegacyDirectories.Select(d => new LaunchStep($"join cgroup {d}", SystemCall.write, Operand.File(d), "0", 1)),
+            .. cgroup.LegacyDirectories.Select(d => new LaunchStep($"join cgroup {d}", SystemCall.write, SyscallArgument.File(d), "0", 1)),
             .. namespaces.SecondProcess(),
             .. namespaces.Creates("cgroup")
                 ? [new LaunchStep("unshare the cgroup namespace", SystemCall.unshare, (long)NewCgroup)]
@@ -101,7 +101,7 @@ internal sealed record LaunchPlan
             new LaunchStep("umask", SystemCall.umask, 0),
             .. StdioPlan.For(spec.Process.Terminal),
             .. root.Steps(),
-            .. ProcessPlan.For(spec.Process, new ProcessPlace(namespaces.TakesTwoProcesses, namespaces.UserPath is not null, request.Init),
+            .. ProcessPlan.For(spec.Process, new ProcessContext(namespaces.TakesTwoProcesses, namespaces.UserPath is not null, request.Init),
                 host, filter, warnings),
         ];
         if (spec.Process.Terminal && root.Terminal is null)

@@ -5,7 +5,7 @@ using Orchestrator.Runtime.Spec;
 namespace Orchestrator.Shim.Plan;
 
 /// <summary>Hides paths that a container must not see, and makes others read-only.</summary>
-internal sealed class MaskPlan(OciSpec spec, Func<string, PathKind> look, bool freshDev, Func<string, MountOptions, string> detach)
+internal sealed class MaskPlan(OciSpec spec, Func<string, PathKind> pathKind, bool freshDev, Func<string, MountOptions, string> detach)
 {
     private const int AtCwd = -100;
     private const int MoveEmptyPath = 4;
@@ -64,11 +64,11 @@ internal sealed class MaskPlan(OciSpec spec, Func<string, PathKind> look, bool f
 
     private LaunchStep HideFile(string path) => freshDev
         ? Step.Mount("/dev/null", path, null, MountOptions.BindFlag)
-        : new LaunchStep($"mount /dev/null on {path}", SystemCall.move_mount, Operand.File(detach("/dev/null", new MountOptions())), "",
+        : new LaunchStep($"mount /dev/null on {path}", SystemCall.move_mount, SyscallArgument.File(detach("/dev/null", new MountOptions())), "",
             AtCwd, path, MoveEmptyPath);
 
     /// <summary>The kind of file at a path of /proc or /sys, which have the same content on the host.</summary>
-    private PathKind Kind(string path) => IsKernels(spec, path) ? look(path) : PathKind.Missing;
+    private PathKind Kind(string path) => IsKernels(spec, path) ? pathKind(path) : PathKind.Missing;
 
     /// <summary>Whether the path is in a mount of the kernel's proc or sysfs: the user may have mounted something else on /sys.</summary>
     private static bool IsKernels(OciSpec spec, string path) => Covering(spec, path)?.Type is "proc" or "sysfs";

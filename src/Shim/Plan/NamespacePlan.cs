@@ -85,7 +85,7 @@ internal sealed class NamespacePlan
         return
         [
             .. namespaces.Where(n => n is { Path: not null, Type: Pid }).Concat(namespaces.Where(n => n.Type == User)).Select(Enter),
-            new LaunchStep("make the container's namespaces", SystemCall.clone3, Operand.InnerClone(NewFlags), Operand.CloneSize)
+            new LaunchStep("make the container's namespaces", SystemCall.clone3, SyscallArgument.InnerClone(NewFlags), SyscallArgument.CloneSize)
             {
                 JumpWhenZero = InsideLabel,
             },
@@ -107,12 +107,12 @@ internal sealed class NamespacePlan
         request[InterfaceFlagsOffset] = UpAndRunning;
         yield return new LaunchStep("open a socket", SystemCall.socket, Inet, DatagramCloseOnExec, 0) { Keep = "socket" };
         yield return new LaunchStep(
-            "set the loopback interface up", SystemCall.ioctl, Operand.Result("socket"), SetInterfaceFlags, Operand.Bytes([.. request]));
+            "set the loopback interface up", SystemCall.ioctl, SyscallArgument.Result("socket"), SetInterfaceFlags, SyscallArgument.Bytes([.. request]));
     }
 
     private ulong NewFlags =>
         namespaces.Where(n => n.Path is null && n.Type != "cgroup").Aggregate(0UL, (flags, n) => flags | Kinds[n.Type]);
 
     private static LaunchStep Enter(OciNamespace ns) =>
-        new($"enter {ns.Type} namespace {ns.Path}", SystemCall.setns, Operand.File(ns.Path!), (long)Kinds[ns.Type]);
+        new($"enter {ns.Type} namespace {ns.Path}", SystemCall.setns, SyscallArgument.File(ns.Path!), (long)Kinds[ns.Type]);
 }

@@ -13,7 +13,7 @@ namespace Orchestrator.Shim.Plan;
 /// <param name="IsSecond">Whether a first process has already done the steps of <see cref="ProcessPlan.OfTheHost"/>.</param>
 /// <param name="InUserNamespace">Whether its ids differ from the host's.</param>
 /// <param name="UnderInit">Whether orch's own init runs as pid 1 and the program as pid 2.</param>
-internal readonly record struct ProcessPlace(bool IsSecond, bool InUserNamespace, bool UnderInit);
+internal readonly record struct ProcessContext(bool IsSecond, bool InUserNamespace, bool UnderInit);
 
 /// <summary>Turns a process that runs as the host's root inside the container's file system into the container's program.</summary>
 internal static class ProcessPlan
@@ -42,35 +42,35 @@ internal static class ProcessPlan
             .Select(number => new LaunchStep($"drop capability {number}", SystemCall.prctl, DropBounding, number))];
 
     internal static ImmutableArray<LaunchStep> For(
-        OciProcess process, ProcessPlace place, LaunchFacts host, SeccompFilter? filter, ImmutableArray<string>.Builder warnings)
+        OciProcess process, ProcessContext context, LaunchFacts host, SeccompFilter? filter, ImmutableArray<string>.Builder warnings)
     {
         var user = process.User;
         // A first process has already added these warnings.
-        var said = place.IsSecond ? ImmutableArray.CreateBuilder<string>() : warnings;
+        var ownWarnings = context.IsSecond ? ImmutableArray.CreateBuilder<string>() : warnings;
         // A process that enters a user namespace has every capability there, even those that the host lacks.
-        var there = place.InUserNamespace ? host with { Bounding = host.Known, Permitted = host.Known } : host;
+        var there = context.InUserNamespace ? host with { Bounding = host.Known, Permitted = host.Known } : host;
         // Without no_new_privs, loading a filter needs CAP_SYS_ADMIN, so it is loaded before that capability is dropped. With no_new_privs
         // it is loaded as late as possible.
         ImmutableArray<LaunchStep> load = filter is null ? [] :
             [new LaunchStep(
-                "load the seccomp filter", SystemCall.seccomp, SeccompSetFilter, filter.Flags, Operand.Filter(filter.Instructions))];
+                "load the seccomp filter", SystemCall.seccomp, SeccompSetFilter, filter.Flags, SyscallArgument.Filter(filter.Instructions))];
         return
         [
             // Before the filter, which may not allow this call. If the former mask is not known, the operand is empty and the thread was
             // not restricted.
-            new LaunchStep("run on any processor", SystemCall.sched_setaffinity, 0, Operand.ProcessorsSize, Operand.Processors)
+            new LaunchStep("run on any processor", SystemCall.sched_setaffinity, 0, SyscallArgument.ProcessorsSize, SyscallArgument.Processors)
             {
                 Tolerate = [Errno.EINVAL],
             },
             .. process.ApparmorProfile is { Length: > 0 } profile ? Step.Write("/proc/self/attr/apparmor/exec", $"exec {profile}") : [],
             new LaunchStep($"chdir {process.Cwd}", SystemCall.chdir, process.Cwd),
-            .. place.IsSecond ? [] : OomScore(process, host, warnings),
-            .. process.Rlimits.SelectMany(limit => Limit(limit, host, said)),
+            .. context.IsSecond ? [] : OomScore(process, host, warnings),
+            .. process.Rlimits.SelectMany(limit => Limit(limit, host, ownWarnings)),
             .. process.NoNewPrivileges ? [] : load,
             .. Privileges(process, there, warnings),
             new LaunchStep("umask", SystemCall.umask, (long)(user.Umask ?? DefaultUmask)),
             .. process.NoNewPrivileges ? [new LaunchStep("set no_new_privs", SystemCall.prctl, SetNoNewPrivileges, 1), .. load] : Step.None,
-            .. ExecPlan.For(process, place.UnderInit),
+            .. ExecPlan.For(process, context.UnderInit),
         ];
     }
 
@@ -112,7 +112,7 @@ internal static class ProcessPlan
         var pair = new byte[16];
         BinaryPrimitives.WriteUInt64LittleEndian(pair, soft);
         BinaryPrimitives.WriteUInt64LittleEndian(pair.AsSpan(8), hard);
-        return [new LaunchStep($"set {limit.Type} to {soft}:{hard}", SystemCall.prlimit64, 0, number, Operand.Bytes([.. pair]), 0)];
+        return [new LaunchStep($"set {limit.Type} to {soft}:{hard}", SystemCall.prlimit64, 0, number, SyscallArgument.Bytes([.. pair]), 0)];
     }
 
     private static List<LaunchStep> Privileges(OciProcess process, LaunchFacts host, ImmutableArray<string>.Builder warnings)
@@ -153,23 +153,23 @@ internal static class ProcessPlan
         string.Join(
             ", ", Enumerable.Range(0, CapabilityNames.All.Length).Where(n => (mask >> n & 1) != 0).Select(n => CapabilityNames.All[n]));
 
-    private static Operand Groups(ImmutableArray<uint> groups)
+    private static SyscallArgument Groups(ImmutableArray<uint> groups)
     {
         var bytes = new byte[groups.Length * sizeof(uint)];
         for (var i = 0; i < groups.Length; i++)
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(i * sizeof(uint)), groups[i]);
-        return Operand.Bytes([.. bytes]);
+        return SyscallArgument.Bytes([.. bytes]);
     }
 
-    private static Operand Header()
+    private static SyscallArgument Header()
     {
         var bytes = new byte[8];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, CapabilityVersion3);
-        return Operand.Bytes([.. bytes]);
+        return SyscallArgument.Bytes([.. bytes]);
     }
 
     /// <summary>Two of struct { u32 effective, permitted, inheritable }, for the lower and the upper halves.</summary>
-    private static Operand Data(ulong effective, ulong permitted, ulong inheritable)
+    private static SyscallArgument Data(ulong effective, ulong permitted, ulong inheritable)
     {
         var bytes = new byte[24];
         var sets = new[] { effective, permitted, inheritable };
@@ -178,6 +178,6 @@ internal static class ProcessPlan
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(4 * i), (uint)sets[i]);
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12 + (4 * i)), (uint)(sets[i] >> 32));
         }
-        return Operand.Bytes([.. bytes]);
+        return SyscallArgument.Bytes([.. bytes]);
     }
 }

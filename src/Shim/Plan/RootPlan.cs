@@ -12,7 +12,7 @@ namespace Orchestrator.Shim.Plan;
 /// is open any more: before that, /proc/self/fd would lead out of the container.
 /// </summary>
 internal sealed class RootPlan(
-    LaunchRequest request, LaunchFacts host, CgroupPlan cgroup, NamespacePlan namespaces, Func<string, PathKind> look)
+    LaunchRequest request, LaunchFacts host, CgroupPlan cgroup, NamespacePlan namespaces, Func<string, PathKind> pathKind)
 {
     private const int AtCwd = -100;
     private const int MoveEmptyPath = 4;
@@ -62,12 +62,12 @@ internal sealed class RootPlan(
             new LaunchStep("unmount the host's root", SystemCall.umount2, ".", LazyUnmount),
             new LaunchStep("chdir /", SystemCall.chdir, "/"),
             .. spec.Mounts.Except(late).SelectMany(Mount),
-            .. new DevicePlan(spec, look).Steps(OwnDevices),
+            .. new DevicePlan(spec, pathKind).Steps(OwnDevices),
             .. spec.Process.Cwd != "/" ? Step.MakeDirectories(spec.Process.Cwd.TrimEnd('/')) : [],
             .. Names(),
             .. late.Where(m => m.Type == "proc").SelectMany(Mount),
             .. late.Where(m => m.Type != "proc").SelectMany(Mount),
-            .. new MaskPlan(spec, look, FreshDev, Detach).Steps(),
+            .. new MaskPlan(spec, pathKind, FreshDev, Detach).Steps(),
             .. CloseDescriptors(),
             .. new SysctlPlan(spec, namespaces).Steps(),
             .. MaskPlan.ReadOnlyPaths(spec),
@@ -110,9 +110,9 @@ internal sealed class RootPlan(
         return
         [
             new LaunchStep($"fsopen {type}", SystemCall.fsopen, type, FsCloseOnExec) { Keep = $"fs {type}" },
-            new LaunchStep($"name {type}", SystemCall.fsconfig, Operand.Result($"fs {type}"), FsSetText, "source", mount.Source ?? type, 0),
-            new LaunchStep($"create {type}", SystemCall.fsconfig, Operand.Result($"fs {type}"), FsCreate, 0, 0, 0),
-            new LaunchStep($"mount {type}", SystemCall.fsmount, Operand.Result($"fs {type}"), FsCloseOnExec,
+            new LaunchStep($"name {type}", SystemCall.fsconfig, SyscallArgument.Result($"fs {type}"), FsSetText, "source", mount.Source ?? type, 0),
+            new LaunchStep($"create {type}", SystemCall.fsconfig, SyscallArgument.Result($"fs {type}"), FsCreate, 0, 0, 0),
+            new LaunchStep($"mount {type}", SystemCall.fsmount, SyscallArgument.Result($"fs {type}"), FsCloseOnExec,
                 (long)(options.AttributesSet & SameAttributes))
             {
                 Keep = $"mount {type}",
@@ -159,8 +159,8 @@ internal sealed class RootPlan(
 
     private static ImmutableArray<LaunchStep> AttachHere() =>
     [
-        new LaunchStep("mount overlay", SystemCall.move_mount, Operand.File(LaunchPlan.Overlay), "", AtCwd, "", HereItself),
-        new LaunchStep("enter the overlay", SystemCall.fchdir, Operand.File(LaunchPlan.Overlay)),
+        new LaunchStep("mount overlay", SystemCall.move_mount, SyscallArgument.File(LaunchPlan.Overlay), "", AtCwd, "", HereItself),
+        new LaunchStep("enter the overlay", SystemCall.fchdir, SyscallArgument.File(LaunchPlan.Overlay)),
     ];
 
     private IEnumerable<LaunchStep> Mount(OciMount mount)
@@ -178,7 +178,7 @@ internal sealed class RootPlan(
             return
             [
                 .. Step.MakeDirectories(target),
-                new LaunchStep($"mount {mount.Type} on {target}", SystemCall.move_mount, Operand.Result($"mount {mount.Type}"), "", AtCwd,
+                new LaunchStep($"mount {mount.Type} on {target}", SystemCall.move_mount, SyscallArgument.Result($"mount {mount.Type}"), "", AtCwd,
                     target, MoveEmptyPath),
             ];
         }
@@ -236,7 +236,7 @@ internal sealed class RootPlan(
     private ImmutableArray<LaunchStep> Bind(OciMount mount, MountOptions options, string target)
     {
         var source = mount.Source ?? throw new RuntimeException($"The bind mount on {target} has no source.");
-        var kind = look(source);
+        var kind = pathKind(source);
         if (kind == PathKind.Missing)
             throw new RuntimeException($"mount {source} on {target}: the source does not exist");
         var name = Detach(source, options);
@@ -316,13 +316,13 @@ internal sealed class RootPlan(
     private ImmutableArray<LaunchStep> CloseDescriptors() => request.Init
         ?
         [
-            new LaunchStep("keep the init", SystemCall.dup3, Operand.File(LaunchPlan.Init), InitDescriptor, CloseOnExec),
+            new LaunchStep("keep the init", SystemCall.dup3, SyscallArgument.File(LaunchPlan.Init), InitDescriptor, CloseOnExec),
             new LaunchStep("close descriptors", SystemCall.close_range, InitDescriptor + 1, uint.MaxValue, 0),
         ]
         : [new LaunchStep("close descriptors", SystemCall.close_range, InitDescriptor, uint.MaxValue, 0)];
 
     private static LaunchStep Attach(string name, string subject, string target, int flags = 0) =>
-        new($"mount {subject} on {target}", SystemCall.move_mount, Operand.File(name), "", AtCwd, target, MoveEmptyPath | flags);
+        new($"mount {subject} on {target}", SystemCall.move_mount, SyscallArgument.File(name), "", AtCwd, target, MoveEmptyPath | flags);
 
     private static bool Below(string directory, string path) => path.StartsWith(directory + "/", StringComparison.Ordinal);
 }

@@ -12,7 +12,7 @@ internal static class StdioPlan
     internal static ImmutableArray<LaunchStep> For(bool terminal) => terminal
         ?
         [
-            new LaunchStep("take the terminal", SystemCall.ioctl, Operand.File(EnterPlan.Terminal), SetControllingTerminal, 0),
+            new LaunchStep("take the terminal", SystemCall.ioctl, SyscallArgument.File(EnterPlan.Terminal), SetControllingTerminal, 0),
             .. Redirect(EnterPlan.Terminal, EnterPlan.Terminal, EnterPlan.Terminal),
         ]
         : [.. Redirect(FifoNames.Stdin, FifoNames.Stdout, FifoNames.Stderr)];

@@ -35,8 +35,8 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
             switch (operation)
             {
                 case "hold":
-                    var answer = await HoldAsync(Read(request, NetworkWireJson.Default.PortHold));
-                    await reply(JsonSerializer.SerializeToUtf8Bytes(answer, NetworkWireJson.Default.PortHeld));
+                    var result = await HoldAsync(Read(request, NetworkWireJson.Default.PortHold));
+                    await reply(JsonSerializer.SerializeToUtf8Bytes(result, NetworkWireJson.Default.PortHeld));
                     break;
                 case "release":
                     await ReleaseAsync(Read(request, NetworkWireJson.Default.PortRelease));

@@ -10,16 +10,16 @@ namespace Orchestrator.Shim.Ports;
 /// </summary>
 internal sealed class UdpRelay(Socket listener, HostSockets host)
 {
-    private const int MaximumDatagram = 65535;
-    private const int MaximumClients = 256;
+    private const int MaxDatagramSize = 65535;
+    private const int MaxClients = 256;
 
-    private readonly Dictionary<EndPoint, (Socket Socket, Task Answers)> clients = [];
+    private readonly Dictionary<EndPoint, (Socket Socket, Task Replies)> clients = [];
     private readonly Queue<EndPoint> order = new();
     private readonly int port = ((IPEndPoint)listener.LocalEndPoint!).Port;
 
     internal async Task RunAsync(LoopWork work, CancellationToken stop)
     {
-        var buffer = new byte[MaximumDatagram];
+        var buffer = new byte[MaxDatagramSize];
         await work.ForeverAsync($"passing on a datagram to port {port} of [::1]", async () =>
         {
             var received = await listener.ReceiveFromAsync(buffer, new IPEndPoint(IPAddress.IPv6Any, 0), stop);
@@ -28,29 +28,29 @@ internal sealed class UdpRelay(Socket listener, HostSockets host)
         }, stop);
         foreach (var (socket, _) in clients.Values)
             socket.Dispose();
-        await Task.WhenAll(clients.Values.Select(client => client.Answers)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(clients.Values.Select(client => client.Replies)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<Socket> ClientAsync(EndPoint client, CancellationToken stop)
     {
         if (clients.TryGetValue(client, out var known))
             return known.Socket;
-        if (clients.Count >= MaximumClients && order.TryDequeue(out var oldest) && clients.Remove(oldest, out var old))
+        if (clients.Count >= MaxClients && order.TryDequeue(out var oldest) && clients.Remove(oldest, out var old))
         {
             old.Socket.Dispose();
-            await old.Answers;
+            await old.Replies;
         }
 
         var socket = await host.CreateAsync(AddressFamily.InterNetwork, SocketType.Dgram);
         await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), stop);
-        clients.Add(client, (socket, AnswerAsync(socket, client, stop)));
+        clients.Add(client, (socket, RelayRepliesAsync(socket, client, stop)));
         order.Enqueue(client);
         return socket;
     }
 
-    private async Task AnswerAsync(Socket socket, EndPoint client, CancellationToken stop)
+    private async Task RelayRepliesAsync(Socket socket, EndPoint client, CancellationToken stop)
     {
-        var buffer = new byte[MaximumDatagram];
+        var buffer = new byte[MaxDatagramSize];
         while (true)
         {
             try

@@ -13,7 +13,7 @@ internal static partial class AgentLog
     public static partial void SessionBroke(this ILogger log, string reason, TimeSpan delay);
 
     [LoggerMessage(3, LogLevel.Debug, "Task {Task} ({Name}) is {State}")]
-    public static partial void TaskIs(this ILogger log, TaskId task, string name, TaskState state);
+    public static partial void TaskStateChanged(this ILogger log, TaskId task, string name, TaskState state);
 
     [LoggerMessage(4, LogLevel.Warning, "Task {Task} ({Name}) is {State}: {Reason}")]
     public static partial void TaskEnded(this ILogger log, TaskId task, string name, TaskState state, string reason);
@@ -42,11 +42,11 @@ internal static partial class AgentLog
 
     [LoggerMessage(
         14, LogLevel.Warning, "Could not report {Count} containers on the cluster's networks to the managers; trying again: {Reason}")]
-    public static partial void AttachedNotTold(this ILogger log, int count, string reason);
+    public static partial void AttachmentsNotReported(this ILogger log, int count, string reason);
 
     [LoggerMessage(
         15, LogLevel.Warning, "Task {Task} ({Name}) gets traffic although no program in it listens on port {Ports} after {Limit}")]
-    public static partial void NobodyListens(this ILogger log, TaskId task, string name, string ports, TimeSpan limit);
+    public static partial void NotListening(this ILogger log, TaskId task, string name, string ports, TimeSpan limit);
 
     [LoggerMessage(16, LogLevel.Error, "Ignoring the invalid address '{Address}' in the managers' list of ports and names")]
     public static partial void AddressUnreadable(this ILogger log, string address);

@@ -35,21 +35,21 @@ internal sealed record AgentOptions
     public string? RecordsRoot { get; init; }
 
     /// <summary>Receives records that cannot be read; null: they go into a directory below <see cref="RecordsRoot"/>.</summary>
-    public SetAside? Unreadable { get; init; }
+    public CorruptRecordStore? Unreadable { get; init; }
 
-    public Backoff Retry { get; init; } = new() { First = TimeSpan.FromMilliseconds(50), Most = TimeSpan.FromSeconds(5) };
+    public Backoff Retry { get; init; } = new() { First = TimeSpan.FromMilliseconds(50), Max = TimeSpan.FromSeconds(5) };
 
     /// <summary>
     /// The delay before a new session. It is short because the agent asks all managers at once, and a node without a session soon counts as
     /// down.
     /// </summary>
-    public Backoff Reconnect { get; init; } = new() { First = TimeSpan.FromMilliseconds(50), Most = TimeSpan.FromSeconds(1) };
+    public Backoff Reconnect { get; init; } = new() { First = TimeSpan.FromMilliseconds(50), Max = TimeSpan.FromSeconds(1) };
 
     /// <summary>Returns random numbers in [0, 1).</summary>
     public required Func<double> Jitter { get; init; }
 
     /// <summary>The maximum number of containers that are created or started at the same time.</summary>
-    public int MostParallel
+    public int MaxParallel
     {
         get;
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
@@ -59,34 +59,34 @@ internal sealed record AgentOptions
     /// The maximum time between the end of new connections to a task and its stop signal, while the connected clients have all their
     /// responses: one of them may be about to send another request. Only for tasks behind a published port or a virtual address.
     /// </summary>
-    public TimeSpan Drain
+    public TimeSpan IdleDrainTimeout
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// As <see cref="Drain"/>, while a client waits for a response. A client that never gets one delays an update by this much for each
+    /// As <see cref="IdleDrainTimeout"/>, while a client waits for a response. A client that never gets one delays an update by this much for each
     /// task.
     /// </summary>
-    public TimeSpan LongestAnswer
+    public TimeSpan BusyDrainTimeout
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromSeconds(5);
 
     /// <summary>The minimum drain time, even if no client is connected: a connection may be on its way.</summary>
-    public TimeSpan ShortestDrain
+    public TimeSpan MinDrainDelay
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// As <see cref="ShortestDrain"/>, for a task whose address clients get from a look-up of its service's name: they connect a moment
+    /// As <see cref="MinDrainDelay"/>, for a task whose address clients get from a look-up of its service's name: they connect a moment
     /// later.
     /// </summary>
-    public TimeSpan NameMemory
+    public TimeSpan DnsDrainDelay
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
@@ -96,17 +96,17 @@ internal sealed record AgentOptions
     /// The maximum time for which a started task without a health check gets no traffic while its program neither listens nor uses any CPU.
     /// If no program ever listens on a published port, this delays an update for each task.
     /// </summary>
-    public TimeSpan LongestSilence
+    public TimeSpan IdleListenTimeout
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// As <see cref="LongestSilence"/>, for a program that keeps using CPU: large programs load their code for a minute, and longer on a
+    /// As <see cref="IdleListenTimeout"/>, for a program that keeps using CPU: large programs load their code for a minute, and longer on a
     /// busy host.
     /// </summary>
-    public TimeSpan LongestStart
+    public TimeSpan BusyListenTimeout
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));

@@ -17,20 +17,20 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     : IClusterNetworks
 {
     /// <summary>A request fails when there has been no session for this long. Finding another leader takes less.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The maximum wait between an assigned address and the message that brings its network.</summary>
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NetworkTimeout = TimeSpan.FromSeconds(10);
 
     private const string NoSession = "this node has no session with a manager";
     private const string Ended = "this node is leaving the cluster, or its daemon is stopping";
 
-    private static readonly TimeSpan Again = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly Mailbox<bool> changes = new(1, WhenFull.DropNewest);
+    private readonly Mailbox<bool> changes = new(1, OverflowPolicy.DropNewest);
     private readonly Lock guard = new();
-    private readonly List<Wanted> wanted = [];
-    private readonly Pulse news = new();
+    private readonly List<PendingAttachment> pendingAttachments = [];
+    private readonly AsyncSignal membershipChanged = new();
     private volatile Membership? member;
 
     public async Task<HostNetwork?> FindAsync(string reference, CancellationToken stop)
@@ -47,19 +47,19 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)
         {
-            throw Unreachable(reference, Words(failure), failure);
+            throw Unreachable(reference, ErrorMessage(failure), failure);
         }
 
         return reply.Problem is { } problem ? throw new NetworkException(problem) { Fault = NetworkFault.Denied }
-            : reply.Network is { } network ? NetworkTables.Of(network)
+            : reply.Network is { } network ? NetworkTables.From(network)
             : null;
     }
 
-    public async Task<GivenAddress> AttachAsync(StoredContainer container, EndpointRequest endpoint, CancellationToken stop)
+    public async Task<AddressReservation> AttachAsync(StoredContainer container, EndpointRequest endpoint, CancellationToken stop)
     {
         if (await SessionAsync(stop) is not { Session: not null })
             throw Unreachable(endpoint.NetworkId, NoSession);
-        var wish = new Wanted(new()
+        var pending = new PendingAttachment(new()
         {
             ContainerId = container.Id,
             Name = container.Name,
@@ -68,17 +68,17 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
             Address = endpoint.Address?.ToString() ?? "",
         });
         lock (guard)
-            wanted.Add(wish);
+            pendingAttachments.Add(pending);
         Changed();
         try
         {
-            var (address, session, sequence) = await wish.Given.Task.WaitAsync(stop);
-            await HeardAsync(endpoint.NetworkId, session, sequence, stop);
-            return new GivenAddress(IPAddress.Parse(address), () => Forget(wish));
+            var (address, session, sequence) = await pending.Assigned.Task.WaitAsync(stop);
+            await WaitUntilAppliedAsync(endpoint.NetworkId, session, sequence, stop);
+            return new AddressReservation(IPAddress.Parse(address), () => Forget(pending));
         }
         catch
         {
-            Forget(wish);
+            Forget(pending);
             throw;
         }
     }
@@ -91,7 +91,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// <summary>Sends the list after each change until cancelled: when the node leaves the cluster or the daemon stops.</summary>
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, CancellationToken stop)
     {
-        Move(_ => new(dispatcher, node, Session: null, Sequence: 0, time.GetTimestamp()));
+        UpdateMembership(_ => new(dispatcher, node, Session: null, Sequence: 0, time.GetTimestamp()));
         try
         {
             while (await changes.Reader.WaitToReadAsync(stop))
@@ -100,13 +100,13 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
                 {
                 }
 
-                if (!await TellAsync(stop))
-                    await Task.Delay(Again, time, stop);
+                if (!await ReportAsync(stop))
+                    await Task.Delay(RetryDelay, time, stop);
             }
         }
         finally
         {
-            Move(_ => null);
+            UpdateMembership(_ => null);
             Refuse(Ended, null);
         }
     }
@@ -114,22 +114,22 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// <summary>Called when a session begins: its manager gets the whole list.</summary>
     internal void Begin(string session)
     {
-        Move(now => now is null ? null : now with { Session = session, Sequence = 0 });
+        UpdateMembership(now => now is null ? null : now with { Session = session, Sequence = 0 });
         Changed();
     }
 
     /// <summary>Called when this host has applied the session's messages up to this one.</summary>
-    internal void Heard(ulong sequence) => Move(now => now is null ? null : now with { Sequence = sequence });
+    internal void OnApplied(ulong sequence) => UpdateMembership(now => now is null ? null : now with { Sequence = sequence });
 
-    internal void End() => Move(now => now?.Session is null ? now : now with { Session = null, Since = time.GetTimestamp() });
+    internal void End() => UpdateMembership(now => now?.Session is null ? now : now with { Session = null, Since = time.GetTimestamp() });
 
     /// <summary>Returns false when the list must be sent again.</summary>
-    private async Task<bool> TellAsync(CancellationToken stop)
+    private async Task<bool> ReportAsync(CancellationToken stop)
     {
         Membership? now;
-        List<Wanted> wishes;
+        List<PendingAttachment> pendingRequests;
         lock (guard)
-            (now, wishes) = (member, [.. wanted]);
+            (now, pendingRequests) = (member, [.. pendingAttachments]);
         if (now?.Session is not { } session)
         {
             Refuse(NoSession, null);
@@ -139,14 +139,14 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         IReadOnlyList<AttachedContainer> all = [];
         try
         {
-            all = AttachedList.Of(containers(), [.. wishes.Select(w => w.Container)]);
+            all = AttachedList.Build(containers(), [.. pendingRequests.Select(w => w.Container)]);
             var reply = await now.Dispatcher.AttachAsync(new() { NodeId = now.Node, SessionId = session, Containers = all }, stop);
             var conflicts = new List<(string, string)>();
             foreach (var (container, given) in all.Zip(reply.Addresses))
             {
-                if (wishes.Find(w => ReferenceEquals(w.Container, container)) is { } wish)
+                if (pendingRequests.Find(w => ReferenceEquals(w.Container, container)) is { } pending)
                 {
-                    wish.Answer(given, session, reply.Sequence);
+                    pending.Complete(given, session, reply.Sequence);
                 }
                 else if (given.Problem is { } problem)
                 {
@@ -160,9 +160,9 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)
         {
-            Refuse(Words(failure), failure);
+            Refuse(ErrorMessage(failure), failure);
             if (all.Count > 0)
-                log.AttachedNotTold(all.Count, Words(failure));
+                log.AttachmentsNotReported(all.Count, ErrorMessage(failure));
             Changed();
             return false;
         }
@@ -173,13 +173,13 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// </summary>
     private async Task<Membership?> SessionAsync(CancellationToken stop)
     {
-        if (member is not { Session: null } lost || Patience - time.GetElapsedTime(lost.Since) is not { Ticks: > 0 } left)
+        if (member is not { Session: null } lost || SessionTimeout - time.GetElapsedTime(lost.Since) is not { Ticks: > 0 } left)
             return member;
         using var limit = new CancellationTokenSource(left, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
-            return await news.UntilAsync(() => member is { Session: not null } now ? now : null, either.Token);
+            return await membershipChanged.UntilAsync(() => member is { Session: not null } now ? now : null, either.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -188,13 +188,13 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     }
 
     /// <summary>Completes when this host has applied that message. The first message of a newer session includes everything.</summary>
-    private async Task HeardAsync(string network, string session, ulong sequence, CancellationToken stop)
+    private async Task WaitUntilAppliedAsync(string network, string session, ulong sequence, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(Longest, time);
+        using var limit = new CancellationTokenSource(NetworkTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
-            await news.UntilAsync(
+            await membershipChanged.UntilAsync(
                 () => member is not { } now ? throw Unreachable(network, Ended)
                     : now.Session is { } current && now.Sequence >= (current == session ? sequence : 1) ? now
                     : null,
@@ -206,31 +206,31 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         }
     }
 
-    private void Move(Func<Membership?, Membership?> step)
+    private void UpdateMembership(Func<Membership?, Membership?> step)
     {
         lock (guard)
             member = step(member);
-        news.Beat();
+        membershipChanged.NotifyAll();
     }
 
     private void Refuse(string reason, Exception? failure)
     {
-        List<Wanted> all;
+        List<PendingAttachment> all;
         lock (guard)
-            all = [.. wanted];
-        foreach (var wish in all)
-            wish.Given.TrySetException(Unreachable(wish.Container.NetworkId.Value, reason, failure));
+            all = [.. pendingAttachments];
+        foreach (var pending in all)
+            pending.Assigned.TrySetException(Unreachable(pending.Container.NetworkId.Value, reason, failure));
     }
 
     /// <summary>Ends the request: from now on the container's record claims the address, or nothing does.</summary>
-    private void Forget(Wanted wish)
+    private void Forget(PendingAttachment pending)
     {
         lock (guard)
-            wanted.Remove(wish);
+            pendingAttachments.Remove(pending);
         Changed();
     }
 
-    private static string Words(Exception failure) => failure is RpcException answer ? answer.Detail : failure.Message;
+    private static string ErrorMessage(Exception failure) => failure is RpcException rpcError ? rpcError.Detail : failure.Message;
 
     private static NetworkException Unreachable(string network, string reason, Exception? inner = null) => new(
         $"Could not attach to network {network}: its addresses come from the cluster's managers, and no manager is available: {reason}", inner) { Fault = NetworkFault.Unreachable };
@@ -241,23 +241,23 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     private sealed record Membership(IDispatcher Dispatcher, NodeId Node, string? Session, ulong Sequence, long Since);
 
     /// <summary>A request for an address that is not yet in the container's record.</summary>
-    private sealed class Wanted(AttachedContainer container)
+    private sealed class PendingAttachment(AttachedContainer container)
     {
         internal AttachedContainer Container { get; private set; } = container;
 
-        internal TaskCompletionSource<(string Address, string Session, ulong Sequence)> Given { get; } = new(
+        internal TaskCompletionSource<(string Address, string Session, ulong Sequence)> Assigned { get; } = new(
             TaskCreationOptions.RunContinuationsAsynchronously);
 
-        internal void Answer(AttachedAddress given, string session, ulong sequence)
+        internal void Complete(AttachedAddress given, string session, ulong sequence)
         {
             if (given.Problem is { } problem)
             {
-                Given.TrySetException(new NetworkException(problem));
+                Assigned.TrySetException(new NetworkException(problem));
                 return;
             }
 
             Container = Container with { Address = given.Address }; // later lists ask for this same address
-            Given.TrySetResult((given.Address, session, sequence));
+            Assigned.TrySetResult((given.Address, session, sequence));
         }
     }
 }

@@ -6,11 +6,11 @@ namespace Orchestrator.Worker.Agent;
 /// <summary>The list of this host's manually attached containers that the managers get.</summary>
 internal static class AttachedList
 {
-    /// <param name="wanted">Addresses that are requested, or assigned but not yet on a record. They replace the record's.</param>
-    internal static IReadOnlyList<AttachedContainer> Of(
-        IReadOnlyList<ContainerSnapshot> containers, IReadOnlyList<AttachedContainer> wanted)
+    /// <param name="pending">Addresses that are requested, or assigned but not yet on a record. They replace the record's.</param>
+    internal static IReadOnlyList<AttachedContainer> Build(
+        IReadOnlyList<ContainerSnapshot> containers, IReadOnlyList<AttachedContainer> pending)
     {
-        var asked = wanted.Select(w => (w.ContainerId, w.NetworkId)).ToHashSet();
+        var asked = pending.Select(w => (w.ContainerId, w.NetworkId)).ToHashSet();
         var recorded = containers.SelectMany(c => c.State.Attached, (c, a) => new AttachedContainer
         {
             ContainerId = c.Id,
@@ -19,6 +19,6 @@ internal static class AttachedList
             Aliases = a.Aliases,
             Address = a.Address,
         });
-        return [.. recorded.Where(c => !asked.Contains((c.ContainerId, c.NetworkId))), .. wanted];
+        return [.. recorded.Where(c => !asked.Contains((c.ContainerId, c.NetworkId))), .. pending];
     }
 }

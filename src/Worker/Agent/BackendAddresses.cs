@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Agent;
 /// <summary>The backend addresses to which published ports, virtual addresses and service names lead on this host now.</summary>
 internal sealed class BackendAddresses(TimeProvider time)
 {
-    private readonly Pulse changed = new();
+    private readonly AsyncSignal changed = new();
     private volatile ImmutableHashSet<string> now = [];
     private volatile ImmutableHashSet<string> named = [];
 
@@ -16,24 +16,24 @@ internal sealed class BackendAddresses(TimeProvider time)
     {
         named = fromNames;
         now = next;
-        changed.Beat();
+        changed.NotifyAll();
     }
 
     /// <summary>
     /// Whether clients may have looked up one of these addresses. They may connect to it a moment later, and no rule on this host can
     /// prevent it.
     /// </summary>
-    internal bool WereNamed(IReadOnlyCollection<string> addresses) => addresses.Any(named.Contains);
+    internal bool WereInDns(IReadOnlyCollection<string> addresses) => addresses.Any(named.Contains);
 
     /// <summary>
     /// Waits until no port, virtual address or name leads to any of these addresses, or until the time is over. Returns whether one did at
     /// first: then accepted connections still need time to finish.
     /// </summary>
-    internal async Task<bool> UntilUnusedAsync(IReadOnlyCollection<string> addresses, TimeSpan most, CancellationToken stop)
+    internal async Task<bool> UntilUnusedAsync(IReadOnlyCollection<string> addresses, TimeSpan timeout, CancellationToken stop)
     {
         if (!addresses.Any(now.Contains))
             return false;
-        using var limit = new CancellationTokenSource(most, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {

@@ -16,11 +16,11 @@ internal static class ClockSkewPlan
     /// </remarks>
     internal static TimeSpan Next(TimeSpan reported, DateTimeOffset sent, DateTimeOffset leader, DateTimeOffset received)
     {
-        var (least, greatest) = (sent - leader, received - leader);
-        if (least > -ClearBelow && greatest < ClearBelow)
+        var (min, greatest) = (sent - leader, received - leader);
+        if (min > -ClearBelow && greatest < ClearBelow)
             return TimeSpan.Zero;
-        var certain = least > TimeSpan.Zero ? least : greatest < TimeSpan.Zero ? greatest : TimeSpan.Zero;
-        var stillFits = reported > least - ClearBelow && reported < greatest + ClearBelow;
+        var certain = min > TimeSpan.Zero ? min : greatest < TimeSpan.Zero ? greatest : TimeSpan.Zero;
+        var stillFits = reported > min - ClearBelow && reported < greatest + ClearBelow;
         return certain.Duration() > RaiseAbove && !stillFits ? certain : reported;
     }
 

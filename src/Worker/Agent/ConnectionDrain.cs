@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Agent;
 /// </summary>
 internal static class ConnectionDrain
 {
-    private static readonly TimeSpan Check = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <param name="addresses">The addresses at which others reach the task.</param>
     internal static async Task RunAsync(
@@ -16,15 +16,15 @@ internal static class ConnectionDrain
     {
         var (time, options) = (services.Time, services.Options);
         var began = time.GetTimestamp();
-        await Task.Delay(services.Backends.WereNamed(addresses) ? options.NameMemory : options.ShortestDrain, time, stop);
-        while (time.GetElapsedTime(began) < MostFor(await services.Executor.ReadClientsAsync(task, stop), options))
-            await Task.Delay(Check, time, stop);
+        await Task.Delay(services.Backends.WereInDns(addresses) ? options.DnsDrainDelay : options.MinDrainDelay, time, stop);
+        while (time.GetElapsedTime(began) < TimeoutFor(await services.Executor.ReadClientsAsync(task, stop), options))
+            await Task.Delay(PollInterval, time, stop);
     }
 
-    private static TimeSpan MostFor(ServedClients clients, AgentOptions options) => clients switch
+    private static TimeSpan TimeoutFor(ClientActivity clients, AgentOptions options) => clients switch
     {
-        ServedClients.Waiting => options.LongestAnswer,
-        ServedClients.Connected => options.Drain,
+        ClientActivity.Waiting => options.BusyDrainTimeout,
+        ClientActivity.Connected => options.IdleDrainTimeout,
         _ => TimeSpan.Zero,
     };
 }

@@ -19,7 +19,7 @@ internal sealed class ContainerTaskExecutor(
     private const int CannotStart = 126;
 
     // The IDs of the cluster's networks that this node needs; null until the manager has sent them.
-    private volatile HashSet<string>? wanted;
+    private volatile HashSet<string>? requiredNetworks;
 
     /// <summary>The ports on which each service's last task on this host listened.</summary>
     private readonly ConcurrentDictionary<ServiceId, ImmutableHashSet<ContainerPort>> listened = new();
@@ -40,26 +40,26 @@ internal sealed class ContainerTaskExecutor(
         payloads = now;
         payloadsKnown.TrySetResult();
         if (before.Logins != now.Logins)
-            images.LookAgain();
+            images.RecheckCredentials();
     }
 
     public async Task RestoreFilesAsync(TaskAssignment task, CancellationToken stop)
     {
         if (TaskFilesPlan.Needs(task) && containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { } found)
-            containers.GiveFiles(found.Id, await FilesAsync(task, stop));
+            containers.RestoreFiles(found.Id, await FilesAsync(task, stop));
     }
 
-    public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => networks.ApplyTunnelsAsync(NetworkTables.Of(table), stop);
+    public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => networks.ApplyTunnelsAsync(NetworkTables.From(table), stop);
 
     public async Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> all, CancellationToken stop)
     {
-        wanted = [.. all.Select(n => n.Id.Value)];
+        requiredNetworks = [.. all.Select(n => n.Id.Value)];
         missing.Clear();
         foreach (var network in all)
         {
             try
             {
-                await networks.EnsureNetworkAsync(NetworkTables.Of(network), stop);
+                await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
@@ -73,18 +73,18 @@ internal sealed class ContainerTaskExecutor(
     {
         foreach (var odd in NetworkTables.Unreadable(table))
             log.AddressUnreadable(odd);
-        await networks.ApplyServicesAsync(NetworkTables.Of(table, epoch.Value), stop);
+        await networks.ApplyServicesAsync(NetworkTables.From(table, epoch.Value), stop);
     }
 
     /// <remarks>The service's registry credentials are not stored on disk, so a download waits until the manager has sent them.</remarks>
-    public async Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> tell, CancellationToken stop)
+    public async Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop)
     {
         try
         {
             if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null || images.Has(task.Task))
                 return;
             await payloadsKnown.Task.WaitAsync(stop);
-            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), tell, stop);
+            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), report, stop);
         }
         catch (ImageException e)
         {
@@ -97,11 +97,11 @@ internal sealed class ContainerTaskExecutor(
         var name = TaskContainerPlan.NameOf(task.Task);
         if (containers.TryFind(name) is not null)
             return;
-        var request = TaskContainerPlan.Of(task, NodeHostname);
+        var request = TaskContainerPlan.Build(task, NodeHostname);
         var files = await FilesAsync(task, stop);
         try
         {
-            await MakeMissingAsync(task.Task, stop);
+            await CreateMissingNetworksAsync(task.Task, stop);
             await containers.CreateAsync(request, name, files, stop);
         }
         catch (Exception e) when (e is ImageException or InvalidContainerException or ContainerConflictException or NetworkException
@@ -111,7 +111,7 @@ internal sealed class ContainerTaskExecutor(
         }
     }
 
-    private async Task MakeMissingAsync(ServiceTask task, CancellationToken stop)
+    private async Task CreateMissingNetworksAsync(ServiceTask task, CancellationToken stop)
     {
         foreach (var id in task.NetworksAttachments.Select(TaskContainerPlan.IdOf))
         {
@@ -119,7 +119,7 @@ internal sealed class ContainerTaskExecutor(
                 continue;
             try
             {
-                await networks.EnsureNetworkAsync(NetworkTables.Of(network), stop);
+                await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
                 missing.TryRemove(id, out _);
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
@@ -160,7 +160,7 @@ internal sealed class ContainerTaskExecutor(
         return new TaskStart(Status(now)!, earlier, now.State.StartedAt ?? default);
     }
 
-    public async Task<ProgramEnd?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop)
+    public async Task<ExecResult?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
         var program = new ExecCreateRequest
@@ -173,7 +173,7 @@ internal sealed class ContainerTaskExecutor(
         }
         catch (Exception e) when (e is ContainerNotFoundException or ContainerConflictException)
         {
-            return containers.TryFind(name) is { IsRunning: true } ? new ProgramEnd(CannotStart, e.Message) : null; // somebody paused it
+            return containers.TryFind(name) is { IsRunning: true } ? new ExecResult(CannotStart, e.Message) : null; // somebody paused it
         }
     }
 
@@ -211,28 +211,28 @@ internal sealed class ContainerTaskExecutor(
             yield return Health(container.State.Health);
     }
 
-    public async Task<ImmutableHashSet<ContainerPort>?> ListenedAsync(TaskAssignment task, CancellationToken stop) =>
+    public async Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) =>
         containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
-            ? await networks.ListListenedAsync(found.Id, stop)
+            ? await networks.ListListeningPortsAsync(found.Id, stop)
             : null;
 
-    public Task<TimeSpan> ReadProcessorTimeAsync(TaskAssignment task, CancellationToken stop) =>
-        containers.Usage.ReadProcessorTimeAsync(TaskContainerPlan.NameOf(task.Task), stop);
+    public Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop) =>
+        containers.Usage.ReadCpuTimeAsync(TaskContainerPlan.NameOf(task.Task), stop);
 
-    public async Task<ImmutableHashSet<ContainerPort>> ListenedByOthersAsync(TaskAssignment task, CancellationToken stop)
+    public async Task<ImmutableHashSet<ContainerPort>> ReadSiblingPortsAsync(TaskAssignment task, CancellationToken stop)
     {
         var oldest = OfService(task).Where(c => c.IsRunning && c.Container.Name != TaskContainerPlan.NameOf(task.Task))
             .MinBy(c => c.State.StartedAt);
-        return oldest is not null ? await networks.ListListenedAsync(oldest.Id, stop) : listened.GetValueOrDefault(task.Task.ServiceId, []);
+        return oldest is not null ? await networks.ListListeningPortsAsync(oldest.Id, stop) : listened.GetValueOrDefault(task.Task.ServiceId, []);
     }
 
     private IEnumerable<ContainerSnapshot> OfService(TaskAssignment task) =>
         containers.Snapshots().Where(c => c.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId) == task.Task.ServiceId.Value);
 
-    public async Task<ServedClients> ReadClientsAsync(TaskAssignment task, CancellationToken stop) =>
+    public async Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop) =>
         containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
             ? await networks.ReadClientsAsync(found.Id, stop)
-            : ServedClients.None;
+            : ClientActivity.None;
 
     private static TaskHealth Health(ContainerHealth? health) => health is null ? TaskHealth.Unchecked : new(
         health.Status switch
@@ -241,14 +241,14 @@ internal sealed class ContainerTaskExecutor(
             HealthStatus.Unhealthy => HealthState.Unhealthy,
             _ => HealthState.Starting,
         },
-        HealthPlan.Complaint(health));
+        HealthPlan.FailureOutput(health));
 
     public async Task<TaskContainerStatus?> StopAsync(TaskAssignment task, TimeSpan grace, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
         if (containers.TryFind(name) is not { } found)
             return null;
-        if (task.Task.Spec.Networks.Count > 0 && await ListenedAsync(task, stop) is { IsEmpty: false } ports)
+        if (task.Task.Spec.Networks.Count > 0 && await ReadListeningPortsAsync(task, stop) is { IsEmpty: false } ports)
             listened[task.Task.ServiceId] = ports;
         try
         {
@@ -280,7 +280,7 @@ internal sealed class ContainerTaskExecutor(
 
     public async Task PruneNetworksAsync(CancellationToken stop)
     {
-        if (wanted is not { } keep)
+        if (requiredNetworks is not { } keep)
             return;
         foreach (var network in await networks.ListNetworksAsync(stop))
         {
@@ -303,7 +303,7 @@ internal sealed class ContainerTaskExecutor(
         if (!TaskFilesPlan.Needs(task))
             return ContainerFiles.None;
         await payloadsKnown.Task.WaitAsync(stop);
-        return TaskFilesPlan.Of(task, payloads, NodeHostname);
+        return TaskFilesPlan.Build(task, payloads, NodeHostname);
     }
 
     private async Task RemoveAsync(string id, CancellationToken stop)

@@ -22,6 +22,6 @@ internal sealed class EndpointEpoch(string directory)
     {
         Directory.CreateDirectory(directory);
         // Synced: if it were lost, this host would refuse every table of its next cluster.
-        WholeFile.Replace(FilePath, System.Text.Encoding.ASCII.GetBytes(version.ToString(CultureInfo.InvariantCulture)));
+        AtomicFile.Replace(FilePath, System.Text.Encoding.ASCII.GetBytes(version.ToString(CultureInfo.InvariantCulture)));
     }
 }

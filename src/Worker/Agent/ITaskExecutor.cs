@@ -33,9 +33,9 @@ internal interface ITaskExecutor
     Task RestoreFilesAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>Downloads the task's image unless this host has it.</summary>
-    /// <param name="tell">Called when the download has to wait after an earlier failure, and with null when the wait is over.</param>
+    /// <param name="report">Called when the download has to wait after an earlier failure, and with null when the wait is over.</param>
     /// <exception cref="TaskFailedException">The image cannot be downloaded.</exception>
-    Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> tell, CancellationToken stop);
+    Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop);
 
     /// <summary>Creates the task's container unless it exists.</summary>
     /// <exception cref="TaskFailedException">The container cannot be created on this host.</exception>
@@ -47,7 +47,7 @@ internal interface ITaskExecutor
 
     /// <summary>Runs a hook in the task's container to its end; null when the container does not run.</summary>
     /// <exception cref="OperationCanceledException">The hook was killed because the call was cancelled.</exception>
-    Task<ProgramEnd?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop);
+    Task<ExecResult?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop);
 
     /// <summary>Completes when the task's container has ended; at once if it has already ended or does not exist.</summary>
     Task<TaskExit> WaitAsync(TaskAssignment task, CancellationToken stop);
@@ -58,18 +58,18 @@ internal interface ITaskExecutor
     /// <summary>
     /// The ports on which the task's program can be reached from outside its container; null when the container does not run.
     /// </summary>
-    Task<ImmutableHashSet<ContainerPort>?> ListenedAsync(TaskAssignment task, CancellationToken stop);
+    Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>The CPU time that the task's program has used so far.</summary>
-    Task<TimeSpan> ReadProcessorTimeAsync(TaskAssignment task, CancellationToken stop);
+    Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>
     /// The ports on which another task of the same service listens on this host or, if none runs here, on which the last one listened.
     /// </summary>
-    Task<ImmutableHashSet<ContainerPort>> ListenedByOthersAsync(TaskAssignment task, CancellationToken stop);
+    Task<ImmutableHashSet<ContainerPort>> ReadSiblingPortsAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>Whether clients are connected to the task now, and whether one of them waits for a response.</summary>
-    Task<ServedClients> ReadClientsAsync(TaskAssignment task, CancellationToken stop);
+    Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>
     /// Sends the container the task's stop signal and kills it after the grace period. Does nothing if the container does not run.
@@ -110,8 +110,8 @@ internal enum HealthState
     Unhealthy,
 }
 
-/// <param name="Complaint">The output of the last probe if it failed; else null.</param>
-internal sealed record TaskHealth(HealthState State, string? Complaint)
+/// <param name="FailureOutput">The output of the last probe if it failed; else null.</param>
+internal sealed record TaskHealth(HealthState State, string? FailureOutput)
 {
     internal static TaskHealth Unchecked { get; } = new(HealthState.Unchecked, null);
 }

@@ -11,18 +11,18 @@ namespace Orchestrator.Worker.Agent;
 /// <summary>Converts the manager's networks and endpoints to this host's types.</summary>
 internal static class NetworkTables
 {
-    internal static HostNetwork Of(Shared.Model.Network network) => new()
+    internal static HostNetwork From(Shared.Model.Network network) => new()
     {
         Id = network.Id.Value,
         Name = network.Name,
         Driver = network.Driver,
         Internal = network.Internal,
         Subnets = [.. network.Ipam.Config.Where(c => !string.IsNullOrEmpty(c.Subnet)).Select(c => SubnetOf(c.Subnet!, c.Gateway))],
-        Mtu = Shared.Model.NetworkMtu.Of(network.Options),
+        Mtu = Shared.Model.NetworkMtu.FromOptions(network.Options),
     };
 
     /// <param name="epoch">Added to the version, so that the tables of another cluster count as newer than those of the former one.</param>
-    internal static ServiceTable Of(EndpointTable table, ulong epoch) => new()
+    internal static ServiceTable From(EndpointTable table, ulong epoch) => new()
     {
         Version = epoch + table.Version,
         Ports =
@@ -31,7 +31,7 @@ internal static class NetworkTables
             {
                 ServiceId = p.ServiceId.Value,
                 ServiceName = p.ServiceName,
-                Protocol = Of(p.Protocol),
+                Protocol = From(p.Protocol),
                 Port = p.PublishedPort,
                 TargetPort = p.TargetPort,
                 HostIp = p.HostIp is null ? null : IPAddress.Parse(p.HostIp),
@@ -46,7 +46,7 @@ internal static class NetworkTables
         ],
     };
 
-    internal static TunnelTable Of(OverlayTable table) => new()
+    internal static TunnelTable From(OverlayTable table) => new()
     {
         Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
         Port = table.Port,
@@ -58,7 +58,7 @@ internal static class NetworkTables
         [
             .. table.Endpoints.SelectMany(
                 e => Read([e.Address])
-                    .Zip(Read([e.Peer]), (address, peer) => new Network.Overlay.RemoteEndpoint(e.NetworkId.Value, address, peer))),
+                    .Zip(Read([e.Peer]), (address, peer) => new Network.Overlay.TunnelEndpoint(e.NetworkId.Value, address, peer))),
         ],
     };
 
@@ -66,18 +66,18 @@ internal static class NetworkTables
     internal static ImmutableHashSet<string> Backends(EndpointTable? table) =>
         table is null
             ? []
-            : [.. table.Ports.SelectMany(p => p.Backends), .. table.VirtualAddresses.SelectMany(v => v.Backends), .. Named(table)];
+            : [.. table.Ports.SelectMany(p => p.Backends), .. table.VirtualAddresses.SelectMany(v => v.Backends), .. DnsAddresses(table)];
 
     /// <summary>
     /// The addresses that clients get from a look-up of a service's name, without those of <c>tasks.NAME</c>: its clients choose among all
     /// tasks.
     /// </summary>
-    internal static ImmutableHashSet<string> Named(EndpointTable? table) =>
+    internal static ImmutableHashSet<string> DnsAddresses(EndpointTable? table) =>
         table is null
             ? []
             : [.. table.Names.Where(n => !n.Name.StartsWith("tasks.", StringComparison.Ordinal)).SelectMany(n => n.Addresses)];
 
-    internal static PortProtocol Of(string protocol) =>
+    internal static PortProtocol From(string protocol) =>
         protocol switch { "udp" => PortProtocol.Udp, "sctp" => PortProtocol.Sctp, _ => PortProtocol.Tcp };
 
     /// <summary>The invalid addresses in the table, for the log.</summary>

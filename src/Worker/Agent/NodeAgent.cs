@@ -23,7 +23,7 @@ internal sealed class NodeAgent(
     private readonly LoopWork work = new("agent", loop.Time, loop.Log);
     private readonly ConcurrentQueue<TaskRunner> ended = [];
     private readonly BackendAddresses inUse = new(loop.Time);
-    private readonly NodeOffer offer = new(options, loop.Time, loop.Log);
+    private readonly NodeDescriber describer = new(options, loop.Time, loop.Log);
     private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
     private EndpointTable? endpoints;
     private OverlayTable? tunnels;
@@ -36,8 +36,8 @@ internal sealed class NodeAgent(
     /// <summary>Runs until cancelled; the containers keep running afterwards.</summary>
     internal async Task RunAsync(CancellationToken stop)
     {
-        using var slots = new SemaphoreSlim(options.MostParallel);
-        var unreadable = options.Unreadable ?? new SetAside(SetAside.FolderOf(options.RecordsRoot ?? ""), log);
+        using var slots = new SemaphoreSlim(options.MaxParallel);
+        var unreadable = options.Unreadable ?? new CorruptRecordStore(CorruptRecordStore.FolderOf(options.RecordsRoot ?? ""), log);
         var records = new TaskRecords(options.RecordsRoot, unreadable, work);
         var services = new TaskRunnerServices(executor, reporter, records, inUse, () => endpoints, options, slots, time, log)
         {
@@ -45,7 +45,7 @@ internal sealed class NodeAgent(
         };
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var reporting = work.UntilDoneAsync("reporting tasks", () => reporter.RunAsync(ends.Token), ends.Token);
-        var offering = work.UntilDoneAsync("watching the host's address ranges", () => offer.WatchAsync(ends.Token), ends.Token);
+        var offering = work.UntilDoneAsync("watching the host's address ranges", () => describer.WatchAsync(ends.Token), ends.Token);
         var attaching = attached is null ? Task.CompletedTask
             : work.UntilDoneAsync("attaching containers to the cluster's networks",
                 () => attached.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
@@ -53,7 +53,7 @@ internal sealed class NodeAgent(
         {
             var found = records.Load();
             foreach (var task in found)
-                await TakeOnAsync(task, TaskComes.FromRecord, services, ends.Token);
+                await DispatchTaskAsync(task, TaskArrival.FromRecord, services, ends.Token);
             if (found.Count > 0)
                 log.TasksTakenOver(found.Count);
             await HoldSessionsAsync(services, ends.Token);
@@ -96,14 +96,14 @@ internal sealed class NodeAgent(
     private async Task<bool> HoldSessionAsync(TaskRunnerServices services, CancellationToken stop)
     {
         using var session = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var heartbeats = new Heartbeats(dispatcher, options, offer, conditions, time);
+        var heartbeats = new HeartbeatSender(dispatcher, options, describer, conditions, time);
         Task? sending = null;
         var last = 0ul;
         try
         {
             var request = new SessionRequest
             {
-                NodeId = options.Node, Description = offer.Now, Address = options.Address, Conditions = conditions.Current,
+                NodeId = options.Node, Description = describer.Current, Address = options.Address, Conditions = conditions.Current,
             };
             await foreach (var assignments in dispatcher.SessionAsync(request, session.Token))
             {
@@ -128,7 +128,7 @@ internal sealed class NodeAgent(
                 if (!assignments.Partial)
                 {
                     await ApplyAsync(assignments, heartbeats, services, stop);
-                    attached?.Heard(last);
+                    attached?.OnApplied(last);
                 }
             }
         }
@@ -152,7 +152,7 @@ internal sealed class NodeAgent(
     /// The order matters: tunnels and networks come before the tasks that use them, names and backends before the stops, so that no client
     /// is sent to a task that is stopping (moby#30321).
     /// </summary>
-    private async Task ApplyAsync(Assignments assignments, Heartbeats heartbeats, TaskRunnerServices services, CancellationToken stop)
+    private async Task ApplyAsync(Assignments assignments, HeartbeatSender heartbeats, TaskRunnerServices services, CancellationToken stop)
     {
         while (ended.TryDequeue(out var gone))
         {
@@ -188,7 +188,7 @@ internal sealed class NodeAgent(
         }
 
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState < TaskState.Shutdown))
-            await TakeOnAsync(task, TaskComes.Assigned, services, stop);
+            await DispatchTaskAsync(task, TaskArrival.Assigned, services, stop);
 
         if (!await applying)
             Repair("applying endpoints", async () =>
@@ -202,17 +202,17 @@ internal sealed class NodeAgent(
         // A task got its last connections through this table or, if other nodes had to apply its removal first, through an earlier one.
         var here = runners.Values.SelectMany(r => r.Runner.Addresses).ToList();
         served = served.Intersect(here).Union(backends);
-        named = named.Intersect(here).Union(NetworkTables.Named(endpoints));
+        named = named.Intersect(here).Union(NetworkTables.DnsAddresses(endpoints));
         inUse.Set(backends, named);
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState >= TaskState.Shutdown))
         {
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
                 var hadConnections = known.Runner.Addresses.Any(a => served.Contains(a) && !backends.Contains(a));
-                await TakeOnAsync(task, hadConnections ? TaskComes.AfterConnections : TaskComes.Assigned, services, stop);
+                await DispatchTaskAsync(task, hadConnections ? TaskArrival.NeedsDrain : TaskArrival.Assigned, services, stop);
             }
             else if (!task.Task.Status.State.IsTerminal())
-                await TakeOnAsync(task, TaskComes.Assigned, services, stop);
+                await DispatchTaskAsync(task, TaskArrival.Assigned, services, stop);
         }
 
         IEnumerable<TaskId> removed = assignments.RemovedTasks;
@@ -232,26 +232,26 @@ internal sealed class NodeAgent(
     /// <summary>
     /// Repeats a step that failed: ports, names and tunnels must end up as the managers want them, even if no further message comes.
     /// </summary>
-    private void Repair(string piece, Func<Task> apply, CancellationToken stop) =>
-        repairing = Task.WhenAll(repairing, work.UntilDoneAsync(piece, apply, stop));
+    private void Repair(string operation, Func<Task> apply, CancellationToken stop) =>
+        repairing = Task.WhenAll(repairing, work.UntilDoneAsync(operation, apply, stop));
 
     /// <summary>Passes the task to its runner. A task that this node cannot handle is rejected with the reason.</summary>
-    private async Task TakeOnAsync(TaskAssignment task, TaskComes how, TaskRunnerServices services, CancellationToken stop)
+    private async Task DispatchTaskAsync(TaskAssignment task, TaskArrival how, TaskRunnerServices services, CancellationToken stop)
     {
         TaskFailedException? refused = null;
         await work.TryAsync("taking on a task", async () =>
         {
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
-                await known.Runner.AssignAsync(task, how == TaskComes.AfterConnections, stop);
+                await known.Runner.AssignAsync(task, how == TaskArrival.NeedsDrain, stop);
                 return;
             }
 
             var runner = new TaskRunner(services, task);
-            runners[runner.Id] = (runner, RunToEndAsync(runner, how == TaskComes.FromRecord, stop));
+            runners[runner.Id] = (runner, RunToEndAsync(runner, how == TaskArrival.FromRecord, stop));
         }, stop, failure => refused = new($"this node cannot accept the task: {failure.Message}", failure));
         if (refused is not null)
-            await reporter.TellAsync(task.Task.Id, TaskOutcome.Failure(TaskState.Assigned, refused, time.GetUtcNow()), stop);
+            await reporter.EnqueueAsync(task.Task.Id, TaskOutcome.Failure(TaskState.Assigned, refused, time.GetUtcNow()), stop);
     }
 
     private async Task RunToEndAsync(TaskRunner runner, bool adopted, CancellationToken stop)
@@ -263,7 +263,7 @@ internal sealed class NodeAgent(
     }
 
     /// <summary>The way in which a task reaches this node's agent.</summary>
-    private enum TaskComes
+    private enum TaskArrival
     {
         Assigned,
 
@@ -271,6 +271,6 @@ internal sealed class NodeAgent(
         FromRecord,
 
         /// <summary>It has to stop, and may still have connections that it must serve first.</summary>
-        AfterConnections,
+        NeedsDrain,
     }
 }

@@ -14,13 +14,13 @@ namespace Orchestrator.Worker.Agent;
 internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions options, TimeProvider time, ILogger log)
 {
     /// <summary>The maximum number of updates in one report, because the size of a message is limited.</summary>
-    private const int Most = 1000;
+    private const int MaxBatchSize = 1000;
 
-    private readonly Mailbox<Message> inbox = new(4096, WhenFull.Wait);
+    private readonly Mailbox<Message> inbox = new(4096, OverflowPolicy.Wait);
     private readonly Dictionary<TaskId, ServiceTaskStatus> pending = [];
     private string? session;
 
-    internal ValueTask<bool> TellAsync(TaskId task, ServiceTaskStatus status, CancellationToken stop) =>
+    internal ValueTask<bool> EnqueueAsync(TaskId task, ServiceTaskStatus status, CancellationToken stop) =>
         inbox.SendAsync(new Message(new TaskStatusUpdate { TaskId = task, Status = status }, null), stop);
 
     /// <summary>Sends reports through this session from now on.</summary>
@@ -34,7 +34,7 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
             Drain();
             while (session is { } id && pending.Count > 0)
             {
-                var sent = pending.Take(Most).ToArray();
+                var sent = pending.Take(MaxBatchSize).ToArray();
                 try
                 {
                     await ReportAsync(id, sent, stop);

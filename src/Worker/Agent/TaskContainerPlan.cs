@@ -18,7 +18,7 @@ internal static class TaskContainerPlan
         : $"{task.ServiceName}.{task.NodeId}.{task.Id}";
 
     /// <exception cref="TaskFailedException">The spec contains unsupported or invalid settings; the message lists all of them.</exception>
-    internal static ContainerCreateRequest Of(TaskAssignment assignment, string nodeHostname)
+    internal static ContainerCreateRequest Build(TaskAssignment assignment, string nodeHostname)
     {
         var problems = new List<Problem>();
         var task = assignment.Task;
@@ -61,7 +61,7 @@ internal static class TaskContainerPlan
         return problems.Count == 0 ? request : throw new TaskFailedException(string.Join("; ", problems.Select(p => p.Message)));
     }
 
-    private static HostConfig Host(ServiceTask task, ContainerSpec spec, Func<string, string> expand) => Own(spec.Orch ?? new()) with
+    private static HostConfig Host(ServiceTask task, ContainerSpec spec, Func<string, string> expand) => FromExtension(spec.Orch ?? new()) with
     {
         NetworkMode = task.NetworksAttachments switch
         {
@@ -100,10 +100,10 @@ internal static class TaskContainerPlan
         Memory = task.Spec.Resources?.Limits?.MemoryBytes ?? 0,
         PidsLimit = task.Spec.Resources?.Limits?.Pids is > 0 and var pids ? pids : null,
         // A smaller reservation only counts for placement, as with Docker, and is not given to the kernel.
-        MemoryReservation = task.Spec.Resources?.Reservations?.MemoryBytes is >= ResourcePlan.LeastMemory and var reserved ? reserved : 0,
+        MemoryReservation = task.Spec.Resources?.Reservations?.MemoryBytes is >= ResourcePlan.MinMemory and var reserved ? reserved : 0,
     };
 
-    private static HostConfig Own(ContainerExtension own) => new()
+    private static HostConfig FromExtension(ContainerExtension own) => new()
     {
         Privileged = own.Privileged,
         Devices = own.Devices,

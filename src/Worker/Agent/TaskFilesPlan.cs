@@ -17,7 +17,7 @@ internal static class TaskFilesPlan
 
     /// <exception cref="TaskFailedException">Secrets or configs are missing, or their templates cannot be expanded; the message lists all
     /// of them.</exception>
-    internal static ContainerFiles Of(TaskAssignment assignment, NodePayloads payloads, string nodeHostname)
+    internal static ContainerFiles Build(TaskAssignment assignment, NodePayloads payloads, string nodeHostname)
     {
         if (!Needs(assignment))
             return ContainerFiles.None;

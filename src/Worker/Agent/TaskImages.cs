@@ -18,19 +18,19 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
     internal bool Has(ServiceTask task) => source.IsHere(ImageOf(task));
 
     /// <summary>Credentials may have changed: tasks that wait check theirs again.</summary>
-    internal void LookAgain() => pulls.LookAgain();
+    internal void RecheckCredentials() => pulls.WakeWaiters();
 
     /// <param name="credentials">Those of the task's service, read again after each change.</param>
-    /// <param name="tell">Called when the task has to wait, and with null when the wait is over.</param>
+    /// <param name="report">Called when the task has to wait, and with null when the wait is over.</param>
     /// <exception cref="TaskFailedException">The image cannot be downloaded.</exception>
     internal async Task FetchAsync(
-        ServiceTask task, Func<RegistryAuth> credentials, Func<ImageWait?, ValueTask> tell, CancellationToken stop)
+        ServiceTask task, Func<RegistryAuth> credentials, Func<ImageWait?, ValueTask> report, CancellationToken stop)
     {
         var image = ImageOf(task);
         try
         {
             await pulls.PullAsync(
-                () => new PullWish
+                () => new TaskPullRequest
                 {
                     Image = image,
                     Credentials = credentials(),
@@ -39,7 +39,7 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
                     IsRepeated = task.NotBefore is not null, // the restart policy made it after a failure
                 },
                 source with { Pull = PullAsync },
-                failure => tell(failure is null ? null : new(Waits(task, failure), failure.NextAttempt)),
+                failure => report(failure is null ? null : new(Waits(task, failure), failure.NextAttempt)),
                 stop);
         }
         catch (PullFailedException e)
@@ -47,10 +47,10 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
             throw new TaskFailedException(Missing(task, e.Failure), e);
         }
 
-        Task PullAsync(PullWish wish, CancellationToken ends)
+        Task PullAsync(TaskPullRequest pullRequest, CancellationToken ends)
         {
             log.Pulling(task.Id, image);
-            return source.Pull(wish, ends);
+            return source.Pull(pullRequest, ends);
         }
     }
 

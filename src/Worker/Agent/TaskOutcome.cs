@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Agent;
 /// <summary>Builds the status of a task that has ended, with Swarm's messages where Swarm has any.</summary>
 internal static class TaskOutcome
 {
-    internal static ServiceTaskStatus Of(TaskExit exit, DateTimeOffset now)
+    internal static ServiceTaskStatus FromExit(TaskExit exit, DateTimeOffset now)
     {
         var code = exit.Container.ExitCode;
         var failed = code != 0 || exit.Unknown is not null;
@@ -24,12 +24,12 @@ internal static class TaskOutcome
     }
 
     /// <summary>The message that <c>service ps</c> shows for a task whose container was found unhealthy.</summary>
-    internal static string Unhealthy(TaskHealth health) => $"unhealthy container: {health.Complaint ?? "its health check failed"}";
+    internal static string Unhealthy(TaskHealth health) => $"unhealthy container: {health.FailureOutput ?? "its health check failed"}";
 
     /// <summary>
     /// The message that <c>service ps</c> shows until a container's health check succeeds for the first time; null: none.
     /// </summary>
-    internal static string? NotYetHealthy(TaskHealth health) => health.Complaint is { } said ? $"health check: {said}" : null;
+    internal static string? NotYetHealthy(TaskHealth health) => health.FailureOutput is { } output ? $"health check: {output}" : null;
 
     /// <summary>A task that fails before its start is rejected, not failed: it never ran on this node.</summary>
     internal static ServiceTaskStatus Failure(TaskState during, TaskFailedException failure, DateTimeOffset now) => new()

@@ -12,7 +12,7 @@ namespace Orchestrator.Worker.Agent;
 /// </remarks>
 /// <param name="root">The folder of the records; null: the agent keeps none.</param>
 /// <param name="unreadable">Receives records that cannot be read.</param>
-internal sealed class TaskRecords(string? root, SetAside unreadable, LoopWork work)
+internal sealed class TaskRecords(string? root, CorruptRecordStore unreadable, LoopWork work)
 {
     internal IReadOnlyList<TaskAssignment> Load()
     {
@@ -32,7 +32,7 @@ internal sealed class TaskRecords(string? root, SetAside unreadable, LoopWork wo
             catch (Exception damaged) when (!LoopWork.EndsProcess(damaged))
             {
                 // The manager assigns the task again.
-                unreadable.Take(file, $"task {Path.GetFileNameWithoutExtension(file)}", damaged.Message);
+                unreadable.Move(file, $"task {Path.GetFileNameWithoutExtension(file)}", damaged.Message);
             }
         }
 
@@ -43,7 +43,7 @@ internal sealed class TaskRecords(string? root, SetAside unreadable, LoopWork wo
     {
         if (root is null)
             return;
-        work.Try("recording a task", () => WholeFile.ReplaceUnsynced(PathOf(task.Task.Id), ModelJson.Write(task)));
+        work.Try("recording a task", () => AtomicFile.ReplaceUnsynced(PathOf(task.Task.Id), ModelJson.Write(task)));
     }
 
     internal void Delete(TaskId task)

@@ -9,7 +9,7 @@ internal sealed partial class TaskRunner
     private const int Killed = 137;
 
     /// <summary>The maximum time between the end of a container's programs and the report that the container has ended.</summary>
-    private static readonly TimeSpan EndReported = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ExitReportTimeout = TimeSpan.FromSeconds(1);
 
     private HookState hookState;
     private string? hookFailure;
@@ -39,7 +39,7 @@ internal sealed partial class TaskRunner
                     return;
                 if (end.ExitCode == 0)
                     continue;
-                failure = HookPlan.Failure("post_start", hook, end);
+                failure = TaskHookPlan.Failure("post_start", hook, end);
                 break;
             }
         }
@@ -48,15 +48,15 @@ internal sealed partial class TaskRunner
             failure = $"post_start hooks: {e.Message}";
         }
 
-        await inbox.SendAsync(new Message { Hooks = new HooksEnd(failure) }, stop);
+        await inbox.SendAsync(new Message { Hooks = new HooksResult(failure) }, stop);
     }
 
     private async Task<bool> HasEndedAsync(CancellationToken stop)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var ended = services.Executor.WaitAsync(assignment, patience.Token);
-        await Task.WhenAny(ended, Task.Delay(EndReported, services.Time, patience.Token));
-        patience.Cancel();
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var ended = services.Executor.WaitAsync(assignment, cancellation.Token);
+        await Task.WhenAny(ended, Task.Delay(ExitReportTimeout, services.Time, cancellation.Token));
+        cancellation.Cancel();
         await ((Task)ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         return ended.IsCompletedSuccessfully;
     }
@@ -82,16 +82,16 @@ internal sealed partial class TaskRunner
         {
             preStopped = true; // once, even if the stop fails and is tried again; only a restarted daemon runs the hooks again
             var began = services.Time.GetTimestamp();
-            await PreStopAsync(HookPlan.MostBeforeStop(grace), stop);
+            await PreStopAsync(TaskHookPlan.PreStopTimeout(grace), stop);
             grace -= services.Time.GetElapsedTime(began);
         }
 
         return await services.Executor.StopAsync(assignment, grace > TimeSpan.Zero ? grace : TimeSpan.Zero, stop);
     }
 
-    private async Task PreStopAsync(TimeSpan most, CancellationToken stop)
+    private async Task PreStopAsync(TimeSpan timeout, CancellationToken stop)
     {
-        using var over = new CancellationTokenSource(most.Held(), services.Time);
+        using var over = new CancellationTokenSource(timeout.Clamp(), services.Time);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
         foreach (var hook in Hooks.PreStop)
         {
@@ -100,16 +100,16 @@ internal sealed partial class TaskRunner
                 if (await services.Executor.RunHookAsync(assignment, hook, ends.Token) is not { } end)
                     return;
                 if (end.ExitCode != 0)
-                    services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), HookPlan.Failure("pre_stop", hook, end));
+                    services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), TaskHookPlan.Failure("pre_stop", hook, end));
             }
             catch (OperationCanceledException) when (!stop.IsCancellationRequested)
             {
-                services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), HookPlan.TookTooLong("pre_stop", hook, most));
+                services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), TaskHookPlan.TookTooLong("pre_stop", hook, timeout));
                 return;
             }
         }
     }
 
     /// <param name="Failure">Null when all hooks succeeded.</param>
-    private sealed record HooksEnd(string? Failure);
+    private sealed record HooksResult(string? Failure);
 }

@@ -13,7 +13,7 @@ internal sealed partial class TaskRunner
     private async Task<bool> FetchImageAsync(CancellationToken stop)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var fetching = services.Executor.FetchImageAsync(assignment, TellAsync, ends.Token);
+        var fetching = services.Executor.FetchImageAsync(assignment, NotifyAsync, ends.Token);
         try
         {
             while (!fetching.IsCompleted)
@@ -42,7 +42,7 @@ internal sealed partial class TaskRunner
             await fetching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
 
-        async ValueTask TellAsync(ImageWait? wait) =>
+        async ValueTask NotifyAsync(ImageWait? wait) =>
             await inbox.SendAsync(new Message { Image = new(wait) }, ends.Token);
     }
 
@@ -50,5 +50,5 @@ internal sealed partial class TaskRunner
     private async Task NextMessageAsync(CancellationToken stop) => await inbox.Reader.WaitToReadAsync(stop);
 
     /// <param name="Wait">Null: the download is in progress.</param>
-    private sealed record ImageNews(ImageWait? Wait);
+    private sealed record PullStatus(ImageWait? Wait);
 }

@@ -18,15 +18,15 @@ internal sealed record TaskRunnerServices(
 internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssignment first)
 {
     /// <summary>The maximum time that an unhealthy task waits until ports and names no longer lead to it.</summary>
-    private static readonly TimeSpan LeavePorts = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DeregistrationTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The time between two reports of why a task does not get traffic yet.</summary>
-    private static readonly TimeSpan Complaints = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NotReadyReportInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Large: one step may take as long as a pull or a grace period, and a full inbox would hold up the node's other tasks.
     /// </summary>
-    private readonly Mailbox<Message> inbox = new(4096, WhenFull.Wait);
+    private readonly Mailbox<Message> inbox = new(4096, OverflowPolicy.Wait);
     private TaskAssignment assignment = first;
     private ServiceTaskStatus status = first.Task.Status;
     private TaskState desired = first.Task.DesiredState;
@@ -34,10 +34,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private Task? watch;
     private TaskExit? pendingExit;
     private TaskHealth health = TaskHealth.Unchecked;
-    private ListenWatch? listening;
+    private ReadinessProbe? listening;
     private string? listenWait;
     private IReadOnlyList<string> listens = first.Task.Status.Listens;
-    private DateTimeOffset complained;
+    private DateTimeOffset notReadyReportedAt;
     private bool started;
     private bool finished;
 
@@ -64,18 +64,18 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         {
             services.Records.Save(Current());
             if (adopted)
-                await services.Reporter.TellAsync(Id, status, stop); // the last state may never have been acknowledged
+                await services.Reporter.EnqueueAsync(Id, status, stop); // the last state may never have been acknowledged
             var attempt = 0;
             while (!finished)
             {
                 if (pendingExit is { } exit && !status.State.IsTerminal())
-                    await ReportAsync(TaskOutcome.Of(exit, services.Time.GetUtcNow()), stop);
+                    await ReportAsync(TaskOutcome.FromExit(exit, services.Time.GetUtcNow()), stop);
                 pendingExit = null;
                 var work = TaskStep.Next(
-                    desired, status.State, new TaskSight(started, watch is not null, health.State, hookState, Listens: listening is null));
-                if (work == TaskWork.Rest)
+                    desired, status.State, new ObservedContainer(started, watch is not null, health.State, hookState, Listens: listening is null));
+                if (work == TaskAction.None)
                 {
-                    await ComplainAsync(stop);
+                    await ReportNotReadyAsync(stop);
                     if (status.State == TaskState.Running && !listens.SequenceEqual(status.Listens))
                         await ReportAsync(status with { Listens = listens }, stop);
                     if (!await inbox.Reader.WaitToReadAsync(stop))
@@ -92,7 +92,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                     {
                         // The host failed, not the task. Stopping and removing are repeated until they succeed.
                         var delay = services.Options.Retry.Delay(++attempt, services.Options.Jitter());
-                        services.Work.Bear($"{work} of task {Id}", e);
+                        services.Work.ReportFailure($"{work} of task {Id}", e);
                         await Task.Delay(delay, services.Time, stop);
                     }
                 }
@@ -110,17 +110,17 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         }
     }
 
-    private async Task DoAsync(TaskWork work, CancellationToken stop)
+    private async Task DoAsync(TaskAction work, CancellationToken stop)
     {
         switch (work)
         {
-            case TaskWork.Accept:
+            case TaskAction.Accept:
                 await ReportAsync(TaskState.Accepted, "accepted", stop);
                 break;
-            case TaskWork.BeginPreparing:
+            case TaskAction.BeginPreparing:
                 await ReportAsync(TaskState.Preparing, "preparing", stop);
                 break;
-            case TaskWork.Prepare:
+            case TaskAction.Prepare:
                 if (!await FetchImageAsync(stop))
                     break;
                 await AttemptAsync(async () =>
@@ -129,18 +129,18 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                     await ReportAsync(TaskState.Ready, "prepared", stop);
                 }, stop);
                 break;
-            case TaskWork.BeginStarting:
+            case TaskAction.BeginStarting:
                 await ReportAsync(TaskState.Starting, "starting", stop);
                 break;
-            case TaskWork.Start:
+            case TaskAction.Start:
                 await AttemptAsync(async () =>
                 {
                     var start = await services.Executor.StartAsync(assignment, stop);
                     started = true;
                     health = await HealthAsync(stop);
-                    hookState = HookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
+                    hookState = TaskHookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
                     listening = health.State == HealthState.Unchecked
-                        ? await ListenWatch.BeginAsync(services, assignment, start.At, stop)
+                        ? await ReadinessProbe.BeginAsync(services, assignment, start.At, stop)
                         : null;
                     if (listening is null || hookState != HookState.Done)
                         await ReportStartAsync(start.Container, stop);
@@ -149,31 +149,31 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                         status = Status(TaskState.Starting, "starting") with { ContainerStatus = start.Container };
                 }, stop);
                 break;
-            case TaskWork.Watch:
+            case TaskAction.Watch:
                 watch = Task.WhenAll(WatchAsync(stop), WatchHealthAsync(stop), WatchListeningAsync(stop));
                 break;
-            case TaskWork.BeginHooks:
+            case TaskAction.BeginHooks:
                 BeginHooks(stop);
                 break;
-            case TaskWork.EndHooks:
+            case TaskAction.EndHooks:
                 hookState = HookState.Done;
                 await ReportStartAsync(status.ContainerStatus, stop);
                 break;
-            case TaskWork.Run:
+            case TaskAction.Run:
                 await ReportAsync(TaskState.Running, "started", stop);
                 break;
-            case TaskWork.Fail:
+            case TaskAction.Fail:
                 await FailAsync(stop);
                 break;
-            case TaskWork.Stop:
+            case TaskAction.Stop:
                 await StopAsync(stop);
                 break;
-            case TaskWork.Remove:
+            case TaskAction.Remove:
                 await services.Executor.RemoveAsync(assignment, stop);
                 services.Records.Delete(Id);
                 finished = true;
                 break;
-            case TaskWork.Rest:
+            case TaskAction.None:
             default:
                 throw new System.Diagnostics.UnreachableException();
         }
@@ -207,7 +207,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         {
             // Repeating after an unexpected failure would hide it, so the task fails with the reason, and the manager decides what follows.
             // The container may run.
-            services.Work.Bear($"creating or starting task {Id}", e);
+            services.Work.ReportFailure($"creating or starting task {Id}", e);
             await services.Work.TryAsync($"stopping task {Id}", () => services.Executor.StopAsync(assignment, TimeSpan.Zero, stop), stop);
             await ReportAsync(TaskOutcome.Failure(status.State, new(e.Message, e), services.Time.GetUtcNow()), stop);
         }
@@ -229,11 +229,11 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
     private async Task FailAsync(CancellationToken stop)
     {
-        var why = hookState == HookState.Failed ? hookFailure ?? HookPlan.CutOff : TaskOutcome.Unhealthy(health);
+        var why = hookState == HookState.Failed ? hookFailure ?? TaskHookPlan.InterruptedMessage : TaskOutcome.Unhealthy(health);
         if (status.State == TaskState.Running)
         {
             await ReportAsync(Status(TaskState.Running, "started") with { Err = why }, stop);
-            if (await services.Backends.UntilUnusedAsync(Addresses, LeavePorts, stop))
+            if (await services.Backends.UntilUnusedAsync(Addresses, DeregistrationTimeout, stop))
                 await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
         }
 
@@ -243,14 +243,14 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     }
 
     /// <summary>Reports why a task does not get traffic yet, but not after every probe.</summary>
-    private async Task ComplainAsync(CancellationToken stop)
+    private async Task ReportNotReadyAsync(CancellationToken stop)
     {
         var now = services.Time.GetUtcNow();
-        if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait) is not { } said || status.Err == said
-            || (status.Err is not null && now - complained < Complaints))
+        if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait) is not { } waitReason || status.Err == waitReason
+            || (status.Err is not null && now - notReadyReportedAt < NotReadyReportInterval))
             return;
-        complained = now;
-        await ReportAsync(Status(TaskState.Starting, "starting") with { Err = said }, stop);
+        notReadyReportedAt = now;
+        await ReportAsync(Status(TaskState.Starting, "starting") with { Err = waitReason }, stop);
     }
 
     private async Task<TaskHealth> HealthAsync(CancellationToken stop)
@@ -278,12 +278,12 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             return;
         if (listening is { } wait)
             await PassOnAsync($"waiting until the program of task {Id} listens", wait.WatchAsync(stop));
-        await PassOnAsync($"looking at the ports of task {Id}", ListenSurvey.WatchAsync(services, assignment, stop));
+        await PassOnAsync($"looking at the ports of task {Id}", PortDiscovery.WatchAsync(services, assignment, stop));
 
-        Task PassOnAsync(string piece, IAsyncEnumerable<ListeningNews> source) => services.Work.UntilDoneAsync(piece, async () =>
+        Task PassOnAsync(string operation, IAsyncEnumerable<ReadinessUpdate> source) => services.Work.UntilDoneAsync(operation, async () =>
         {
-            await foreach (var news in source)
-                await inbox.SendAsync(new Message { Listening = news }, stop);
+            await foreach (var update in source)
+                await inbox.SendAsync(new Message { Listening = update }, stop);
         }, stop);
     }
 
@@ -315,8 +315,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 health = now;
             if (message.Exit is { } exit)
                 pendingExit = exit;
-            if (message.Listening is { } news)
-                (listening, listenWait) = (news.Waits is null ? null : listening, news.Waits);
+            if (message.Listening is { } update)
+                (listening, listenWait) = (update.WaitReason is null ? null : listening, update.WaitReason);
             if (message.Listening is { Ports: { Count: > 0 } ports })
                 listens = ports;
             if (message.Hooks is { } end)
@@ -348,8 +348,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         if (next.Err is { } reason)
             services.Log.TaskEnded(Id, TaskContainerPlan.NameOf(assignment.Task), next.State, reason);
         else
-            services.Log.TaskIs(Id, TaskContainerPlan.NameOf(assignment.Task), next.State);
-        return services.Reporter.TellAsync(Id, next, stop);
+            services.Log.TaskStateChanged(Id, TaskContainerPlan.NameOf(assignment.Task), next.State);
+        return services.Reporter.EnqueueAsync(Id, next, stop);
     }
 
     private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = status, DesiredState = desired } };
@@ -361,8 +361,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         public bool Removed { get; init; }
         public TaskExit? Exit { get; init; }
         public TaskHealth? Health { get; init; }
-        public HooksEnd? Hooks { get; init; }
-        public ImageNews? Image { get; init; }
-        public ListeningNews? Listening { get; init; }
+        public HooksResult? Hooks { get; init; }
+        public PullStatus? Image { get; init; }
+        public ReadinessUpdate? Listening { get; init; }
     }
 }

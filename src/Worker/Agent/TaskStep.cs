@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Agent;
 
 /// <summary>The next action of an agent for a task.</summary>
-internal enum TaskWork
+internal enum TaskAction
 {
     /// <summary>Nothing until something changes.</summary>
-    Rest,
+    None,
 
     /// <summary>Report that the task was accepted.</summary>
     Accept,
@@ -50,38 +50,38 @@ internal enum TaskWork
 /// <param name="Watched">The runner watches for the container's end and changes of its health.</param>
 /// <param name="Hooks">The progress of its <c>post_start</c> hooks.</param>
 /// <param name="Listens">Its program listens, so clients are not refused.</param>
-internal readonly record struct TaskSight(
+internal readonly record struct ObservedContainer(
     bool Started, bool Watched, HealthState Health, HookState Hooks = HookState.Done, bool Listens = true);
 
 /// <summary>Decides a task's next step from its desired and its observed state.</summary>
 internal static class TaskStep
 {
-    internal static TaskWork Next(TaskState desired, TaskState observed, TaskSight seen)
+    internal static TaskAction Next(TaskState desired, TaskState observed, ObservedContainer seen)
     {
         if (observed.IsTerminal())
-            return desired == TaskState.Remove ? TaskWork.Remove : TaskWork.Rest;
+            return desired == TaskState.Remove ? TaskAction.Remove : TaskAction.None;
         if (desired >= TaskState.Shutdown)
-            return TaskWork.Stop;
+            return TaskAction.Stop;
         return observed switch
         {
-            <= TaskState.Assigned => TaskWork.Accept,
-            TaskState.Accepted => TaskWork.BeginPreparing,
-            TaskState.Preparing => TaskWork.Prepare,
+            <= TaskState.Assigned => TaskAction.Accept,
+            TaskState.Accepted => TaskAction.BeginPreparing,
+            TaskState.Preparing => TaskAction.Prepare,
             // A task whose desired state is Ready waits here: the task that it replaces must end first.
-            TaskState.Ready => desired >= TaskState.Running ? TaskWork.BeginStarting : TaskWork.Rest,
-            TaskState.Starting when !seen.Started => TaskWork.Start,
-            TaskState.Starting or TaskState.Running when !seen.Watched => TaskWork.Watch,
-            TaskState.Starting or TaskState.Running when seen.Health == HealthState.Unhealthy => TaskWork.Fail,
+            TaskState.Ready => desired >= TaskState.Running ? TaskAction.BeginStarting : TaskAction.None,
+            TaskState.Starting when !seen.Started => TaskAction.Start,
+            TaskState.Starting or TaskState.Running when !seen.Watched => TaskAction.Watch,
+            TaskState.Starting or TaskState.Running when seen.Health == HealthState.Unhealthy => TaskAction.Fail,
             TaskState.Starting when seen.Hooks != HookState.Done => seen.Hooks switch
             {
-                HookState.Due => TaskWork.BeginHooks,
-                HookState.Succeeded => TaskWork.EndHooks,
-                HookState.Failed => TaskWork.Fail,
-                _ => TaskWork.Rest,
+                HookState.Due => TaskAction.BeginHooks,
+                HookState.Succeeded => TaskAction.EndHooks,
+                HookState.Failed => TaskAction.Fail,
+                _ => TaskAction.None,
             },
             TaskState.Starting when seen.Health == HealthState.Healthy || seen is { Health: HealthState.Unchecked, Listens: true } =>
-                TaskWork.Run,
-            TaskState.Starting or TaskState.Running => TaskWork.Rest,
+                TaskAction.Run,
+            TaskState.Starting or TaskState.Running => TaskAction.None,
             _ => throw new System.Diagnostics.UnreachableException($"unexpected state {observed} of a task that has not ended"),
         };
     }

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Api.Streams;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>Calls that attach to a container's stdio and set the size of its terminal.</summary>
-internal sealed class AttachApi(EngineParts parts)
+internal sealed class AttachApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
@@ -69,7 +69,7 @@ internal sealed class AttachApi(EngineParts parts)
                 CloseInput = container.Config.StdinOnce && !tty ? session.CloseInputAsync : null,
             },
             parts.Time);
-        if (await stream.RunAsync() == StdioEnd.Detached)
+        if (await stream.RunAsync() == StdioEndReason.Detached)
             parts.Containers.DetachedFrom(container.Id);
     }
 
@@ -78,7 +78,7 @@ internal sealed class AttachApi(EngineParts parts)
         if (!wanted.Stdout && !wanted.Stderr)
             return;
         var frames = new LogFrames(client.Output, framing, timestamps: false);
-        await AnswerHead.WaitUntilReadAsync(client, parts.Time);
+        await ResponseHead.WaitUntilReadAsync(client, parts.Time);
         var records = parts.Containers.ReadLogsAsync(id, wanted, client.Stopping);
         await frames.WriteAllAsync(records, (record, frame) => frame.Write(record), client.Stopping);
         await client.Output.FlushAsync(client.Stopping);

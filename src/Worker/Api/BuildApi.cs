@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Api;
 /// <summary>
 /// <c>POST /build</c>: the classic builder. <c>POST /orch/build</c> is the same for a context that the client sent before.
 /// </summary>
-internal sealed class BuildApi(EngineParts parts)
+internal sealed class BuildApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
@@ -28,15 +28,15 @@ internal sealed class BuildApi(EngineParts parts)
             var request = BuildQuery.Read(r, parts.BuildRunner.Check);
             return BuildQuery.HasSession(r)
                 ? buildKit.Builds.RunAsync(r, request)
-                : ProgressLines.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
+                : JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
         router.Map("POST", "/orch/build", async r =>
         {
             using var kept = parts.Builds.TakeContext(r.Query(BuildExtras.Mark) ?? "")
                 ?? throw new ApiException(404, "the daemon does not have these files: send them with POST /build");
             var request = BuildQuery.Read(r, parts.BuildRunner.Check);
-            request = request with { Client = new SentClient(request, kept) };
-            await ProgressLines.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
+            request = request with { Client = new UploadBuildClient(request, kept) };
+            await JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
         router.Map("POST", "/build/prune", async r =>
         {

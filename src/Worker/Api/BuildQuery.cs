@@ -49,13 +49,13 @@ internal sealed class BuildQuery
             "layers are not squashed: end the Dockerfile with a stage that takes the files with COPY --from");
         Refuse("outputs", v => v.Length == 0 || hasSession,
             "the daemon stores images only: orch build --output writes other results on the client");
-        Refuse("sbom", v => v is "" or "0" or "false", ProvenanceWish.NoOther);
+        Refuse("sbom", v => v is "" or "0" or "false", ProvenanceOptions.UnsupportedAttestation);
         Refuse("isolation", v => v is "" or "default", "Linux has only the isolation 'default'");
-        var contexts = Read("contexts", ModelJson.Of<Dictionary<string, string?>>()) ?? [];
+        var contexts = Read("contexts", ModelJson.TypeInfo<Dictionary<string, string?>>()) ?? [];
         foreach (var (name, value) in contexts.Where(
             c => RemoteSource.Parse(c.Value ?? "") is null && c.Value?.StartsWith("docker-image://", StringComparison.Ordinal) != true))
             problems.Add(new("contexts", $"{name}={value}: a build context is a folder, a URL, a Git repository or docker-image://NAME"));
-        var allowed = Read("allow", ModelJson.Of<IReadOnlyList<string>>()) ?? [];
+        var allowed = Read("allow", ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? [];
         foreach (var unknown in allowed.Where(a => a is not ("network.host" or "security.insecure")))
             problems.Add(new("allow", $"unknown permission '{unknown}' (network.host or security.insecure)"));
         return new BuildRequest
@@ -72,15 +72,15 @@ internal sealed class BuildQuery
             // parameter.
             Platforms = Platforms.ParseAll(request.Queries("platform").Where(p => p.Length > 0), problems),
             Provenance = request.Query("provenance") is { Length: > 0 } provenance
-                ? ProvenanceWish.Parse(provenance, "provenance", problems)
+                ? ProvenanceOptions.Parse(provenance, "provenance", problems)
                 : null,
             CacheFrom =
             [
-                .. (Read("cachefrom", ModelJson.Of<IReadOnlyList<string>>()) ?? []).OfType<string>() // JSON may contain null
-                    .Select(name => new CachePlace(hasSession ? CacheKind.Registry : CacheKind.Image, name)),
-                .. Caches(CachePlace.From),
+                .. (Read("cachefrom", ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? []).OfType<string>() // JSON may contain null
+                    .Select(name => new CacheLocation(hasSession ? CacheKind.Registry : CacheKind.Image, name)),
+                .. Caches(CacheLocation.From),
             ],
-            CacheTo = [.. Caches(CachePlace.To)],
+            CacheTo = [.. Caches(CacheLocation.To)],
             IsClassic = !hasSession && request.Query("classic") != "0",
             NoCache = request.Flag("nocache"),
             Quiet = request.Flag("q"),
@@ -88,7 +88,7 @@ internal sealed class BuildQuery
             Credentials = request.AllRegistryCredentials().ToImmutableDictionary(StringComparer.Ordinal),
             Allowed = [.. allowed],
             Contexts = contexts.ToImmutableSortedDictionary(c => c.Key, c => c.Value ?? "", StringComparer.Ordinal),
-            SshAgents = (Read("ssh", ModelJson.Of<Dictionary<string, string?>>()) ?? [])
+            SshAgents = (Read("ssh", ModelJson.TypeInfo<Dictionary<string, string?>>()) ?? [])
                 .ToImmutableDictionary(s => s.Key, s => s.Value ?? "", StringComparer.Ordinal),
             ExtrasLength = Extras(),
             Outputs = hasSession ? Outputs() : null,
@@ -96,8 +96,8 @@ internal sealed class BuildQuery
     }
 
     /// <summary>orch's own parameters, with the names and values of buildx's flags.</summary>
-    private IEnumerable<CachePlace> Caches(string flag) => request.Queries(flag).Select(CachePlace.Fields)
-        .Select(fields => CachePlace.Read(flag, fields.GetValueOrDefault("type"), fields, problems)).OfType<CachePlace>();
+    private IEnumerable<CacheLocation> Caches(string flag) => request.Queries(flag).Select(CacheLocation.Fields)
+        .Select(fields => CacheLocation.Read(flag, fields.GetValueOrDefault("type"), fields, problems)).OfType<CacheLocation>();
 
     /// <summary>Null: an image.</summary>
     private ImmutableArray<BuildExport>? Outputs()
@@ -117,17 +117,17 @@ internal sealed class BuildQuery
     {
         NetworkMode = request.Query("networkmode"),
         ExtraHosts = [.. request.Queries("extrahosts").SelectMany(ExtraHosts)],
-        Memory = Whole("memory"),
-        MemorySwap = Whole("memswap"),
-        CpuShares = Whole("cpushares"),
-        CpuPeriod = Whole("cpuperiod"),
-        CpuQuota = Whole("cpuquota"),
+        Memory = ReadInteger("memory"),
+        MemorySwap = ReadInteger("memswap"),
+        CpuShares = ReadInteger("cpushares"),
+        CpuPeriod = ReadInteger("cpuperiod"),
+        CpuQuota = ReadInteger("cpuquota"),
         CpusetCpus = request.Query("cpusetcpus"),
         CpusetMems = request.Query("cpusetmems"),
-        ShmSize = Whole("shmsize"),
+        ShmSize = ReadInteger("shmsize"),
         CgroupParent = request.Query("cgroupparent"),
-        Ulimits = Read("ulimits", ModelJson.Of<IReadOnlyList<Ulimit>>()) ?? [],
-        SecurityOpt = Read("securityopt", ModelJson.Of<IReadOnlyList<string>>()) ?? [],
+        Ulimits = Read("ulimits", ModelJson.TypeInfo<IReadOnlyList<Ulimit>>()) ?? [],
+        SecurityOpt = Read("securityopt", ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? [],
     };
 
     private void Refuse(string name, Func<string, bool> isFine, string message)
@@ -140,13 +140,13 @@ internal sealed class BuildQuery
     {
         if (request.Http.Request.Headers[BuildExtras.Header].ToString() is not { Length: > 0 } text)
             return 0;
-        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length) && length <= BuildExtras.MostBytes)
+        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length) && length <= BuildExtras.MaxBytes)
             return length;
-        problems.Add(new(BuildExtras.Header, $"'{text}' is not a length up to {BuildExtras.MostBytes}"));
+        problems.Add(new(BuildExtras.Header, $"'{text}' is not a length up to {BuildExtras.MaxBytes}"));
         return 0;
     }
 
-    private long Whole(string name)
+    private long ReadInteger(string name)
     {
         if (request.Query(name) is not { Length: > 0 } text)
             return 0;
@@ -156,7 +156,7 @@ internal sealed class BuildQuery
         return 0;
     }
 
-    private Dictionary<string, string?> Map(string name) => Read(name, ModelJson.Of<Dictionary<string, string?>>()) ?? [];
+    private Dictionary<string, string?> Map(string name) => Read(name, ModelJson.TypeInfo<Dictionary<string, string?>>()) ?? [];
 
     private T? Read<T>(string name, JsonTypeInfo<T> type) where T : class
     {
@@ -182,7 +182,7 @@ internal sealed class BuildQuery
             return text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         try
         {
-            return JsonSerializer.Deserialize(text, ModelJson.Of<IReadOnlyList<string>>()) ?? [];
+            return JsonSerializer.Deserialize(text, ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? [];
         }
         catch (JsonException e)
         {

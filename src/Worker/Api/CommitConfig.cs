@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Api;
 internal static class CommitConfig
 {
     /// <param name="changed">The caller's config. Each member that it sets replaces the container's.</param>
-    internal static ImageConfig Of(ContainerConfig container, ContainerConfig? changed) => new()
+    internal static ImageConfig Build(ContainerConfig container, ContainerConfig? changed) => new()
     {
         User = Text(changed?.User) ?? Text(container.User),
         ExposedPorts = Keys((changed is { ExposedPorts.Count: > 0 } ? changed : container).ExposedPorts.Keys),
@@ -29,9 +29,9 @@ internal static class CommitConfig
 
     private static ImmutableArray<string>? List(IReadOnlyList<string>? items) => items is { Count: > 0 } ? [.. items] : null;
 
-    private static ImmutableSortedDictionary<string, Images.EmptyObject>? Keys(IEnumerable<string> keys)
+    private static ImmutableSortedDictionary<string, Images.EmptyJsonObject>? Keys(IEnumerable<string> keys)
     {
-        var all = keys.ToImmutableSortedDictionary(k => k, _ => new Images.EmptyObject(), StringComparer.Ordinal);
+        var all = keys.ToImmutableSortedDictionary(k => k, _ => new Images.EmptyJsonObject(), StringComparer.Ordinal);
         return all.IsEmpty ? null : all;
     }
 

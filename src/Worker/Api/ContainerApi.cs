@@ -6,7 +6,7 @@ using Orchestrator.Worker.Containers;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>/containers</c>: creates, lists, starts, stops and removes this host's containers.</summary>
-internal sealed class ContainerApi(EngineParts parts)
+internal sealed class ContainerApi(EngineDependencies parts)
 {
     /// <summary>The options that stock clients may send without an effect on Linux, and Docker's names for its defaults.</summary>
     private static readonly string[] WithoutEffect =

@@ -6,11 +6,11 @@ using Orchestrator.Worker.Images.Build;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>GET /system/df</c>: disk usage of images, containers, volumes and the build cache.</summary>
-internal sealed class DiskUsageApi(EngineParts parts)
+internal sealed class DiskUsageApi(EngineDependencies parts)
 {
-    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", AnswerAsync);
+    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", RespondAsync);
 
-    private async Task AnswerAsync(ApiRequest request)
+    private async Task RespondAsync(ApiRequest request)
     {
         var wanted = request.Queries("type");
         if (wanted.FirstOrDefault(w => w is not ("container" or "image" or "volume" or "build-cache")) is { } unknown)
@@ -24,7 +24,7 @@ internal sealed class DiskUsageApi(EngineParts parts)
             new DiskUsageReply
             {
                 LayersSize = layers.Keys.Sum(parts.Images.LayerSize),
-                Images = [.. images.Select(i => ImageAnswers.Summary(i, request.Version) with
+                Images = [.. images.Select(i => ImageResponses.Summary(i, request.Version) with
                 {
                     SharedSize = i.DiffIds.Where(d => layers[d] > 1).Sum(parts.Images.LayerSize),
                     Containers = containers.Count(c => c.ImageId == i.Id),

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Api;
 /// <summary>The engine's part of the Engine API: this host's containers, images, events and facts.</summary>
 public static class EngineApi
 {
-    public static void Map(ApiRouter router, EngineParts parts)
+    public static void Map(ApiRouter router, EngineDependencies parts)
     {
         router.MapFault(Translate);
         new SystemApi(parts).Map(router);
@@ -20,7 +20,7 @@ public static class EngineApi
         new LimitApi(parts).Map(router);
         new ImageApi(parts).Map(router);
         new ImageArchiveApi(parts).Map(router);
-        new RegistryApi(parts).Map(router);
+        new DistributionApi(parts).Map(router);
         new BuildApi(parts).Map(router);
         new VolumeApi(parts).Map(router);
         new FileApi(parts).Map(router);

@@ -5,15 +5,15 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>GET /events</c>: events of this engine and, on a manager, of the cluster.</summary>
-internal sealed class EventApi(EngineParts parts)
+internal sealed class EventApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router) => router.Map("GET", "/events", WatchAsync);
 
     private async Task WatchAsync(ApiRequest request)
     {
         var now = parts.Time.GetUtcNow();
-        var since = request.Moment("since", now);
-        var until = request.Moment("until", now);
+        var since = request.Timestamp("since", now);
+        var until = request.Timestamp("until", now);
         if (since > until)
             throw new ApiException(400, $"since ({since:O}) cannot be after until ({until:O})");
         var filter = new EventFilter(request.Filters(EventFilter.Known));
@@ -22,14 +22,14 @@ internal sealed class EventApi(EngineParts parts)
             var past = await request.LinesAsync();
             foreach (var message in parts.Events.Past(since ?? DateTimeOffset.UnixEpoch))
             {
-                if (message.TimeNano <= ApiTimes.UnixNanoseconds(until.Value) && filter.Wants(message))
+                if (message.TimeNano <= ApiTimes.UnixNanoseconds(until.Value) && filter.Matches(message))
                     await past.WriteAsync(message, request.Stop);
             }
 
             return;
         }
 
-        using var end = until is { } last ? new CancellationTokenSource((last - now).Held(), parts.Time) : new CancellationTokenSource();
+        using var end = until is { } last ? new CancellationTokenSource((last - now).Clamp(), parts.Time) : new CancellationTokenSource();
         using var both = CancellationTokenSource.CreateLinkedTokenSource(end.Token, request.Stop);
         var events = parts.Events.Watch(since, both.Token); // subscribed before the response begins, so that the client misses no event
         var lines = await request.LinesAsync();
@@ -37,7 +37,7 @@ internal sealed class EventApi(EngineParts parts)
         {
             await foreach (EventMessage message in events)
             {
-                if (filter.Wants(message))
+                if (filter.Matches(message))
                     await lines.WriteAsync(message, request.Stop);
             }
         }

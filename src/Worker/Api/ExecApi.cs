@@ -9,7 +9,7 @@ using Orchestrator.Worker.Containers.Execs;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>/exec</c>: additional programs in running containers.</summary>
-internal sealed class ExecApi(EngineParts parts)
+internal sealed class ExecApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
@@ -47,7 +47,7 @@ internal sealed class ExecApi(EngineParts parts)
         {
             var client = await request.HijackAsync(framing);
             var session = await StartAttachedAsync(exec, wanted, client, framing);
-            if (session is not null && await ServeAsync(exec, session, client, framing) is StdioEnd.Left or StdioEnd.Cut && hangsUp)
+            if (session is not null && await ServeAsync(exec, session, client, framing) is StdioEndReason.InputClosed or StdioEndReason.Aborted && hangsUp)
                 await session.SignalAsync(Signals.HangUp);
         }
         finally
@@ -78,7 +78,7 @@ internal sealed class ExecApi(EngineParts parts)
         }
     }
 
-    private async Task<StdioEnd> ServeAsync(Exec exec, IExecSession session, HijackedConnection client, LogFraming framing)
+    private async Task<StdioEndReason> ServeAsync(Exec exec, IExecSession session, HijackedConnection client, LogFraming framing)
     {
         var tty = exec.Request.Tty;
         using var stream = new StdioStream(
@@ -98,7 +98,7 @@ internal sealed class ExecApi(EngineParts parts)
         // Close the connection first: a client that waits for the end should not wait for the exec's clean-up, too.
         await client.EndAsync();
         await Task.Yield(); // the close is queued in the thread pool; continue behind it
-        if (end == StdioEnd.Detached)
+        if (end == StdioEndReason.Detached)
             parts.Containers.Execs.Detached(exec);
         return end;
     }

@@ -10,7 +10,7 @@ using Orchestrator.Worker.Images.Build;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>Files of containers: archive, changes, export, commit.</summary>
-internal sealed class FileApi(EngineParts parts)
+internal sealed class FileApi(EngineDependencies parts)
 {
     private const string StatHeader = "X-Docker-Container-Path-Stat";
 
@@ -112,9 +112,9 @@ internal sealed class FileApi(EngineParts parts)
             {
                 ImageId = layer.Container.ImageId,
                 Upper = layer.Upper,
-                Skip = layer.IsPlace,
-                Adapt = layer.Seen,
-                Config = CommitConfig.Of(layer.Container.Config, changed),
+                Skip = layer.IsMountPoint,
+                Adapt = layer.MapOwners,
+                Config = CommitConfig.Build(layer.Container.Config, changed),
                 ContainerId = layer.Container.Id,
                 Reference = name,
                 Comment = request.Query("comment") ?? "",

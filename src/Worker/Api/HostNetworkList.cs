@@ -11,21 +11,21 @@ using Orchestrator.Worker.Network;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>This host's local networks, as the API shows and changes them.</summary>
-public sealed class HostNetworkList(INetworks networks, ContainerHost containers, string dataRoot, SetAside unreadable, TimeProvider time)
+public sealed class HostNetworkList(INetworks networks, ContainerHost containers, string dataRoot, CorruptRecordStore unreadable, TimeProvider time)
         : IHostNetworks
 {
-    private readonly HostNetworkNotes notes = new(Path.Combine(dataRoot, "network", "notes.json"), unreadable);
+    private readonly HostNetworkMetadataStore metadataStore = new(Path.Combine(dataRoot, "network", "notes.json"), unreadable);
 
     public required EngineEvents Events { get; init; }
 
     public async Task<IReadOnlyList<Shared.Model.Network>> ListAsync(CancellationToken stop)
     {
-        var standing = await networks.ListNetworksAsync(stop);
-        var templates = notes.All.Where(n => n.Value.Template is not null).Select(n => Template(n.Key, n.Value));
-        return [.. standing.Where(n => !n.IsOfCluster).Select(Shown), .. templates, BuiltIn("host", "host"), BuiltIn("none", "null")];
+        var existing = await networks.ListNetworksAsync(stop);
+        var templates = metadataStore.All.Where(n => n.Value.Template is not null).Select(n => Template(n.Key, n.Value));
+        return [.. existing.Where(n => !n.IsOfCluster).Select(Shown), .. templates, BuiltIn("host", "host"), BuiltIn("none", "null")];
     }
 
-    public async Task<IReadOnlyList<Shared.Model.Network>> ListStandingAsync(CancellationToken stop) =>
+    public async Task<IReadOnlyList<Shared.Model.Network>> ListExistingAsync(CancellationToken stop) =>
         [.. (await networks.ListNetworksAsync(stop)).Where(n => n.IsOfCluster).Select(n => Shown(n) with { Scope = "swarm" })];
 
     public async Task<IReadOnlyDictionary<string, NetworkContainer>> ContainersAsync(NetworkId id, CancellationToken stop)
@@ -59,13 +59,13 @@ public sealed class HostNetworkList(INetworks networks, ContainerHost containers
         var problems = new List<Problem>();
         var from = request.ConfigFrom is { Network.Length: > 0 } reference ? reference.Network : null;
         if (from is not null)
-            request = TemplatePlan.Fill(request, notes.All.Values.FirstOrDefault(n => n.Template?.Name == from)?.Template, problems);
+            request = ConfigFromPlan.Fill(request, metadataStore.All.Values.FirstOrDefault(n => n.Template?.Name == from)?.Template, problems);
         var network = HostNetworkRequest.Plan(IdText.Host(RandomNumberGenerator.GetBytes(32)), request, problems);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
         if (!request.ConfigOnly)
             await networks.EnsureNetworkAsync(network, stop);
-        notes.Set(network.Id, new HostNetworkNote
+        metadataStore.Set(network.Id, new HostNetworkMetadata
         {
             Created = time.GetUtcNow(),
             Attachable = request.Attachable,
@@ -82,11 +82,11 @@ public sealed class HostNetworkList(INetworks networks, ContainerHost containers
 
     public async Task RemoveAsync(NetworkId id, CancellationToken stop)
     {
-        var standing = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Id == id.Value);
-        var name = standing?.Name ?? id.Value;
-        if (notes.Of(id.Value)?.Template is { } template)
+        var existing = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Id == id.Value);
+        var name = existing?.Name ?? id.Value;
+        if (metadataStore.Find(id.Value)?.Template is { } template)
         {
-            var user = notes.All.FirstOrDefault(n => n.Value.ConfigFrom == template.Name).Key;
+            var user = metadataStore.All.FirstOrDefault(n => n.Value.ConfigFrom == template.Name).Key;
             if (user is not null)
                 throw new ApiException(403, $"configuration network \"{template.Name}\" is in use by network {user[..12]}");
             name = template.Name;
@@ -95,18 +95,18 @@ public sealed class HostNetworkList(INetworks networks, ContainerHost containers
         try
         {
             await networks.RemoveNetworkAsync(id.Value, stop);
-            notes.Remove(id.Value);
+            metadataStore.Remove(id.Value);
         }
         catch (NetworkException refused)
         {
             throw new ApiException(403, refused.Message, inner: refused);
         }
 
-        Publish("destroy", id.Value, name, standing?.Driver ?? "null");
+        Publish("destroy", id.Value, name, existing?.Driver ?? "null");
     }
 
     public Task ConnectAsync(string network, NetworkConnectRequest request, CancellationToken stop) =>
-        notes.All.Values.Any(n => n.Template?.Name == network)
+        metadataStore.All.Values.Any(n => n.Template?.Name == network)
             ? throw new ApiException(403, $"network {network} is a configuration-only network: containers cannot be connected to it")
             : RewireAsync(() => containers.ConnectAsync(request.Container, network, request.EndpointConfig, stop));
 
@@ -132,25 +132,25 @@ public sealed class HostNetworkList(INetworks networks, ContainerHost containers
 
     private Shared.Model.Network Shown(HostNetwork network)
     {
-        var note = notes.Of(network.Id);
+        var metadata = metadataStore.Find(network.Id);
         return new Shared.Model.Network
         {
             Name = network.Name,
             Id = new NetworkId(network.Id),
-            Created = note?.Created ?? default,
+            Created = metadata?.Created ?? default,
             Scope = "local",
             Driver = network.Driver,
             Internal = network.Internal,
-            Attachable = note?.Attachable ?? false,
-            ConfigFrom = note?.ConfigFrom is { } from ? new NetworkReference { Network = from } : null,
+            Attachable = metadata?.Attachable ?? false,
+            ConfigFrom = metadata?.ConfigFrom is { } from ? new NetworkReference { Network = from } : null,
             Ipam = new Ipam
             {
-                Driver = note?.Ipam?.Driver is { Length: > 0 } driver ? driver : "default",
-                Options = note?.Ipam?.Options,
-                Config = [.. network.Subnets.Select((s, i) => Shown(s, note?.Ipam?.Config.ElementAtOrDefault(i)))],
+                Driver = metadata?.Ipam?.Driver is { Length: > 0 } driver ? driver : "default",
+                Options = metadata?.Ipam?.Options,
+                Config = [.. network.Subnets.Select((s, i) => Shown(s, metadata?.Ipam?.Config.ElementAtOrDefault(i)))],
             },
-            Options = note?.Options ?? [],
-            Labels = note?.Labels ?? [],
+            Options = metadata?.Options ?? [],
+            Labels = metadata?.Labels ?? [],
         };
     }
 
@@ -162,24 +162,24 @@ public sealed class HostNetworkList(INetworks networks, ContainerHost containers
         AuxiliaryAddresses = asked?.AuxiliaryAddresses,
     };
 
-    private static Shared.Model.Network Template(string id, HostNetworkNote note) => new()
+    private static Shared.Model.Network Template(string id, HostNetworkMetadata metadata) => new()
     {
-        Name = note.Template!.Name,
+        Name = metadata.Template!.Name,
         Id = new NetworkId(id),
-        Created = note.Created,
+        Created = metadata.Created,
         Scope = "local",
         Driver = "null",
         ConfigOnly = true,
-        Internal = note.Template.Internal,
-        Ipam = note.Template.Ipam ?? new Ipam(),
-        Options = note.Options,
-        Labels = note.Labels,
+        Internal = metadata.Template.Internal,
+        Ipam = metadata.Template.Ipam ?? new Ipam(),
+        Options = metadata.Options,
+        Labels = metadata.Labels,
     };
 
     private Shared.Model.Network BuiltIn(string name, string driver) => new()
     {
         Name = name,
-        Id = new NetworkId(Hash($"{InstanceId.Of(dataRoot)}/{name}")),
+        Id = new NetworkId(Hash($"{InstanceId.FromDataRoot(dataRoot)}/{name}")),
         Scope = "local",
         Driver = driver,
         EnableIpv4 = false,

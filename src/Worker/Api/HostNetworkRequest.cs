@@ -37,7 +37,7 @@ internal static class HostNetworkRequest
             Name = request.Name,
             Driver = driver,
             Internal = request.Internal,
-            Mtu = isOfPlugin ? null : NetworkMtu.Of(request.Options),
+            Mtu = isOfPlugin ? null : NetworkMtu.FromOptions(request.Options),
             Subnets = Subnets(request.Ipam, problems),
             Bridge = isOfPlugin ? new() : BridgeOptions.Read(request.Options, problems),
             Plugins = isOfPlugin || !NetworkPlugins.IsOwn(request.Ipam?.Driver ?? "")

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>/images</c>: the images this host has.</summary>
-internal sealed class ImageApi(EngineParts parts)
+internal sealed class ImageApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
@@ -14,13 +14,13 @@ internal sealed class ImageApi(EngineParts parts)
         router.Map("GET", "/images/{name*}/json", async r =>
         {
             var image = await parts.Images.InspectAsync(r.Argument("name"), r.Stop, PlatformQuery.One(r, "platform"));
-            await r.ReplyAsync(ImageAnswers.Inspect(image, r.Version) with { Manifests = Manifests(r, image) });
+            await r.ReplyAsync(ImageResponses.Inspect(image, r.Version) with { Manifests = Manifests(r, image) });
         });
         router.Map("GET", "/images/{name*}/history", async r =>
         {
             await r.ReplyAsync<IReadOnlyList<ImageHistoryItem>>(
                 [.. (await parts.Images.HistoryAsync(r.Argument("name"), r.Stop, PlatformQuery.One(r, "platform")))
-                    .Select(ImageAnswers.History)]);
+                    .Select(ImageResponses.History)]);
         });
         router.Map("POST", "/images/{name*}/tag", TagAsync);
         router.Map("DELETE", "/images/{name*}", RemoveAsync);
@@ -35,7 +35,7 @@ internal sealed class ImageApi(EngineParts parts)
             named[reference] = await parts.Images.InspectAsync(reference, request.Stop);
         await request.ReplyAsync<IReadOnlyList<ImageSummary>>(
             [.. ImageFilter.Apply(images, filters, reference => named[reference], parts.Time.GetUtcNow())
-                .Select(i => ImageAnswers.Summary(i, request.Version) with { Manifests = Manifests(request, i) })]);
+                .Select(i => ImageResponses.Summary(i, request.Version) with { Manifests = Manifests(request, i) })]);
     }
 
     private IReadOnlyList<ImageManifestSummary>? Manifests(ApiRequest request, ImageRecord image) =>
@@ -59,7 +59,7 @@ internal sealed class ImageApi(EngineParts parts)
         var removed = await parts.Images.RemoveAsync(
             request.Argument("name"), new RemoveOptions { Force = request.Flag("force"), IsRunning = parts.Containers.IsRunning },
             request.Stop);
-        await request.ReplyAsync(ImageAnswers.Removed(removed));
+        await request.ReplyAsync(ImageResponses.Removed(removed));
     }
 
     private async Task PruneAsync(ApiRequest request)
@@ -74,11 +74,11 @@ internal sealed class ImageApi(EngineParts parts)
                 Until = filters["until"] is [var text]
                     ? ApiTimes.Parse(text, now) ?? throw new ApiException(400, $"invalid filter 'until={text}'")
                     : null,
-                Matches = image => filters.Labels("label", ImageAnswers.Labels(image))
-                    && !filters["label!"].Any(l => ApiFilters.HasLabel(ImageAnswers.Labels(image), l)),
+                Matches = image => filters.Labels("label", ImageResponses.Labels(image))
+                    && !filters["label!"].Any(l => ApiFilters.HasLabel(ImageResponses.Labels(image), l)),
             },
             request.Stop);
         await request.ReplyAsync(
-            new ImagePruneReply { ImagesDeleted = ImageAnswers.Removed(report.Removed), SpaceReclaimed = report.SpaceReclaimed });
+            new ImagePruneReply { ImagesDeleted = ImageResponses.Removed(report.Removed), SpaceReclaimed = report.SpaceReclaimed });
     }
 }

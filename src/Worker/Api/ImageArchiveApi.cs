@@ -6,7 +6,7 @@ using Orchestrator.Worker.Images.Build;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>Images as archives: load, save and import.</summary>
-internal sealed class ImageArchiveApi(EngineParts parts)
+internal sealed class ImageArchiveApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
@@ -19,7 +19,7 @@ internal sealed class ImageArchiveApi(EngineParts parts)
     private Task LoadAsync(ApiRequest request)
     {
         var platform = PlatformQuery.One(request, "platform");
-        return ProgressLines.RunAsync(request, progress => parts.Images.LoadAsync(
+        return JsonProgressStream.RunAsync(request, progress => parts.Images.LoadAsync(
             request.Http.Request.Body, request.Flag("quiet") ? new Results(progress) : progress, request.Stop, platform));
     }
 
@@ -36,7 +36,7 @@ internal sealed class ImageArchiveApi(EngineParts parts)
     private Task CreateAsync(ApiRequest request)
     {
         if (request.Query("fromImage") is { Length: > 0 })
-            return RegistryApi.PullAsync(parts, request);
+            return DistributionApi.PullAsync(parts, request);
         if (request.Query("fromSrc") is not "-")
             throw new ApiException(
                 400, "an import needs fromSrc=- and the archive as the request's body; importing from a URL is not supported yet");
@@ -45,7 +45,7 @@ internal sealed class ImageArchiveApi(EngineParts parts)
         var reference = string.IsNullOrEmpty(repository) ? null
             : request.Query("tag") is { Length: > 0 } name ? $"{repository}:{name}"
             : repository;
-        return ProgressLines.RunAsync(request, async progress =>
+        return JsonProgressStream.RunAsync(request, async progress =>
         {
             var id = await parts.Images.ImportAsync(
                 request.Http.Request.Body, reference, () => ConfigChanges.Parse([.. request.Queries("changes")]), request.Query("message"),

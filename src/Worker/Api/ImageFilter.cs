@@ -19,11 +19,11 @@ internal static class ImageFilter
             .Select(text => ApiTimes.Parse(text, now) ?? throw new ApiException(400, $"invalid filter 'until={text}'")).ToList();
         return images.Where(image => dangling is null || dangling == image.RepoTags.IsEmpty).Select(image => Named(image, filters))
             .Where(image =>
-            filters.Labels("label", ImageAnswers.Labels(image))
+            filters.Labels("label", ImageResponses.Labels(image))
             && (!filters.Has("reference") || !image.RepoTags.IsEmpty || !image.RepoDigests.IsEmpty)
-            && before.All(moment => image.Created < moment)
-            && since.All(moment => image.Created > moment)
-            && until.All(moment => image.Created < moment));
+            && before.All(timestamp => image.Created < timestamp)
+            && since.All(timestamp => image.Created > timestamp)
+            && until.All(timestamp => image.Created < timestamp));
     }
 
     /// <summary>The image with only those of its names that the filter <c>reference</c> matches.</summary>

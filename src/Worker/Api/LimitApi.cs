@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>Calls that pause containers, change their limits, and show their processes and usage.</summary>
-internal sealed class LimitApi(EngineParts parts)
+internal sealed class LimitApi(EngineDependencies parts)
 {
     /// <summary>The time between two samples, the same as Docker's.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -49,32 +49,32 @@ internal sealed class LimitApi(EngineParts parts)
         var (stream, oneShot) = (request.Flag("stream", otherwise: true), request.Flag("one-shot"));
         if (stream && oneShot)
             throw new ApiException(400, "cannot have stream=true and one-shot=true");
-        var reading = await ReadAsync(request, null);
+        var sample = await ReadAsync(request, null);
         if (!stream)
         {
-            if (!oneShot && reading.Read != default)
+            if (!oneShot && sample.Read != default)
             {
                 await Task.Delay(Interval, parts.Time, request.Stop);
-                reading = await ReadAsync(request, reading);
+                sample = await ReadAsync(request, sample);
             }
-            await request.ReplyAsync(reading);
+            await request.ReplyAsync(sample);
             return;
         }
 
         var lines = await request.LinesAsync();
         while (true)
         {
-            await lines.WriteAsync(reading, request.Stop);
+            await lines.WriteAsync(sample, request.Stop);
             await Task.Delay(Interval, parts.Time, request.Stop);
-            if (parts.Containers.TryFind(reading.Id) is null)
+            if (parts.Containers.TryFind(sample.Id) is null)
                 return; // the container was removed, so the stream ends
-            reading = await ReadAsync(request, reading);
+            sample = await ReadAsync(request, sample);
         }
     }
 
     private async Task<ContainerStats> ReadAsync(ApiRequest request, ContainerStats? before)
     {
-        var reading = await parts.Containers.Usage.ReadAsync(before?.Id ?? request.Argument("id"), request.Stop);
-        return before is null ? reading : reading with { PreRead = before.Read, PreCpu = before.Cpu };
+        var sample = await parts.Containers.Usage.ReadAsync(before?.Id ?? request.Argument("id"), request.Stop);
+        return before is null ? sample : sample with { PreRead = before.Read, PreCpu = before.Cpu };
     }
 }

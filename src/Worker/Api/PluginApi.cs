@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Api;
 /// <c>/plugins</c>: managed plugins, which the engine runs. Plugins that run by themselves are not in its lists: see <see
 /// cref="Plugins.PluginHost"/>.
 /// </summary>
-internal sealed class PluginApi(EngineParts parts)
+internal sealed class PluginApi(EngineDependencies parts)
 {
     private InstalledPlugins Plugins => parts.Plugins;
 
@@ -39,11 +39,11 @@ internal sealed class PluginApi(EngineParts parts)
             await r.ReplyAsync(204);
         });
         router.Map("POST", "/plugins/{name*}/push",
-            r => ProgressLines.RunAsync(r, progress => Plugins.PushAsync(r.Argument("name"), Registry(r, progress), r.Stop)));
+            r => JsonProgressStream.RunAsync(r, progress => Plugins.PushAsync(r.Argument("name"), Registry(r, progress), r.Stop)));
         router.Map("POST", "/plugins/{name*}/upgrade", async r =>
         {
             var granted = await r.BodyAsync<IReadOnlyList<PluginPrivilege>>();
-            await ProgressLines.RunAsync(
+            await JsonProgressStream.RunAsync(
                 r, progress => Plugins.UpgradeAsync(r.Argument("name"), Remote(r), granted, Registry(r, progress), r.Stop));
         });
     }
@@ -69,7 +69,7 @@ internal sealed class PluginApi(EngineParts parts)
         var name = InstalledPlugins.NameOf(
             request.Query("name") is { Length: > 0 } given ? given : remote.Digest is null ? remote.Familiar : remote.FamiliarRepository);
         request.Http.Response.Headers["Docker-Plugin-Name"] = name; // by which the client sets and enables it
-        await ProgressLines.RunAsync(
+        await JsonProgressStream.RunAsync(
             request, progress => Plugins.PullAsync(remote, name, granted, Registry(request, progress), request.Stop));
     }
 

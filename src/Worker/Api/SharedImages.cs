@@ -18,7 +18,7 @@ public sealed class SharedImages(ImageStore images)
     public SharedLayers Layers { get; } = new(images);
 
     /// <summary>Whether the request is for these routes.</summary>
-    public static bool IsAsked(HttpRequest request) => request.Path.StartsWithSegments("/v2", StringComparison.Ordinal);
+    public static bool Handles(HttpRequest request) => request.Path.StartsWithSegments("/v2", StringComparison.Ordinal);
 
     public async Task HandleAsync(HttpContext http)
     {

@@ -11,20 +11,20 @@ namespace Orchestrator.Worker.Api;
 public sealed class SharedLayers(ImageStore images)
 {
     /// <summary>Whether the request is for these routes.</summary>
-    public static bool IsAsked(HttpRequest request) =>
-        HttpMethods.IsGet(request.Method) && request.Path.StartsWithSegments(LayerCalls.Root.TrimEnd('/'), StringComparison.Ordinal);
+    public static bool Handles(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method) && request.Path.StartsWithSegments(LayerProtocol.Root.TrimEnd('/'), StringComparison.Ordinal);
 
     /// <param name="caller">The id of the calling node.</param>
     /// <param name="addressOf">On a manager: the address of a node; null: it is down.</param>
     public async Task HandleAsync(HttpContext http, string caller, Func<string, string?>? addressOf)
     {
-        var words = http.Request.Path.Value![LayerCalls.Root.Length..].Split('/');
+        var words = http.Request.Path.Value![LayerProtocol.Root.Length..].Split('/');
         if (!Digests.IsValid(words[0]) || images.Content.Shares.Find(words[0], any: addressOf is not null) is not { } layer)
             http.Response.StatusCode = StatusCodes.Status404NotFound;
         else if (words is [_])
             await SendAsync(http, layer, caller, addressOf);
-        else if (int.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out var piece) && piece < layer.Grid.Count
-            && layer.SumOf(piece) is { } sum)
+        else if (int.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out var chunk) && chunk < layer.Grid.Count
+            && layer.SumOf(chunk) is { } sum)
             await http.Response.WriteAsync(sum, http.RequestAborted);
         else
             http.Response.StatusCode = StatusCodes.Status404NotFound;
@@ -32,7 +32,7 @@ public sealed class SharedLayers(ImageStore images)
 
     private async Task SendAsync(HttpContext http, SharedLayer layer, string caller, Func<string, string?>? addressOf)
     {
-        if (layer.Grid.Read(http.Request.Headers[LayerCalls.Wanted].ToString()) is not { } wanted)
+        if (layer.Grid.Read(http.Request.Headers[LayerProtocol.Wanted].ToString()) is not { } wanted)
         {
             http.Response.StatusCode = StatusCodes.Status400BadRequest;
             return;
@@ -40,20 +40,20 @@ public sealed class SharedLayers(ImageStore images)
 
         if (addressOf is not null)
         {
-            var others = SendPlan.Others(images.Content.Shares.Meet(layer, caller), caller, LayerCalls.MostNodes);
-            http.Response.Headers[LayerCalls.Nodes] = string.Join(
+            var others = SendPlan.Others(images.Content.Shares.RegisterPeer(layer, caller), caller, LayerProtocol.MaxNodes);
+            http.Response.Headers[LayerProtocol.Nodes] = string.Join(
                 ',', others.Where(n => addressOf(n) is not null).Select(n => $"{n}={addressOf(n)}"));
         }
 
         using var file = layer.Open();
-        if (file is null || layer.Choose(wanted) is not { } piece)
+        if (file is null || layer.Choose(wanted) is not { } chunk)
         {
             http.Response.StatusCode = StatusCodes.Status204NoContent;
             return;
         }
 
-        var (at, end) = (layer.Grid.StartOf(piece), layer.Grid.StartOf(piece) + layer.Grid.LengthOf(piece));
-        http.Response.Headers[LayerCalls.Piece] = piece.ToString(CultureInfo.InvariantCulture);
+        var (at, end) = (layer.Grid.StartOf(chunk), layer.Grid.StartOf(chunk) + layer.Grid.LengthOf(chunk));
+        http.Response.Headers[LayerProtocol.Chunk] = chunk.ToString(CultureInfo.InvariantCulture);
         http.Response.ContentLength = end - at;
         await http.Response.SendAsync(file, at, end, http.RequestAborted);
     }

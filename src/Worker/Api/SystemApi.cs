@@ -9,7 +9,7 @@ using Orchestrator.Worker.Containers;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>/_ping</c>, <c>/version</c> and <c>/info</c>: facts about this host.</summary>
-internal sealed class SystemApi(EngineParts parts)
+internal sealed class SystemApi(EngineDependencies parts)
 {
     private static readonly ContainerQuery EveryContainer = new() { All = true };
 
@@ -109,10 +109,10 @@ internal sealed class SystemApi(EngineParts parts)
             Ncpu = Environment.ProcessorCount,
             MemTotal = facts.Memory,
             IndexServerAddress = RegistryNames.KeyOf(RegistryNames.Hub),
-            RegistryConfig = RegistryAnswers.Facts(settings.Registries),
-            HttpProxy = RegistryAnswers.Proxy("HTTP_PROXY"),
-            HttpsProxy = RegistryAnswers.Proxy("HTTPS_PROXY"),
-            NoProxy = RegistryAnswers.Proxy("NO_PROXY"),
+            RegistryConfig = RegistryInfoView.Facts(settings.Registries),
+            HttpProxy = RegistryInfoView.Proxy("HTTP_PROXY"),
+            HttpsProxy = RegistryInfoView.Proxy("HTTPS_PROXY"),
+            NoProxy = RegistryInfoView.Proxy("NO_PROXY"),
             OpenFiles = Directory.GetFiles("/proc/self/fd").Length,
             Threads = Directory.GetDirectories("/proc/self/task").Length,
             EventWatchers = parts.Events.Watchers,

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Volumes.Plan;
 namespace Orchestrator.Worker.Api;
 
 /// <summary><c>/volumes</c>: this host's volumes.</summary>
-internal sealed class VolumeApi(EngineParts parts)
+internal sealed class VolumeApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {

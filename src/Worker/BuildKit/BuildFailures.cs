@@ -15,10 +15,10 @@ internal static class BuildFailures
     private const string Trailer = "grpc-status-details-bin";
     private const string SourceType = "github.com/moby/buildkit/errdefs.Source+json";
 
-    internal static RpcException Of(string message, BuildStatus status, Exception cause)
+    internal static RpcException Create(string message, BuildStatus status, Exception cause)
     {
         var failure = new Failure { Code = (int)RpcStatus.Unknown, Message = message };
-        if (status.Wrong is var (file, ranges))
+        if (status.FailedLines is var (file, ranges))
         {
             var source = new FailedSource(new(file.Name, file.Text.ToByteArray(), file.Language))
             {
@@ -31,11 +31,11 @@ internal static class BuildFailures
                     Value = ByteString.CopyFrom(JsonSerializer.SerializeToUtf8Bytes(source, BuildKitJson.Default.FailedSource)),
                 });
         }
-        return Of(failure, cause);
+        return Create(failure, cause);
     }
 
     /// <summary>The same failure for another call.</summary>
-    internal static RpcException Of(Failure failure, Exception? cause = null) => new((RpcStatus)failure.Code, failure.Message, cause)
+    internal static RpcException Create(Failure failure, Exception? cause = null) => new((RpcStatus)failure.Code, failure.Message, cause)
     {
         Trailers = RpcMetadata.Empty.With(Trailer, failure.ToByteArray()),
     };

@@ -15,7 +15,7 @@ namespace Orchestrator.Worker.BuildKit;
 internal sealed class BuildHistory(string root)
 {
     /// <summary>As many as buildx shows.</summary>
-    private const int Most = 50;
+    private const int MaxRecords = 50;
 
     private const string RecordSuffix = ".build";
     private const string LogSuffix = ".log";
@@ -45,10 +45,10 @@ internal sealed class BuildHistory(string root)
                     foreach (var part in progress)
                         part.WriteDelimitedTo(packed);
                 }
-                AtomicFile.Write(PathOf(record.Ref, LogSuffix), log.GetBuffer().AsSpan(0, (int)log.Length));
+                DurableFile.Write(PathOf(record.Ref, LogSuffix), log.GetBuffer().AsSpan(0, (int)log.Length));
             }
             Write(record);
-            foreach (var old in Newest().Where(r => !r.Pinned).Skip(Most))
+            foreach (var old in Newest().Where(r => !r.Pinned).Skip(MaxRecords))
                 Remove(old.Ref);
         }
     }
@@ -94,7 +94,7 @@ internal sealed class BuildHistory(string root)
 
     private void Write(HistoryRecord record)
     {
-        AtomicFile.Write(PathOf(record.Ref, RecordSuffix), record.ToByteArray());
+        DurableFile.Write(PathOf(record.Ref, RecordSuffix), record.ToByteArray());
         records = Loaded().SetItem(record.Ref, record);
     }
 

@@ -80,9 +80,9 @@ internal sealed class BuildJob(SolveRequest request, TimeProvider time) : IDispo
 /// </summary>
 internal sealed class BuildJobs(TimeProvider time)
 {
-    private const int MostEnded = 16;
+    private const int MaxEnded = 16;
 
-    private readonly Awaited<BuildJob> jobs = new(time);
+    private readonly AwaitableMap<BuildJob> jobs = new(time);
     private readonly ConcurrentQueue<string> ended = new();
 
     internal IEnumerable<BuildJob> Running => jobs.All.Where(j => !j.Ended.IsCancellationRequested);
@@ -105,7 +105,7 @@ internal sealed class BuildJobs(TimeProvider time)
     {
         job.End();
         ended.Enqueue(job.Request.Ref);
-        while (ended.Count > MostEnded && ended.TryDequeue(out var oldest))
+        while (ended.Count > MaxEnded && ended.TryDequeue(out var oldest))
         {
             if (jobs.TryRemove(oldest, out var old))
                 old.Dispose();

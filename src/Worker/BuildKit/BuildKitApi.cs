@@ -11,9 +11,9 @@ namespace Orchestrator.Worker.BuildKit;
 internal sealed class BuildKitApi
 {
     private readonly ClientSessions sessions;
-    private readonly Lazy<Task<InnerServer>> server;
+    private readonly Lazy<Task<HijackedHttp2Server>> server;
 
-    internal BuildKitApi(BuilderParts parts)
+    internal BuildKitApi(BuilderDependencies parts)
     {
         sessions = new(parts.Time);
         var jobs = new BuildJobs(parts.Time);
@@ -21,11 +21,11 @@ internal sealed class BuildKitApi
         var rpc = new RpcServer(parts.Time, parts.Logs.CreateLogger("Orchestrator.Worker.BuildKit"));
         var files = new RemoteFiles(parts.Builds);
         var history = new BuildHistory(parts.HistoryRoot);
-        new ControlService(parts, jobs, frontend, files, history).Map(rpc);
+        new BuildKitControlService(parts, jobs, frontend, files, history).Map(rpc);
         new HistoryService(history, jobs, parts.Time).Map(rpc);
         new GatewayService(jobs, frontend, files).Map(rpc);
         Builds = new(parts, sessions);
-        server = new(() => InnerServer.StartAsync(
+        server = new(() => HijackedHttp2Server.StartAsync(
             RpcKestrel.Configure,
             async http =>
             {

@@ -13,12 +13,12 @@ namespace Orchestrator.Worker.BuildKit;
 internal sealed class BuildStatus(string reference, TimeProvider time) : IProgress<BuildEvent>
 {
     /// <summary>BuildKit's limit for the output of one step.</summary>
-    private const int MostOutput = 2 << 20;
+    private const int MaxOutputBytes = 2 << 20;
 
     /// <summary>The size of a message, in bytes, after which a new one begins. Clients refuse messages above 16 MiB.</summary>
-    private const int MostAtOnce = 1 << 20;
+    private const int MaxMessageBytes = 1 << 20;
 
-    private const string Advice = "https://docs.docker.com/reference/build-checks/";
+    private const string BuildChecksUrl = "https://docs.docker.com/reference/build-checks/";
 
     private readonly Lock gate = new();
     private readonly List<StatusResponse> all = [];
@@ -30,7 +30,7 @@ internal sealed class BuildStatus(string reference, TimeProvider time) : IProgre
     private SourceFile? dockerfile;
 
     /// <summary>The lines of the Dockerfile that failed; null if the build has succeeded, or failed for another reason.</summary>
-    internal (SourceFile File, IReadOnlyList<LineRange> Ranges)? Wrong { get; private set; }
+    internal (SourceFile File, IReadOnlyList<LineRange> Ranges)? FailedLines { get; private set; }
 
     /// <summary>The ID of the image, after the build has succeeded.</summary>
     internal string? Image { get; set; }
@@ -76,7 +76,7 @@ internal sealed class BuildStatus(string reference, TimeProvider time) : IProgre
             bool isLast;
             lock (gate)
             {
-                for (var bytes = 0; next < all.Count && bytes < MostAtOnce; next++)
+                for (var bytes = 0; next < all.Count && bytes < MaxMessageBytes; next++)
                 {
                     more.MergeFrom(all[next]);
                     bytes += all[next].CalculateSize();
@@ -108,7 +108,7 @@ internal sealed class BuildStatus(string reference, TimeProvider time) : IProgre
             case StepEnded ended when steps.TryGetValue(ended.Step, out var step):
                 step = steps[ended.Step] = new(step) { Completed = now, Cached = ended.IsCached, Error = ended.Error ?? "" };
                 if (ended.Lines is { } lines && dockerfile is not null)
-                    Wrong ??= (dockerfile, [RangeOf(lines.First, lines.Last)]);
+                    FailedLines ??= (dockerfile, [RangeOf(lines.First, lines.Last)]);
                 return new() { Vertexes = { step } };
             case StepOutput output:
                 return Log(output, now);
@@ -124,8 +124,8 @@ internal sealed class BuildStatus(string reference, TimeProvider time) : IProgre
             case DockerfileRead read:
                 dockerfile = new() { Name = read.Path, Text = ByteString.CopyFromUtf8(read.Text), Language = "Dockerfile" };
                 if (!read.Problems.IsEmpty)
-                    Wrong = (dockerfile, [.. read.Problems.Select(p => RangeOf(p.Line, p.Line))]);
-                return new() { Warnings = { read.Hints.Select(Warning) } };
+                    FailedLines = (dockerfile, [.. read.Problems.Select(p => RangeOf(p.Line, p.Line))]);
+                return new() { Warnings = { read.Warnings.Select(Warning) } };
             default:
                 return null;
         }
@@ -134,10 +134,10 @@ internal sealed class BuildStatus(string reference, TimeProvider time) : IProgre
     private StatusResponse? Log(StepOutput output, Timestamp now)
     {
         var before = written.GetValueOrDefault(output.Step);
-        if (before > MostOutput)
+        if (before > MaxOutputBytes)
             return null;
         written[output.Step] = before + output.Text.Length;
-        var text = before + output.Text.Length > MostOutput ? "[output clipped, log limit 2MiB reached]\n" : output.Text;
+        var text = before + output.Text.Length > MaxOutputBytes ? "[output clipped, log limit 2MiB reached]\n" : output.Text;
         return new()
         {
             Logs = { new VertexLog
@@ -152,7 +152,7 @@ internal sealed class BuildStatus(string reference, TimeProvider time) : IProgre
         Vertex = last?.Digest ?? "",
         Level = 1,
         Summary = ByteString.CopyFromUtf8(hint.Message),
-        Url = Advice,
+        Url = BuildChecksUrl,
         File = dockerfile,
         Ranges = { RangeOf(hint.Line, hint.Line) },
     };

@@ -6,7 +6,7 @@ using Orchestrator.Worker.BuildKit.Messages;
 namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>The build cache, as <c>buildx du</c> shows it and <c>buildx prune</c> clears it.</summary>
-internal sealed class CacheUsage(BuilderParts parts)
+internal sealed class CacheUsage(BuilderDependencies parts)
 {
     internal UsageResponse List(UsageRequest request)
     {

@@ -13,9 +13,9 @@ namespace Orchestrator.Worker.BuildKit;
 /// </summary>
 internal sealed class ClientFile : AsyncForwardStream
 {
-    private const int MostBytes = 1 << 20; // in one message
+    private const int MaxBytes = 1 << 20; // in one message
 
-    private readonly Pipe pipe = new(new(pauseWriterThreshold: 4 * MostBytes, resumeWriterThreshold: 2 * MostBytes));
+    private readonly Pipe pipe = new(new(pauseWriterThreshold: 4 * MaxBytes, resumeWriterThreshold: 2 * MaxBytes));
     private readonly Stream into;
     private readonly Task sending;
 
@@ -71,7 +71,7 @@ internal sealed class ClientFile : AsyncForwardStream
         while (true)
         {
             var read = await pipe.Reader.ReadAsync(stop);
-            var length = Math.Min(read.Buffer.Length, MostBytes);
+            var length = Math.Min(read.Buffer.Length, MaxBytes);
             if (length == 0 && read.IsCompleted)
             {
                 isSent = true;

@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.BuildKit;
 /// <summary>A request for a folder of the client, or for a part of it.</summary>
 /// <param name="Name">The client's name for it.</param>
 /// <param name="Title">The name of the step that reads it; null: clients see no step for it.</param>
-internal sealed record FolderWish(string Name, string? Title)
+internal sealed record FolderRequest(string Name, string? Title)
 {
     /// <summary>The only file to read; null: all files.</summary>
     public string? Path { get; init; }
@@ -24,7 +24,7 @@ internal sealed record FolderWish(string Name, string? Title)
 /// <summary>A copy of a client's folder.</summary>
 /// <param name="Size">The length of its files in bytes.</param>
 /// <param name="Digest">See <see cref="FileReceiver.Digest"/>.</param>
-internal sealed record ReadFolder(string Path, long Size, string Digest);
+internal sealed record ReceivedFolder(string Path, long Size, string Digest);
 
 /// <summary>The folders that a client offers to a build, by the names of the build's attributes.</summary>
 internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientSession>> sessionOf)
@@ -43,31 +43,31 @@ internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientS
 
     /// <summary>Copies the files into a new folder below <paramref name="folder"/>, or into the one that the request names.</summary>
     /// <exception cref="ImageException">The client has no such folder, or cannot read it.</exception>
-    internal async Task<ReadFolder> ReadAsync(FolderWish wish, string folder, IProgress<BuildEvent> events, CancellationToken stop)
+    internal async Task<ReceivedFolder> ReadAsync(FolderRequest folderRequest, string folder, IProgress<BuildEvent> events, CancellationToken stop)
     {
-        if (wish.Title is null)
-            return await ReadAsync(wish, folder, (_, _) => { }, stop);
+        if (folderRequest.Title is null)
+            return await ReadAsync(folderRequest, folder, (_, _) => { }, stop);
         void Report(long bytes, bool isComplete) =>
-            events.Report(new StepTransfer(wish.Title, $"transferring {wish.Name}:", bytes, 0) { IsComplete = isComplete });
-        return await events.RunAsync(wish.Title, wish.Title, () => ReadAsync(wish, folder, Report, stop));
+            events.Report(new StepTransfer(folderRequest.Title, $"transferring {folderRequest.Name}:", bytes, 0) { IsComplete = isComplete });
+        return await events.RunAsync(folderRequest.Title, folderRequest.Title, () => ReadAsync(folderRequest, folder, Report, stop));
     }
 
-    private async Task<ReadFolder> ReadAsync(FolderWish wish, string folder, Action<long, bool> arrived, CancellationToken stop)
+    private async Task<ReceivedFolder> ReadAsync(FolderRequest folderRequest, string folder, Action<long, bool> arrived, CancellationToken stop)
     {
-        var session = await sessionOf(wish.Name, stop);
+        var session = await sessionOf(folderRequest.Name, stop);
         if (!session.Has(SessionMethods.ReadFiles))
             throw ImageException.Invalid("the client offers no files");
-        var into = wish.Into ?? StageFolders.New(folder, "context");
-        var receiver = new FileReceiver(into, folder, wish.Excluded.IsEmpty ? _ => false : wish.Excluded.Excludes);
+        var into = folderRequest.Into ?? StageFolders.New(folder, "context");
+        var receiver = new FileReceiver(into, folder, folderRequest.Excluded.IsEmpty ? _ => false : folderRequest.Excluded.Excludes);
         try
         {
             await receiver.RunAsync(
-                session.Calls.DuplexAsync(SessionMethods.ReadFiles, receiver.Requests, new() { Metadata = Metadata(wish) }, stop),
+                session.Calls.DuplexAsync(SessionMethods.ReadFiles, receiver.Requests, new() { Metadata = Metadata(folderRequest) }, stop),
                 bytes => arrived(bytes, false));
         }
         catch (RpcException e)
         {
-            throw ImageException.Invalid($"the client's folder {wish.Name} cannot be read: {e.Detail}");
+            throw ImageException.Invalid($"the client's folder {folderRequest.Name} cannot be read: {e.Detail}");
         }
         arrived(receiver.Received, true);
         return new(into, receiver.Size, receiver.Digest);
@@ -77,10 +77,10 @@ internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientS
     /// The client also describes excluded files, but is never asked for their content. It could leave them out, but expects each pattern in
     /// a header field of its own, and .NET joins fields with the same name.
     /// </summary>
-    private static RpcMetadata Metadata(FolderWish wish)
+    private static RpcMetadata Metadata(FolderRequest folderRequest)
     {
-        var all = Add(RpcMetadata.Empty, "dir-name", wish.Name);
-        return wish.Path is null ? all : Add(all, "followpaths", wish.Path);
+        var all = Add(RpcMetadata.Empty, "dir-name", folderRequest.Name);
+        return folderRequest.Path is null ? all : Add(all, "followpaths", folderRequest.Path);
     }
 
     private static RpcMetadata Add(RpcMetadata to, string name, string value) =>

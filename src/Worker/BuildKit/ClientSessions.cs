@@ -10,7 +10,7 @@ internal sealed class ClientSessions(TimeProvider time)
     private const string Key = "X-Docker-Expose-Session-Sharedkey";
     private const string Method = "X-Docker-Expose-Session-Grpc-Method";
 
-    private readonly Awaited<ClientSession> sessions = new(time);
+    private readonly AwaitableMap<ClientSession> sessions = new(time);
 
     /// <summary><c>POST /session</c>: takes the connection over until the client closes it.</summary>
     internal async Task ServeAsync(ApiRequest request)
@@ -37,5 +37,5 @@ internal sealed class ClientSessions(TimeProvider time)
     /// <exception cref="ImageException">The client does not open the session.</exception>
     internal async Task<ClientSession> FindAsync(string id, CancellationToken stop) => await sessions.FindAsync(id, stop)
         ?? throw ImageException.Invalid(
-            $"no active session for {id}: the client did not open it in {Awaited<ClientSession>.Patience.TotalSeconds:0} seconds");
+            $"no active session for {id}: the client did not open it in {AwaitableMap<ClientSession>.WaitTimeout.TotalSeconds:0} seconds");
 }

@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Build;
 namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>Builds a Dockerfile for a client with a session: BuildKit's frontend <c>dockerfile.v0</c> on orch's own builder.</summary>
-internal sealed class DockerfileFrontend(BuilderParts parts, ClientSessions sessions)
+internal sealed class DockerfileFrontend(BuilderDependencies parts, ClientSessions sessions)
 {
     private const string Name = "dockerfile.v0";
 
@@ -23,7 +23,7 @@ internal sealed class DockerfileFrontend(BuilderParts parts, ClientSessions sess
         }
         catch (ImageException e)
         {
-            throw BuildFailures.Of(e.Message, job.Status, e);
+            throw BuildFailures.Create(e.Message, job.Status, e);
         }
         catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {

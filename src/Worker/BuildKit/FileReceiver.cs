@@ -24,11 +24,11 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
     private const long Second = 1_000_000_000; // in nanoseconds
 
     private readonly Channel<Packet> requests = Channel.CreateUnbounded<Packet>(new() { SingleReader = true });
-    private readonly Dictionary<uint, ArrivingFile> coming = [];
+    private readonly Dictionary<uint, IncomingFile> incoming = [];
     private readonly List<TarEntry> links = [];
 
     /// <summary>For excluded files with several names: the first name that is included.</summary>
-    private readonly Dictionary<string, string> instead = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> linkSubstitutes = new(StringComparer.Ordinal);
 
     /// <summary>The folder has files of an earlier transfer.</summary>
     private readonly bool hasBefore = Directory.EnumerateFileSystemEntries(folder).Any();
@@ -62,7 +62,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
     /// <exception cref="ImageException">The client reports an error, or sends something that does not fit.</exception>
     internal async Task RunAsync(IAsyncEnumerable<Packet> packets, Action<long> arrived)
     {
-        using var unpacker = new LayerUnpacker(folder, WhiteoutUse.Keep);
+        using var unpacker = new LayerUnpacker(folder, WhiteoutMode.Keep);
         try
         {
             await foreach (var packet in packets)
@@ -73,7 +73,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
                 if (before / BetweenReports != Received / BetweenReports)
                     arrived(Received);
             }
-            if (!isListed || coming.Count > 0)
+            if (!isListed || incoming.Count > 0)
                 throw ImageException.Bad("the client closed the connection before all files had arrived");
             if (hasBefore)
                 FileTree.DeleteWhere(folder, path => !seen.Contains(path)); // the client no longer has them
@@ -88,7 +88,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
         {
             requests.Writer.TryComplete();
             listing.Dispose();
-            foreach (var file in coming.Values)
+            foreach (var file in incoming.Values)
                 file.Dispose();
         }
     }
@@ -114,7 +114,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
             default:
                 throw ImageException.Bad($"the client sent an unexpected message of the kind {packet.Kind}");
         }
-        if (isListed && coming.Count == 0)
+        if (isListed && incoming.Count == 0)
             Finish(unpacker);
     }
 
@@ -149,7 +149,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
             Size += stat.Size;
             if (hasBefore && IsHere(stat, entry))
                 return;
-            coming[id] = new(entry, Path.Combine(scratch, $"coming-{id}"));
+            incoming[id] = new(entry, Path.Combine(scratch, $"coming-{id}"));
             requests.Writer.TryWrite(new() { Kind = Packet.Types.Kind.Request, Id = id });
         }
         else
@@ -186,9 +186,9 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
     {
         if (!excludes(link.LinkName))
             return link.LinkName;
-        if (instead.TryGetValue(link.LinkName, out var included))
+        if (linkSubstitutes.TryGetValue(link.LinkName, out var included))
             return included;
-        instead[link.LinkName] = link.Name;
+        linkSubstitutes[link.LinkName] = link.Name;
         return null;
     }
 
@@ -199,7 +199,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
 
     private void Add(Packet packet, LayerUnpacker unpacker)
     {
-        if (!coming.TryGetValue(packet.Id, out var file))
+        if (!incoming.TryGetValue(packet.Id, out var file))
             throw ImageException.Bad($"the client sent a part of file {packet.Id}, which was not asked for");
         if (!packet.Data.IsEmpty)
         {
@@ -208,7 +208,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
         }
         unpacker.Apply(file.Entry, file.Read());
         file.Dispose();
-        coming.Remove(packet.Id);
+        incoming.Remove(packet.Id);
     }
 
     /// <summary>Creates the links last, because their targets have to exist.</summary>

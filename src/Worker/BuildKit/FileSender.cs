@@ -79,7 +79,7 @@ internal sealed class FileSender(ImmutableArray<ViewNode> folders)
 
     private static IEnumerable<(ViewNode Node, TarEntry Entry)> Below(ViewNode folder)
     {
-        FileTree.DemandDepth(folder.Path);
+        FileTree.EnsureStackSpace(folder.Path);
         foreach (var name in LayeredView.List(folder))
         {
             if (LayeredView.Child(folder, name) is not { } node

@@ -27,22 +27,22 @@ internal sealed class GatewayService(BuildJobs jobs, DockerfileFrontend frontend
 
     internal void Map(RpcServer server)
     {
-        server.MapUnary(ProtoMethod.Of(RpcKind.Unary, Service, "Ping", Nothing.Parser, PingResponse.Parser), RpcAccess.Anyone,
+        server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "Ping", Nothing.Parser, PingResponse.Parser), RpcAccess.Anyone,
             (_, _) => Task.FromResult(new PingResponse
         {
             Frontend = { capabilities.Select(c => new Capability { Id = c, Enabled = true }) },
             Builder = { builder.Select(c => new Capability { Id = c, Enabled = true }) },
         }));
         server.MapUnary(
-            ProtoMethod.Of(RpcKind.Unary, Service, "Solve", FrontendRequest.Parser, FrontendResponse.Parser), RpcAccess.Anyone, SolveAsync);
+            ProtoMethod.Create(RpcKind.Unary, Service, "Solve", FrontendRequest.Parser, FrontendResponse.Parser), RpcAccess.Anyone, SolveAsync);
         // A result is always there.
-        server.MapUnary(ProtoMethod.Of(RpcKind.Unary, Service, "Evaluate", Nothing.Parser, Nothing.Parser), RpcAccess.Anyone,
+        server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "Evaluate", Nothing.Parser, Nothing.Parser), RpcAccess.Anyone,
             (_, _) => Task.FromResult(new Nothing()));
-        server.MapUnary(ProtoMethod.Of(RpcKind.Unary, Service, "StatFile", StatRequest.Parser, StatResponse.Parser), RpcAccess.Anyone,
+        server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "StatFile", StatRequest.Parser, StatResponse.Parser), RpcAccess.Anyone,
             async (r, call) => await files.StatAsync(await FindAsync(call), r, call.Stop));
-        server.MapUnary(ProtoMethod.Of(RpcKind.Unary, Service, "ReadFile", ReadRequest.Parser, ReadResponse.Parser), RpcAccess.Anyone,
+        server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "ReadFile", ReadRequest.Parser, ReadResponse.Parser), RpcAccess.Anyone,
             async (r, call) => await files.ReadAsync(await FindAsync(call), r, call.Stop));
-        server.MapUnary(ProtoMethod.Of(RpcKind.Unary, Service, "Return", ReturnRequest.Parser, Nothing.Parser), RpcAccess.Anyone,
+        server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "Return", ReturnRequest.Parser, Nothing.Parser), RpcAccess.Anyone,
             async (request, call) =>
         {
             (await FindAsync(call)).Return(request);
@@ -56,7 +56,7 @@ internal sealed class GatewayService(BuildJobs jobs, DockerfileFrontend frontend
         if (request.Frontend.Length == 0 && request.Definition is { Operations.Count: > 0 } definition)
             return new() { Result = new() { Reference = new() { Id = RemoteFiles.Refer(definition), Definition = definition } } };
         var id = await frontend.RunAsync(job, request, call.Stop);
-        return new() { Result = new() { Reference = new() { Id = id, Definition = LinkedBuilds.Of(id) } } };
+        return new() { Result = new() { Reference = new() { Id = id, Definition = LinkedBuilds.FromImage(id) } } };
     }
 
     private Task<BuildJob> FindAsync(RpcServerCall call) =>

@@ -12,9 +12,9 @@ internal sealed class HistoryService(BuildHistory history, BuildJobs jobs, TimeP
 
     internal void Map(RpcServer server)
     {
-        var list = ProtoMethod.Of(
-            RpcKind.ServerStreaming, ControlService.Service, "ListenBuildHistory", HistoryRequest.Parser, HistoryEvent.Parser);
-        var update = ProtoMethod.Of(RpcKind.Unary, ControlService.Service, "UpdateBuildHistory", HistoryUpdate.Parser, Nothing.Parser);
+        var list = ProtoMethod.Create(
+            RpcKind.ServerStreaming, BuildKitControlService.Service, "ListenBuildHistory", HistoryRequest.Parser, HistoryEvent.Parser);
+        var update = ProtoMethod.Create(RpcKind.Unary, BuildKitControlService.Service, "UpdateBuildHistory", HistoryUpdate.Parser, Nothing.Parser);
         server.MapServerStreaming(list, RpcAccess.Anyone, ListAsync);
         server.MapUnary(update, RpcAccess.Anyone, (request, _) => Task.FromResult(Update(request)));
     }

@@ -13,7 +13,7 @@ internal static class LinkedBuilds
     private const string Image = "docker-image://";
 
     /// <summary>The result of a build, for the client.</summary>
-    internal static Definition Of(string imageId)
+    internal static Definition FromImage(string imageId)
     {
         var source = new Operation { Source = new() { Identifier = Image + imageId } }.ToByteString();
         var digest = DigestOf(source);

@@ -7,11 +7,11 @@ namespace Orchestrator.Worker.BuildKit;
 internal static class ProtoMethod
 {
     /// <summary>The limit of BuildKit's own programs.</summary>
-    private const int MostBytes = 16 << 20;
+    private const int MaxBytes = 16 << 20;
 
-    internal static RpcMethod<TRequest, TResponse> Of<TRequest, TResponse>(
+    internal static RpcMethod<TRequest, TResponse> Create<TRequest, TResponse>(
         RpcKind kind, string service, string name, MessageParser<TRequest> request, MessageParser<TResponse> response)
         where TRequest : IMessage<TRequest>
         where TResponse : IMessage<TResponse> =>
-        new(kind, service, name, new ProtoCodec<TRequest>(request), new ProtoCodec<TResponse>(response)) { MaxMessageBytes = MostBytes };
+        new(kind, service, name, new ProtoCodec<TRequest>(request), new ProtoCodec<TResponse>(response)) { MaxMessageBytes = MaxBytes };
 }

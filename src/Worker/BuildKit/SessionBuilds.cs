@@ -12,7 +12,7 @@ namespace Orchestrator.Worker.BuildKit;
 /// <summary>
 /// <c>POST /build?version=2</c>: older clients send the classic request, and provide files and secrets through a session.
 /// </summary>
-internal sealed class SessionBuilds(BuilderParts parts, ClientSessions sessions)
+internal sealed class SessionBuilds(BuilderDependencies parts, ClientSessions sessions)
 {
     private readonly ConcurrentDictionary<string, CancellationTokenSource> running = new(StringComparer.Ordinal);
 

@@ -14,7 +14,7 @@ namespace Orchestrator.Worker.BuildKit;
 internal sealed class SessionCaches(ClientSession session, Action<string> written) : ICacheFolders
 {
     private const int Write = 1, Commit = 2;
-    private const int Piece = 64 * 1024;
+    private const int ChunkSize = 64 * 1024;
 
     public async Task ReadAsync(string folder, string digest, BlobWriter to, CancellationToken stop)
     {
@@ -30,7 +30,7 @@ internal sealed class SessionCaches(ClientSession session, Action<string> writte
         }
     }
 
-    public async Task WriteAsync(string folder, StoredImage cache, ImageContent content, CancellationToken stop)
+    public async Task WriteAsync(string folder, StoredImage cache, ImageStorage content, CancellationToken stop)
     {
         try
         {
@@ -84,7 +84,7 @@ internal sealed class SessionCaches(ClientSession session, Action<string> writte
         await using var file = blobs.Open(digest);
         // Two builds may write the same blob at the same time.
         var (upload, total, at) = (Guid.NewGuid().ToString("N"), file.Length, 0L);
-        for (var buffer = new byte[Piece]; await file.ReadAsync(buffer, stop) is > 0 and var read; at += read)
+        for (var buffer = new byte[ChunkSize]; await file.ReadAsync(buffer, stop) is > 0 and var read; at += read)
             yield return Part(Write, ByteString.CopyFrom(buffer, 0, read));
         yield return Part(Commit, ByteString.Empty);
 

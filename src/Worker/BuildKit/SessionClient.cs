@@ -20,36 +20,36 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
     /// <summary>The client wants to be asked about every source.</summary>
     internal bool HasPolicy { get; init; }
 
-    public ICacheFolders Caches { get; init; } = new SentCaches([]);
+    public ICacheFolders Caches { get; init; } = new UploadedCaches([]);
 
-    public async Task<BuildContext> ContextAsync(
-        BuildRequest request, string folder, BlobStore blobs, KeptContexts contexts, CancellationToken stop)
+    public async Task<UnpackedContext> ContextAsync(
+        BuildRequest request, string folder, BlobStore blobs, ContextCache contexts, CancellationToken stop)
     {
         var (remote, source) = request.Remote is null ? default : await RemoteAsync(request, request.Remote, folder, blobs, stop);
-        var named = await BuildContext.FetchNamedAsync(request, this, folder, blobs, stop);
+        var named = await UnpackedContext.FetchNamedAsync(request, this, folder, blobs, stop);
         foreach (var (name, local) in folders.Named)
             named.Add(new(name, await NamedAsync(name, local, folder, stop)));
         if (remote is not null && !folders.HasOwnDockerfile)
-            return await Task.Run(() => BuildContext.Of(remote, request.DockerfilePath, null, named, stop) with { Source = source }, stop);
+            return await Task.Run(() => UnpackedContext.Create(remote, request.DockerfilePath, null, named, stop) with { Source = source }, stop);
 
         var (text, ignored) = await DockerfileAsync(request.DockerfilePath, folder, stop);
         if (remote is not null)
-            return await Task.Run(() => BuildContext.Of(remote, request.DockerfilePath, text, named, stop) with { Source = source }, stop);
+            return await Task.Run(() => UnpackedContext.Create(remote, request.DockerfilePath, text, named, stop) with { Source = source }, stop);
         ignored ??= await TextAsync(new(folders.Context, "[internal] load .dockerignore") { Path = ".dockerignore" }, folder, stop) ?? "";
-        var wish = new FolderWish(folders.Context, "[internal] load build context") { Excluded = DockerIgnore.Parse(ignored) };
+        var folderRequest = new FolderRequest(folders.Context, "[internal] load build context") { Excluded = DockerIgnore.Parse(ignored) };
         if (folders.Key.Length == 0)
         {
-            var read = await folders.ReadAsync(wish, folder, events, stop);
-            return new() { Files = new([read.Path], null), Dockerfile = text, Named = BuildContext.FoldersOf(named) };
+            var read = await folders.ReadAsync(folderRequest, folder, events, stop);
+            return new() { Files = new([read.Path], null), Dockerfile = text, Named = UnpackedContext.FoldersOf(named) };
         }
         var kept = contexts.Take($"{folders.Key}/{folders.Context}");
         try
         {
-            var read = await folders.ReadAsync(wish with { Into = kept.Folder }, folder, events, stop);
+            var read = await folders.ReadAsync(folderRequest with { Into = kept.Folder }, folder, events, stop);
             kept.Size = read.Size;
             kept.Sent = kept.Sent is { } before && before.Digest == read.Digest ? before : new(read.Digest);
             var files = new BuildFiles([kept.Folder], null) { Copies = kept.Sent.Copies };
-            return new() { Files = files, Dockerfile = text, Named = BuildContext.FoldersOf(named), Kept = kept };
+            return new() { Files = files, Dockerfile = text, Named = UnpackedContext.FoldersOf(named), Kept = kept };
         }
         catch
         {
@@ -96,7 +96,7 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
         var call = new RpcCallOptions { Metadata = RpcMetadata.Empty.With("buildkit.ssh.id", name) };
         return new(folder, (requests, ends) => session.Calls
             .DuplexAsync(SessionMethods.ForwardAgent, requests.Select(r => new Chunk { Data = ByteString.CopyFrom(r) }), call, ends)
-            .Select(answer => answer.Data.ToByteArray()));
+            .Select(response => response.Data.ToByteArray()));
     }
 
     public async Task AllowAsync(string source, CancellationToken stop)
@@ -108,11 +108,11 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
             Platform = new() { Os = HostPlatform.Os, Architecture = HostPlatform.Architecture },
             Source = new() { Source = new() { Identifier = source } },
         };
-        var answer = await session.Calls.CallAsync(SessionMethods.CheckPolicy, asked, stop: stop);
-        if (answer.Question is not null || answer.Decision is { Action: not (0 or 1) })
+        var response = await session.Calls.CallAsync(SessionMethods.CheckPolicy, asked, stop: stop);
+        if (response.Question is not null || response.Decision is { Action: not (0 or 1) })
             throw ImageException.Invalid(
                 $"the client's policy needs more than the name of {source}, which orch cannot give: build with --policy disabled=true");
-        if (answer.Decision is { Action: 1 } denied)
+        if (response.Decision is { Action: 1 } denied)
             throw ImageException.Invalid(
                 $"source {source} not allowed by policy{string.Concat(denied.Reasons.Select(r => $": {r.Text}"))}");
     }
@@ -174,25 +174,25 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
     private async Task<string> NamedAsync(string name, string local, string folder, CancellationToken stop)
     {
         var ignored = await TextAsync(new(local, null) { Path = ".dockerignore" }, folder, stop) ?? "";
-        var wish = new FolderWish(local, $"[context {name}] load from client") { Excluded = DockerIgnore.Parse(ignored) };
-        return (await folders.ReadAsync(wish, folder, events, stop)).Path;
+        var folderRequest = new FolderRequest(local, $"[context {name}] load from client") { Excluded = DockerIgnore.Parse(ignored) };
+        return (await folders.ReadAsync(folderRequest, folder, events, stop)).Path;
     }
 
     /// <summary>The text of the Dockerfile, and of the ignore file that is only for it.</summary>
     private async Task<(string Text, string? Ignored)> DockerfileAsync(string path, string folder, CancellationToken stop)
     {
-        var wish = new FolderWish(folders.Dockerfile, $"[internal] load build definition from {path}") { Path = path };
-        var text = await TextAsync(wish, folder, stop);
+        var folderRequest = new FolderRequest(folders.Dockerfile, $"[internal] load build definition from {path}") { Path = path };
+        var text = await TextAsync(folderRequest, folder, stop);
         if (text is null && Path.GetFileName(path) == "Dockerfile")
-            text = await TextAsync(wish with { Title = null, Path = path[..^"Dockerfile".Length] + "dockerfile" }, folder, stop);
+            text = await TextAsync(folderRequest with { Title = null, Path = path[..^"Dockerfile".Length] + "dockerfile" }, folder, stop);
         return text is null
             ? throw ImageException.Invalid($"failed to read dockerfile: open {path}: no such file or directory")
-            : (text, await TextAsync(wish with { Title = null, Path = path + ".dockerignore" }, folder, stop));
+            : (text, await TextAsync(folderRequest with { Title = null, Path = path + ".dockerignore" }, folder, stop));
     }
 
     /// <summary>The text of one file of the client; null: it has no such file.</summary>
-    private async Task<string?> TextAsync(FolderWish wish, string folder, CancellationToken stop) =>
-        BuildContext.Read(new([(await folders.ReadAsync(wish, folder, events, stop)).Path]), wish.Path!);
+    private async Task<string?> TextAsync(FolderRequest folderRequest, string folder, CancellationToken stop) =>
+        UnpackedContext.Read(new([(await folders.ReadAsync(folderRequest, folder, events, stop)).Path]), folderRequest.Path!);
 
     private Task<(string? Folder, Material? Source)> RemoteAsync(
         BuildRequest request, string url, string folder, BlobStore blobs, CancellationToken stop)
@@ -205,12 +205,12 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
             if (url.StartsWith("http://buildkit-session/", StringComparison.Ordinal))
             {
                 await using var sent = new UploadStream(session, new Uri(url), stop);
-                await BuildContext.UnpackAsync(sent, top, blobs, stop);
+                await UnpackedContext.UnpackAsync(sent, top, blobs, stop);
             }
             else
             {
                 await AllowAsync(url, stop);
-                source = await BuildContext.FetchAsync(url, this, request.DockerfilePath, top, blobs, stop);
+                source = await UnpackedContext.FetchAsync(url, this, request.DockerfilePath, top, blobs, stop);
             }
             return ((string?)top, source);
         });

@@ -39,10 +39,10 @@ internal static class SessionMethods
     internal static RpcMethod<BlobRequest, Nothing> FindBlob { get; } = Unary(ContentService, "Info", BlobRequest.Parser, Nothing.Parser);
 
     internal static RpcMethod<BlobRequest, BlobPart> ReadBlob { get; } =
-        ProtoMethod.Of(RpcKind.ServerStreaming, ContentService, "Read", BlobRequest.Parser, BlobPart.Parser);
+        ProtoMethod.Create(RpcKind.ServerStreaming, ContentService, "Read", BlobRequest.Parser, BlobPart.Parser);
 
     internal static RpcMethod<BlobWrite, Nothing> WriteBlob { get; } =
-        ProtoMethod.Of(RpcKind.Duplex, ContentService, "Write", BlobWrite.Parser, Nothing.Parser);
+        ProtoMethod.Create(RpcKind.Duplex, ContentService, "Write", BlobWrite.Parser, Nothing.Parser);
 
     /// <summary>Asks the client's policy about a source.</summary>
     internal static RpcMethod<PolicyRequest, PolicyResponse> CheckPolicy { get; } =
@@ -52,10 +52,10 @@ internal static class SessionMethods
     internal static RpcMethod<Nothing, Nothing> Health { get; } = Unary("grpc.health.v1.Health", "Check", Nothing.Parser, Nothing.Parser);
 
     private static RpcMethod<T, T> Duplex<T>(string service, string name, MessageParser<T> parser)
-        where T : IMessage<T> => ProtoMethod.Of(RpcKind.Duplex, service, name, parser, parser);
+        where T : IMessage<T> => ProtoMethod.Create(RpcKind.Duplex, service, name, parser, parser);
 
     private static RpcMethod<TRequest, TResponse> Unary<TRequest, TResponse>(
         string service, string name, MessageParser<TRequest> request, MessageParser<TResponse> response)
         where TRequest : IMessage<TRequest>
-        where TResponse : IMessage<TResponse> => ProtoMethod.Of(RpcKind.Unary, service, name, request, response);
+        where TResponse : IMessage<TResponse> => ProtoMethod.Create(RpcKind.Unary, service, name, request, response);
 }

@@ -19,10 +19,10 @@ internal sealed class SolveAttributes
     private readonly IReadOnlyDictionary<string, string> all;
     private readonly List<Problem> problems = [];
     private readonly SortedDictionary<string, string> folders = new(StringComparer.Ordinal);
-    private readonly List<CachePlace> caches = [];
+    private readonly List<CacheLocation> caches = [];
     private readonly SortedDictionary<string, string> images = new(StringComparer.Ordinal);
     private ImmutableArray<OciPlatform> platforms = [];
-    private ProvenanceWish? provenance;
+    private ProvenanceOptions? provenance;
 
     private SolveAttributes(IReadOnlyDictionary<string, string> all) => this.all = all;
 
@@ -33,9 +33,9 @@ internal sealed class SolveAttributes
         IReadOnlyDictionary<string, string> all, IReadOnlyDictionary<string, string> inputs, Func<HostConfig, IReadOnlyList<Problem>> check)
     {
         var read = new SolveAttributes(all);
-        read.platforms = Platforms.ParseAll((read.Of("platform") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries), read.problems);
+        read.platforms = Platforms.ParseAll((read.Get("platform") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries), read.problems);
         read.Refuse("requestid", v => v.Length == 0, "orch cannot describe a Dockerfile without building it");
-        read.ReadStatements();
+        read.ReadAttestations();
         foreach (var (key, value) in all.Where(a => a.Key.StartsWith(ContextPrefix, StringComparison.Ordinal)))
             read.Context(key[ContextPrefix.Length..].Split("::")[0], value, inputs);
         read.ReadCaches();
@@ -47,33 +47,33 @@ internal sealed class SolveAttributes
     /// <summary>The named contexts that are folders of the client.</summary>
     internal ImmutableSortedDictionary<string, string> Folders => folders.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    internal string ContextFolder => Of("contextkey") ?? "context";
+    internal string ContextFolder => Get("contextkey") ?? "context";
 
-    internal string DockerfileFolder => Of("dockerfilekey") ?? "dockerfile";
+    internal string DockerfileFolder => Get("dockerfilekey") ?? "dockerfile";
 
     internal bool HasOwnDockerfile => all.ContainsKey("dockerfilekey");
 
     private HostConfig Host { get; set; } = new();
 
     /// <summary>The session that has a folder, if it is not the build's own.</summary>
-    internal string? SessionOf(string folder) => Of(SessionPrefix + folder);
+    internal string? SessionOf(string folder) => Get(SessionPrefix + folder);
 
     internal BuildRequest ToRequest(IEnumerable<string> allowed) => new()
     {
         Context = Stream.Null,
-        DockerfilePath = Of("filename") ?? "Dockerfile",
-        Remote = Of("context"),
+        DockerfilePath = Get("filename") ?? "Dockerfile",
+        Remote = Get("context"),
         BuildArgs = With("build-arg:").ToImmutableSortedDictionary(a => a.Name, string? (a) => a.Value, StringComparer.Ordinal),
         Labels = With("label:").ToImmutableSortedDictionary(a => a.Name, a => a.Value, StringComparer.Ordinal),
-        Target = Of("target"),
+        Target = Get("target"),
         Platforms = platforms,
-        IsIndex = Of("multi-platform") is "1" or "true",
+        IsIndex = Get("multi-platform") is "1" or "true",
         Provenance = provenance,
         SourceControl = With("vcs:").Where(v => v.Value.Length > 0)
             .ToImmutableSortedDictionary(v => v.Name, v => v.Value, StringComparer.Ordinal),
         NoCache = all.TryGetValue("no-cache", out var stages) && stages.Length == 0,
         NoCacheStages = [.. (stages ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)],
-        Pull = Of("image-resolve-mode") == "pull",
+        Pull = Get("image-resolve-mode") == "pull",
         CacheFrom = [.. caches],
         Contexts = images.ToImmutableSortedDictionary(StringComparer.Ordinal),
         Allowed = [.. allowed],
@@ -81,18 +81,18 @@ internal sealed class SolveAttributes
     };
 
     /// <summary>Reads the requested attestations: <c>attest:TYPE</c>.</summary>
-    private void ReadStatements()
+    private void ReadAttestations()
     {
         foreach (var (type, value) in With("attest:"))
         {
             if (type == "provenance")
-                provenance = ProvenanceWish.Parse(value, "attest:provenance", problems);
+                provenance = ProvenanceOptions.Parse(value, "attest:provenance", problems);
             else
-                problems.Add(new($"attest:{type}", ProvenanceWish.NoOther));
+                problems.Add(new($"attest:{type}", ProvenanceOptions.UnsupportedAttestation));
         }
     }
 
-    private string? Of(string name) => all.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
+    private string? Get(string name) => all.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
 
     private IEnumerable<(string Name, string Value)> With(string prefix) =>
         all.Where(a => a.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(a => (a.Key[prefix.Length..], a.Value));
@@ -120,26 +120,26 @@ internal sealed class SolveAttributes
     /// <summary>Reads <c>cache-imports</c>, and <c>cache-from</c>, in which older clients list names of images.</summary>
     private void ReadCaches()
     {
-        caches.AddRange((Of("cache-from") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
-            .Select(name => new CachePlace(CacheKind.Registry, name)));
-        caches.AddRange(TypedParameter.Read(Of("cache-imports"))
-            .Select(cache => CachePlace.Read(CachePlace.From, cache.Type, cache.Attributes ?? [], problems)).OfType<CachePlace>());
+        caches.AddRange((Get("cache-from") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Select(name => new CacheLocation(CacheKind.Registry, name)));
+        caches.AddRange(TypedParameter.Read(Get("cache-imports"))
+            .Select(cache => CacheLocation.Read(CacheLocation.From, cache.Type, cache.Attributes ?? [], problems)).OfType<CacheLocation>());
     }
 
     private HostConfig ReadHost() => new()
     {
-        NetworkMode = Of("force-network-mode"),
-        ExtraHosts = [.. (Of("add-hosts") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(h => h.Replace('=', ':'))],
-        Memory = Whole("memory"),
-        MemorySwap = Whole("memswap"),
-        CpuShares = Whole("cpushares"),
-        CpuPeriod = Whole("cpuperiod"),
-        CpuQuota = Whole("cpuquota"),
-        CpusetCpus = Of("cpusetcpus"),
-        CpusetMems = Of("cpusetmems"),
-        ShmSize = Whole("shm-size"),
-        CgroupParent = Of("cgroup-parent"),
-        Ulimits = [.. (Of("ulimit") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Limit)],
+        NetworkMode = Get("force-network-mode"),
+        ExtraHosts = [.. (Get("add-hosts") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(h => h.Replace('=', ':'))],
+        Memory = Integer("memory"),
+        MemorySwap = Integer("memswap"),
+        CpuShares = Integer("cpushares"),
+        CpuPeriod = Integer("cpuperiod"),
+        CpuQuota = Integer("cpuquota"),
+        CpusetCpus = Get("cpusetcpus"),
+        CpusetMems = Get("cpusetmems"),
+        ShmSize = Integer("shm-size"),
+        CgroupParent = Get("cgroup-parent"),
+        Ulimits = [.. (Get("ulimit") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Limit)],
     };
 
     /// <summary><c>NAME=SOFT:HARD</c></summary>
@@ -153,9 +153,9 @@ internal sealed class SolveAttributes
         return new();
     }
 
-    private long Whole(string name)
+    private long Integer(string name)
     {
-        if (Of(name) is not { } text)
+        if (Get(name) is not { } text)
             return 0;
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
             return number;

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.BuildKit;
 /// <summary>The outputs that a client asks for.</summary>
 /// <param name="Pushed">The names to push to their registries afterwards.</param>
 /// <param name="Caches">The destinations of the exported cache.</param>
-internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<CachePlace> Caches)
+internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<CacheLocation> Caches)
 {
     /// <summary>Attributes that orch follows, or that say what it does anyway.</summary>
     private static readonly HashSet<string> known = new(StringComparer.Ordinal)
@@ -44,16 +44,16 @@ internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, Immutab
             ImmutableArray<string> names = attributes.TryGetValue("name", out var all)
                 ? [.. all.Split(',', StringSplitOptions.RemoveEmptyEntries)]
                 : [];
-            bool? split = attributes.TryGetValue("platform-split", out var said) ? said is "true" or "1" : null;
+            bool? split = attributes.TryGetValue("platform-split", out var splitText) ? splitText is "true" or "1" : null;
             outputs.Add(new(kind, i) { Names = names, SplitsPlatforms = split });
             if (kind == BuildExportKind.Image && attributes.TryGetValue("push", out var push) && push is "true" or "1")
                 pushed.AddRange(names);
         }
-        var caches = (request.Cache?.Exports ?? []).Select(c => CachePlace.Read(CachePlace.To, c.Type, c.Attributes, problems))
-            .OfType<CachePlace>().ToList();
+        var caches = (request.Cache?.Exports ?? []).Select(c => CacheLocation.Read(CacheLocation.To, c.Type, c.Attributes, problems))
+            .OfType<CacheLocation>().ToList();
         // The response can hold only one manifest, which the client enters into all its folders.
         if (caches.Where(c => c.Kind == CacheKind.Folder).DistinctBy(c => c.HasAllStages).Skip(1).Any())
-            problems.Add(new(CachePlace.To, "all caches of type local need the same mode"));
+            problems.Add(new(CacheLocation.To, "all caches of type local need the same mode"));
         if (problems.Count > 0)
             throw ImageException.Invalid(string.Join("; ", problems));
         // Under one of the image's own names, the image itself is the cache.

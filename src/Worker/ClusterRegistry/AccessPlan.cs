@@ -13,12 +13,12 @@ internal readonly record struct RegistryCaller(RegistryToken? Token)
     internal static RegistryCaller Node { get; } = new(null);
 
     /// <summary>A client without a token, which may only pull images of mirrored registries.</summary>
-    internal static RegistryCaller Guest { get; } = Of("/");
+    internal static RegistryCaller Guest { get; } = ForRepository("/");
 
     internal bool IsGuest => this == Guest;
 
     /// <summary>A caller that may pull one repository and nothing else.</summary>
-    internal static RegistryCaller Of(string repository) => new(new RegistryToken { Id = "guest", Repositories = repository });
+    internal static RegistryCaller ForRepository(string repository) => new(new RegistryToken { Id = "guest", Repositories = repository });
 
     internal bool May(RegistryAccess access, string repository) =>
         Token is not { } token || (token.Access >= access && (token.Repositories.Length == 0 || token.Repositories == repository
@@ -26,7 +26,7 @@ internal readonly record struct RegistryCaller(RegistryToken? Token)
                 && repository.StartsWith(token.Repositories[..^1], StringComparison.Ordinal))));
 
     /// <summary>Whether it may read every repository, and so all content.</summary>
-    internal bool SeesAll => Token is null or { Repositories: "" };
+    internal bool CanReadAll => Token is null or { Repositories: "" };
 
     /// <exception cref="RegistryFault">The caller may not do it.</exception>
     internal void Demand(RegistryAccess access, string repository)

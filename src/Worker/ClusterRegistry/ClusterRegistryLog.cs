@@ -31,5 +31,5 @@ internal static partial class ClusterRegistryLog
 
     [LoggerMessage(9, LogLevel.Warning,
         "Registry: {Image} is served as it was last fetched, because the mirrored registry does not say what it is now: {Reason}")]
-    public static partial void MirrorAway(this ILogger log, string image, string reason);
+    public static partial void MirrorUnavailable(this ILogger log, string image, string reason);
 }

@@ -8,10 +8,10 @@ namespace Orchestrator.Worker.ClusterRegistry;
 internal static class ManifestPlan
 {
     /// <summary>The largest manifest (distribution-spec, "Pushing Manifests").</summary>
-    internal const int Longest = 4 << 20;
+    internal const int MaxManifestBytes = 4 << 20;
 
     /// <summary>The maximum number of descriptors in one manifest: the managers keep a record of each in memory.</summary>
-    internal const int MostNamed = 1000;
+    internal const int MaxReferences = 1000;
 
     private static readonly string[] indexes = [MediaTypes.Index, MediaTypes.DockerList];
 
@@ -32,14 +32,14 @@ internal static class ManifestPlan
         var isIndex = indexes.Contains(mediaType);
         if (!isIndex && text.Config is null)
             problems.Add("it has no config");
-        ContentText?[] named = isIndex ? [.. text.Manifests ?? []] : [text.Config, .. text.Layers ?? []];
-        if (named.Length > MostNamed)
-            problems.Add($"it names {named.Length} pieces of content, but at most {MostNamed} are possible");
-        problems.AddRange(named.Append(text.Subject).OfType<ContentText>().Where(c => !c.IsValid)
+        PushedDescriptor?[] named = isIndex ? [.. text.Manifests ?? []] : [text.Config, .. text.Layers ?? []];
+        if (named.Length > MaxReferences)
+            problems.Add($"it names {named.Length} pieces of content, but at most {MaxReferences} are possible");
+        problems.AddRange(named.Append(text.Subject).OfType<PushedDescriptor>().Where(c => !c.IsValid)
             .Select(c => $"'{c.Digest}' with {c.Size} bytes is not a digest and a size"));
         if (problems.Count > 0)
             throw RegistryFault.Invalid("MANIFEST_INVALID", $"the manifest is not valid: {string.Join("; ", problems.Take(20))}");
-        var kept = named.OfType<ContentText>().Where(c => !c.IsElsewhere).DistinctBy(c => c.Digest, StringComparer.Ordinal).ToList();
+        var kept = named.OfType<PushedDescriptor>().Where(c => !c.IsElsewhere).DistinctBy(c => c.Digest, StringComparer.Ordinal).ToList();
         return new()
         {
             Digest = digest,
@@ -52,7 +52,7 @@ internal static class ManifestPlan
     }
 
     /// <summary>Describes a manifest for the list of those about the same subject.</summary>
-    internal static ReferrerText Describe(RegistryManifest manifest, byte[] bytes)
+    internal static ReferrerDescriptor Describe(RegistryManifest manifest, byte[] bytes)
     {
         var text = Parse(bytes);
         return new()
@@ -65,11 +65,11 @@ internal static class ManifestPlan
         };
     }
 
-    private static ManifestText Parse(byte[] bytes)
+    private static PushedManifest Parse(byte[] bytes)
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, ServedJson.Default.ManifestText) ?? throw new JsonException("it is null");
+            return JsonSerializer.Deserialize(bytes, RegistryServerJson.Default.PushedManifest) ?? throw new JsonException("it is null");
         }
         catch (JsonException wrong)
         {

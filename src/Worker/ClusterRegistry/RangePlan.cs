@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.ClusterRegistry;
 internal readonly record struct RangePlan(long From, long End, bool IsPart)
 {
     /// <returns>Null: there is no such part, so the response has status 416.</returns>
-    internal static RangePlan? Of(string? header, long length)
+    internal static RangePlan? Parse(string? header, long length)
     {
         if (header is null || !header.StartsWith("bytes=", StringComparison.OrdinalIgnoreCase)
             || header["bytes=".Length..].Split('-') is not [var first, var last])

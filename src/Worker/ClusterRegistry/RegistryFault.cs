@@ -44,12 +44,12 @@ internal sealed record CatalogReply
 [JsonSerializable(typeof(FaultReply))]
 [JsonSerializable(typeof(TagsReply))]
 [JsonSerializable(typeof(CatalogReply))]
-[JsonSerializable(typeof(ManifestText))]
+[JsonSerializable(typeof(PushedManifest))]
 [JsonSerializable(typeof(ReferrersReply))]
-internal sealed partial class ServedJson : JsonSerializerContext
+internal sealed partial class RegistryServerJson : JsonSerializerContext
 {
     /// <summary>Writes quotation marks as such, because people read the messages.</summary>
-    internal static ServedJson Plain { get; } = new(new()
+    internal static RegistryServerJson Plain { get; } = new(new()
     {
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

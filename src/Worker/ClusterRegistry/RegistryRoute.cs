@@ -4,7 +4,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.ClusterRegistry;
 
 /// <summary>The kind of resource that a registry request addresses (distribution-spec, "Endpoints").</summary>
-internal enum RegistrySubject
+internal enum RegistryResource
 {
     Base,
     Catalog,
@@ -21,38 +21,38 @@ internal enum RegistrySubject
 
 /// <summary>The parsed path of a registry request.</summary>
 /// <param name="Reference">The tag, the digest or the upload's id; empty: the resource has none.</param>
-internal readonly record struct RegistryRoute(RegistrySubject Subject, string Repository = "", string Reference = "")
+internal readonly record struct RegistryRoute(RegistryResource Subject, string Repository = "", string Reference = "")
 {
-    private static readonly (string Between, RegistrySubject Subject)[] parts =
+    private static readonly (string Between, RegistryResource Subject)[] parts =
     [
-        ("/blobs/uploads/", RegistrySubject.Upload), ("/blobs/", RegistrySubject.Blob), ("/manifests/", RegistrySubject.Manifest),
-        ("/referrers/", RegistrySubject.Referrers),
+        ("/blobs/uploads/", RegistryResource.Upload), ("/blobs/", RegistryResource.Blob), ("/manifests/", RegistryResource.Manifest),
+        ("/referrers/", RegistryResource.Referrers),
     ];
 
     /// <summary>Reads the path. Repositories contain slashes, so the last known part divides it.</summary>
     /// <exception cref="RegistryFault">There is no such path, or a name or digest in it is not valid.</exception>
-    internal static RegistryRoute Of(string path)
+    internal static RegistryRoute Parse(string path)
     {
         if (path is "/v2" or "/v2/")
-            return new(RegistrySubject.Base);
+            return new(RegistryResource.Base);
         if (path is "/v2/_catalog")
-            return new(RegistrySubject.Catalog);
+            return new(RegistryResource.Catalog);
         if (path is "/v1/search")
-            return new(RegistrySubject.Search);
+            return new(RegistryResource.Search);
         if (!path.StartsWith("/v2/", StringComparison.Ordinal))
             throw Unknown(path);
         var rest = path[3..];
         if (rest.EndsWith("/tags/list", StringComparison.Ordinal))
-            return new(RegistrySubject.Tags, NameOf(rest[..^"/tags/list".Length]));
+            return new(RegistryResource.Tags, NameOf(rest[..^"/tags/list".Length]));
         if (rest.EndsWith("/blobs/uploads", StringComparison.Ordinal))
-            return new(RegistrySubject.Uploads, NameOf(rest[..^"/blobs/uploads".Length]));
+            return new(RegistryResource.Uploads, NameOf(rest[..^"/blobs/uploads".Length]));
         var (at, between, subject) = parts.Select(p => (rest.LastIndexOf(p.Between, StringComparison.Ordinal), p.Between, p.Subject))
             .MaxBy(p => p.Item1);
         if (at < 0)
             throw Unknown(path);
         var (repository, reference) = (NameOf(rest[..at]), rest[(at + between.Length)..]);
-        return subject == RegistrySubject.Upload && reference.Length == 0
-            ? new(RegistrySubject.Uploads, repository)
+        return subject == RegistryResource.Upload && reference.Length == 0
+            ? new(RegistryResource.Uploads, repository)
             : new(subject, repository, Checked(subject, reference));
     }
 
@@ -68,10 +68,10 @@ internal readonly record struct RegistryRoute(RegistrySubject Subject, string Re
         : throw RegistryFault.Invalid(
             "TAG_INVALID", $"'{text}' is not a tag: expected letters, digits, _ . -, at most 128, not starting with . or -");
 
-    private static string Checked(RegistrySubject subject, string reference) => subject switch
+    private static string Checked(RegistryResource subject, string reference) => subject switch
     {
-        RegistrySubject.Upload => reference,
-        RegistrySubject.Manifest when !reference.Contains(':') => Tag(reference),
+        RegistryResource.Upload => reference,
+        RegistryResource.Manifest when !reference.Contains(':') => Tag(reference),
         _ => Digest(reference),
     };
 

@@ -17,34 +17,34 @@ public sealed class RegistryServer : IDisposable
     /// </summary>
     private const string TokenPath = "/v2/token";
 
-    private readonly RegistryParts parts;
-    private readonly KeptContent content;
+    private readonly RegistryDependencies parts;
+    private readonly ReplicaStore content;
     private readonly Uploads uploads;
-    private readonly NodeCopies copies;
-    private readonly BlobCalls blobs;
-    private readonly UploadCalls sending;
-    private readonly ManifestCalls manifests;
-    private readonly NameCalls names;
-    private readonly KeepLoop keeping;
-    private readonly MirrorNews news;
-    private readonly MirrorFetches fetches;
-    private readonly MirrorCalls mirrors;
+    private readonly BlobReplicator copies;
+    private readonly BlobHandler blobs;
+    private readonly UploadHandler sending;
+    private readonly ManifestHandler manifests;
+    private readonly CatalogHandler names;
+    private readonly ReplicationLoop replication;
+    private readonly UpstreamTagCache tagCache;
+    private readonly MirrorFetcher fetches;
+    private readonly MirrorHandler mirrors;
 
-    public RegistryServer(ImageStore images, RegistryParts parts)
+    public RegistryServer(ImageStore images, RegistryDependencies parts)
     {
         this.parts = parts;
         content = new(images.Content, parts.Time);
         uploads = new(content, parts.Time);
         copies = new(content, parts);
-        var fresh = new FreshBlobs(parts.Time);
+        var fresh = new PendingBlobs(parts.Time);
         blobs = new(content, fresh, copies, parts);
         sending = new(uploads, content, fresh, blobs);
         manifests = new(content, fresh, copies, parts);
         names = new(parts);
-        news = new(images.Registries, parts.Time);
+        tagCache = new(images.Registries, parts.Time);
         fetches = new(images.Registries, content, copies, parts);
-        mirrors = new(manifests, blobs, news, fetches, parts);
-        keeping = new(content, copies, parts, () =>
+        mirrors = new(manifests, blobs, tagCache, fetches, parts);
+        replication = new(content, copies, parts, () =>
         {
             uploads.Expire();
             fresh.Expire();
@@ -52,10 +52,10 @@ public sealed class RegistryServer : IDisposable
     }
 
     /// <summary>Copies what this node should keep, deletes what it need not, and fetches images from mirrored registries.</summary>
-    public Task KeepAsync(CancellationToken stop) => Task.WhenAll(keeping.RunAsync(stop), fetches.RunAsync(stop));
+    public Task ReplicateAsync(CancellationToken stop) => Task.WhenAll(replication.RunAsync(stop), fetches.RunAsync(stop));
 
-    /// <summary>As <see cref="KeepAsync"/>, but only once.</summary>
-    internal Task TurnAsync(CancellationToken stop) => keeping.TurnAsync(stop);
+    /// <summary>As <see cref="ReplicateAsync"/>, but only once.</summary>
+    internal Task TurnAsync(CancellationToken stop) => replication.TurnAsync(stop);
 
     /// <summary>The status of this node's content.</summary>
     public RegistryNodeStatus Status
@@ -63,15 +63,15 @@ public sealed class RegistryServer : IDisposable
         get
         {
             var have = content.Blobs.All().ToList();
-            return new() { NodeId = parts.Self, Blobs = have.Count, Size = have.Sum(b => b.Size), Missing = keeping.Missing };
+            return new() { NodeId = parts.Self, Blobs = have.Count, Size = have.Sum(b => b.Size), Missing = replication.Missing };
         }
     }
 
     /// <summary>Handles a client's request.</summary>
     /// <param name="isNode">The caller is this node's engine, which needs no token.</param>
-    public Task HandleAsync(HttpContext http, bool isNode) => AnswerAsync(http, async () =>
+    public Task HandleAsync(HttpContext http, bool isNode) => RespondAsync(http, async () =>
     {
-        http.Response.Headers[RegistryAnswer.VersionHeader] = RegistryAnswer.Version;
+        http.Response.Headers[RegistryResponseWriter.VersionHeader] = RegistryResponseWriter.Version;
         if (parts.Table() is not { Spec: not null } table)
             throw RegistryFault.Unavailable("the cluster's registry is off: switch it on with \"orch registry enable\"");
         var path = http.Request.Path.Value ?? "";
@@ -94,19 +94,19 @@ public sealed class RegistryServer : IDisposable
                 new TokenReply { Token = AccessPlan.Secret(proof) ?? AccessPlan.GuestToken }, RegistryJson.Default.TokenReply);
         else
             await CallAsync(
-                http, RegistryRoute.Of(path), caller.Value, isNode ? http.Request.Host.Value : http.Request.Query["ns"].ToString());
+                http, RegistryRoute.Parse(path), caller.Value, isNode ? http.Request.Host.Value : http.Request.Query["ns"].ToString());
     });
 
     /// <summary>Handles a request from another node's registry.</summary>
     /// <param name="status">Describes this node.</param>
     public Task HandlePeerAsync(HttpContext http, NodeId caller, Func<RegistryNodeStatus> status) =>
-        AnswerAsync(http, () => new PeerCalls(content, copies, mirrors, status).CallAsync(http, caller));
+        RespondAsync(http, () => new RegistryPeerHandler(content, copies, mirrors, status).CallAsync(http, caller));
 
     public void Dispose()
     {
         uploads.Dispose();
         copies.Dispose();
-        news.Dispose();
+        tagCache.Dispose();
     }
 
     /// <summary>
@@ -129,11 +129,11 @@ public sealed class RegistryServer : IDisposable
         {
             if (!reads)
                 throw RegistryFault.Denied($"{route.Repository} mirrors {other}: push to another folder");
-            if (route.Subject == RegistrySubject.Tags && other == registry)
+            if (route.Subject == RegistryResource.Tags && other == registry)
                 throw RegistryFault.NotFound("UNSUPPORTED", $"the mirror of {other} has images only: ask {other} itself");
         }
 
-        if (reads && route.Subject is RegistrySubject.Manifest or RegistrySubject.Blob or RegistrySubject.Referrers
+        if (reads && route.Subject is RegistryResource.Manifest or RegistryResource.Blob or RegistryResource.Referrers
             && await mirrors.FindAsync(route.Repository, registry, caller, http.RequestAborted) is { } mirrored)
             await mirrors.GetAsync(http, mirrored, route);
         else
@@ -142,28 +142,28 @@ public sealed class RegistryServer : IDisposable
 
     private Task OwnAsync(HttpContext http, RegistryRoute route, RegistryCaller caller) => (route.Subject, http.Request.Method) switch
     {
-        (RegistrySubject.Base, "GET" or "HEAD") =>
-            http.JsonAsync(new Dictionary<string, string>(), ModelJson.Of<Dictionary<string, string>>()),
-        (RegistrySubject.Catalog, "GET") => names.CatalogAsync(http, caller),
-        (RegistrySubject.Search, "GET") => names.SearchAsync(http, caller),
-        (RegistrySubject.Tags, "GET") => names.TagsAsync(http, route.Repository, caller),
-        (RegistrySubject.Manifest, "GET" or "HEAD") => manifests.GetAsync(http, route.Repository, route.Reference, caller),
-        (RegistrySubject.Manifest, "PUT") => manifests.PutAsync(http, route.Repository, route.Reference, caller),
-        (RegistrySubject.Manifest, "DELETE") => manifests.DeleteAsync(http, route.Repository, route.Reference, caller),
-        (RegistrySubject.Referrers, "GET") => manifests.ReferrersAsync(http, route.Repository, route.Reference, caller),
-        (RegistrySubject.Blob, "GET" or "HEAD") => blobs.GetAsync(http, route.Repository, route.Reference, caller),
-        (RegistrySubject.Blob, "DELETE") => blobs.DeleteAsync(http, route.Repository, route.Reference, caller),
-        (RegistrySubject.Uploads, "POST") => sending.BeginAsync(http, route.Repository, caller),
-        (RegistrySubject.Upload, _) => sending.CallAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Base, "GET" or "HEAD") =>
+            http.JsonAsync(new Dictionary<string, string>(), ModelJson.TypeInfo<Dictionary<string, string>>()),
+        (RegistryResource.Catalog, "GET") => names.CatalogAsync(http, caller),
+        (RegistryResource.Search, "GET") => names.SearchAsync(http, caller),
+        (RegistryResource.Tags, "GET") => names.TagsAsync(http, route.Repository, caller),
+        (RegistryResource.Manifest, "GET" or "HEAD") => manifests.GetAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Manifest, "PUT") => manifests.PutAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Manifest, "DELETE") => manifests.DeleteAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Referrers, "GET") => manifests.ReferrersAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Blob, "GET" or "HEAD") => blobs.GetAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Blob, "DELETE") => blobs.DeleteAsync(http, route.Repository, route.Reference, caller),
+        (RegistryResource.Uploads, "POST") => sending.BeginAsync(http, route.Repository, caller),
+        (RegistryResource.Upload, _) => sending.CallAsync(http, route.Repository, route.Reference, caller),
         _ => throw new RegistryFault(
             StatusCodes.Status405MethodNotAllowed, "UNSUPPORTED", $"{http.Request.Path} does not take {http.Request.Method}"),
     };
 
-    private async Task AnswerAsync(HttpContext http, Func<Task> answer)
+    private async Task RespondAsync(HttpContext http, Func<Task> response)
     {
         try
         {
-            await answer();
+            await response();
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -184,7 +184,7 @@ public sealed class RegistryServer : IDisposable
     private static Task FaultAsync(HttpContext http, RegistryFault fault)
     {
         http.Response.Headers.Remove("Content-Range");
-        http.Response.Headers.Remove(RegistryAnswer.DigestHeader);
+        http.Response.Headers.Remove(RegistryResponseWriter.DigestHeader);
         return http.FaultAsync(fault);
     }
 

@@ -9,12 +9,12 @@ namespace Orchestrator.Worker.ClusterRegistry;
 internal sealed class Upload(string id, string repository, BlobWriter writer, Pins.Scope scope) : IDisposable
 {
     /// <summary>No layer that a host could unpack is as large.</summary>
-    private const long Longest = DiskRoom.LargestLayer;
+    private const long MaxSize = FreeSpaceGuard.MaxLayerBytes;
 
-    private const int Piece = 256 * 1024;
+    private const int ChunkSize = 256 * 1024;
 
     /// <summary>The number of bytes between two checks of the free space.</summary>
-    private const long Look = 64 << 20;
+    private const long SpaceCheckBytes = 64 << 20;
 
     internal string Id { get; } = id;
 
@@ -22,10 +22,10 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 
     internal long Length => writer.Length;
 
-    internal SemaphoreSlim Turn { get; } = new(1);
+    internal SemaphoreSlim Gate { get; } = new(1);
 
     /// <summary>The time at which the last request for it ended. Protected by its lock.</summary>
-    internal long Touched { get; set; }
+    internal long LastUsed { get; set; }
 
     internal bool IsOver { get; private set; }
 
@@ -33,7 +33,7 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
     /// Appends what a body holds. If it breaks off, the bytes until then stay, and the client can continue after them. If it is too long
     /// for the registry or the disk, the upload ends.
     /// </summary>
-    internal async Task AppendAsync(Stream body, KeptContent content, CancellationToken stop)
+    internal async Task AppendAsync(Stream body, ReplicaStore content, CancellationToken stop)
     {
         try
         {
@@ -46,30 +46,30 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
         }
     }
 
-    private async Task ReceiveAsync(Stream body, KeptContent content, CancellationToken stop)
+    private async Task ReceiveAsync(Stream body, ReplicaStore content, CancellationToken stop)
     {
-        var buffer = new byte[Piece];
+        var buffer = new byte[ChunkSize];
         var next = Length;
         while (await body.ReadAsync(buffer, stop) is > 0 and var read)
         {
-            if (Length + read > Longest)
+            if (Length + read > MaxSize)
                 throw new RegistryFault(
-                    413, "SIZE_INVALID", $"the upload is longer than {Longest >> 30} GB, the most that the registry takes");
+                    413, "SIZE_INVALID", $"the upload is longer than {MaxSize >> 30} GB, the most that the registry takes");
             if (Length >= next)
             {
-                content.DemandRoom(Look);
-                next = Length + Look;
+                content.EnsureFreeSpace(SpaceCheckBytes);
+                next = Length + SpaceCheckBytes;
             }
 
             Write(buffer.AsSpan(0, read));
         }
     }
 
-    private void Write(ReadOnlySpan<byte> piece)
+    private void Write(ReadOnlySpan<byte> chunk)
     {
         try
         {
-            writer.Write(piece);
+            writer.Write(chunk);
         }
         catch (IOException failure)
         {
@@ -100,27 +100,27 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 }
 
 /// <summary>The uploads at this node. They end with the daemon: clients then begin again.</summary>
-internal sealed class Uploads(KeptContent content, TimeProvider time) : IDisposable
+internal sealed class Uploads(ReplicaStore content, TimeProvider time) : IDisposable
 {
     /// <summary>The maximum time between two requests of a client.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromHours(1);
 
     /// <summary>Each one has an open file.</summary>
-    private const int Most = 1000;
+    private const int MaxOpen = 1000;
 
     private readonly ConcurrentDictionary<string, Upload> open = new(StringComparer.Ordinal);
 
     /// <exception cref="RegistryFault">There are too many, or the disk is almost full.</exception>
     internal Upload Begin(string repository)
     {
-        if (open.Count >= Most)
-            throw new RegistryFault(429, "TOOMANYREQUESTS", $"{Most} uploads are under way at this node: try again later");
-        content.DemandRoom(0);
+        if (open.Count >= MaxOpen)
+            throw new RegistryFault(429, "TOOMANYREQUESTS", $"{MaxOpen} uploads are under way at this node: try again later");
+        content.EnsureFreeSpace(0);
         var scope = content.Protect();
         var upload = new Upload(
             Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)), repository, content.Blobs.Writer(scope), scope)
         {
-            Touched = time.GetTimestamp(),
+            LastUsed = time.GetTimestamp(),
         };
         return open[upload.Id] = upload;
     }
@@ -131,28 +131,28 @@ internal sealed class Uploads(KeptContent content, TimeProvider time) : IDisposa
     {
         if (!open.TryGetValue(id, out var upload) || upload.Repository != repository)
             throw Unknown(id);
-        await upload.Turn.WaitAsync(stop);
+        await upload.Gate.WaitAsync(stop);
         try
         {
             return upload.IsOver ? throw Unknown(id) : await act(upload);
         }
         finally
         {
-            upload.Touched = time.GetTimestamp();
+            upload.LastUsed = time.GetTimestamp();
             if (upload.IsOver)
                 open.TryRemove(id, out _);
-            upload.Turn.Release();
+            upload.Gate.Release();
         }
     }
 
     /// <summary>Ends the uploads whose clients have gone.</summary>
     internal void Expire()
     {
-        foreach (var upload in open.Values.Where(u => time.GetElapsedTime(u.Touched) > Patience && u.Turn.Wait(0)))
+        foreach (var upload in open.Values.Where(u => time.GetElapsedTime(u.LastUsed) > IdleTimeout && u.Gate.Wait(0)))
         {
             open.TryRemove(upload.Id, out _);
             upload.Dispose();
-            upload.Turn.Release();
+            upload.Gate.Release();
         }
     }
 

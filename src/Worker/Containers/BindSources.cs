@@ -12,7 +12,7 @@ internal static class BindSources
     internal static void Check(HostConfig host, DockerSocket docker)
     {
         var problems = new List<Problem>();
-        foreach (var source in MountPlan.Of(host, []).Sources)
+        foreach (var source in MountPlan.Build(host, []).Sources)
         {
             if (Path.Exists(docker.Resolve(source.Path)))
                 continue;

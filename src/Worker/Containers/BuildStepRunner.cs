@@ -26,7 +26,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         try
         {
             var sandbox = await AttachAsync(step, stop);
-            ContainerMark.Put(step.UpperDir, step.LowerDirs, remap: null);
+            DockerEnvFile.Put(step.UpperDir, step.LowerDirs, remap: null);
             var request = await RequestAsync(step, sandbox, directory, log, stop);
             using (var secrets = MemoryFiles.Make(services.MemoryRoot, step.Id,
                 new([.. step.Secrets.Select(s => new ContainerFile(s.Target, s.Uid, s.Gid, s.Mode, s.Bytes))]), remap: null))
@@ -38,7 +38,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
             var code = await FollowAsync(step.Id, log, output, stop);
             await services.Runtime.DeleteAsync(step.Id, CancellationToken.None); // before its files are read
             isThere = false;
-            MountPlaces.Remove(step.UpperDir, step.LowerDirs, request.Spec.Mounts.Select(m => m.Destination).Append(ContainerMark.Name));
+            MountStubs.Remove(step.UpperDir, step.LowerDirs, request.Spec.Mounts.Select(m => m.Destination).Append(DockerEnvFile.Name));
             return code;
         }
         finally
@@ -67,8 +67,8 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
     private async Task<Sandbox?> AttachAsync(BuildStep step, CancellationToken stop)
     {
         var problems = new List<Problem>();
-        var networks = await ContainerNetworks.FindAsync(services, new(), ContainerNetworks.Asked(step.Host, null), [], stop);
-        var plan = EndpointPlan.Of(step.Host, null, [step.Id], networks, problems);
+        var networks = await ContainerNetworks.FindAsync(services, new(), ContainerNetworks.Requested(step.Host, null), [], stop);
+        var plan = ContainerNetworkPlan.Build(step.Host, null, [step.Id], networks, problems);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
         return plan.HostNetwork
@@ -84,19 +84,19 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         IPAddress[] addresses = sandbox is null ? [] : [.. sandbox.Endpoints.Select(e => e.Address)];
         var gateway = sandbox is { Endpoints: [var first, ..] } ? first.Gateway : null;
         var hosts = sandbox is null
-            ? HostsFile.OfHost(await File.ReadAllTextAsync("/etc/hosts", stop), host.ExtraHosts)
-            : HostsFile.Of(hostname, null, addresses, gateway, host.ExtraHosts);
+            ? HostsFile.BuildForHostNetwork(await File.ReadAllTextAsync("/etc/hosts", stop), host.ExtraHosts)
+            : HostsFile.Build(hostname, null, addresses, gateway, host.ExtraHosts);
         await File.WriteAllTextAsync(Path.Combine(directory, "hosts"), hosts, stop);
         await File.WriteAllTextAsync(Path.Combine(directory, "hostname"), hostname + "\n", stop);
         await File.WriteAllTextAsync(
             Path.Combine(directory, "resolv.conf"), sandbox?.ResolvConf ?? await File.ReadAllTextAsync("/etc/resolv.conf", stop), stop);
         var user = ContainerUser.Find(step.LowerDirs, step.User, []);
-        var spec = SpecPlan.Of(
+        var spec = SpecPlan.Build(
             step.Id, config, host,
             new StartFacts
             {
                 NetnsPath = sandbox?.NetnsPath, User = user.Ids, Home = user.Home, FilesDirectory = directory,
-                Devices = HostDevices.Of(host), Lent = [.. step.Mounts.Select(Mount)],
+                Devices = HostDevices.For(host), Inherited = [.. step.Mounts.Select(Mount)],
                 AppArmorProfile = await services.AppArmor.PrepareAsync(host),
             },
             services.Facts);
@@ -114,7 +114,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
                 Merged = Directory.CreateDirectory(Path.Combine(directory, "merged")).FullName,
             },
             Log = new LogTarget { Path = log },
-            SeccompUnconfined = SecurityPlan.AllowsAllCalls(host),
+            SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
         };
     }
 

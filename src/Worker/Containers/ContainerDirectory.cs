@@ -85,16 +85,16 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
             Mounts.Unmount(point);
     }
 
-    private void Replace(string name, byte[] content) => WholeFile.ReplaceUnsynced(File(name), content);
+    private void Replace(string name, byte[] content) => AtomicFile.ReplaceUnsynced(File(name), content);
 
-    private T? Read<T>(string name, JsonTypeInfo<T> type, Func<T, bool> isWhole) where T : class
+    private T? Read<T>(string name, JsonTypeInfo<T> type, Func<T, bool> isValid) where T : class
     {
         try
         {
             var text = System.IO.File.ReadAllBytes(File(name));
             if (!text.AsSpan().ContainsAnyExcept((byte)0))
                 return null; // the machine lost power before the content reached the disk
-            return JsonSerializer.Deserialize(text, type) is { } read && isWhole(read)
+            return JsonSerializer.Deserialize(text, type) is { } read && isValid(read)
                 ? read
                 : throw new JsonException("it is incomplete, or belongs to another container");
         }

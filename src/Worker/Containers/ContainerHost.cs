@@ -19,19 +19,19 @@ public sealed class ContainerHost : IAsyncDisposable
 {
     private readonly ContainerServices services;
     private readonly ContainerIndex index = new();
-    private readonly ContainerCreation creation;
+    private readonly ContainerCreator creation;
     private readonly LogForwarding forwarding;
     private readonly Lock guard = new();
-    private readonly Dictionary<ContainerLife, Task> loops = [];
+    private readonly Dictionary<ContainerSupervisor, Task> loops = [];
     private IReadOnlySet<string> wasRunning = new HashSet<string>(); // ids of the containers that ran when the last daemon ended
     private bool isClosed;
 
     public ContainerHost(ContainerServices services)
     {
         this.services = services;
-        creation = new ContainerCreation(services, index);
+        creation = new ContainerCreator(services, index);
         forwarding = new LogForwarding(services, new LogWatch());
-        Execs = new ContainerExecs(services, index);
+        Execs = new ExecService(services, index);
         Content = new ContainerContent(services, index);
         Usage = new UsageReader(services, index);
     }
@@ -39,7 +39,7 @@ public sealed class ContainerHost : IAsyncDisposable
     internal ContainerMetrics Metrics => services.Metrics;
 
     /// <summary>Additional programs in running containers.</summary>
-    internal ContainerExecs Execs { get; }
+    internal ExecService Execs { get; }
 
     /// <summary>The containers' files.</summary>
     internal ContainerContent Content { get; }
@@ -48,7 +48,7 @@ public sealed class ContainerHost : IAsyncDisposable
     internal UsageReader Usage { get; }
 
     /// <summary>The limits that this host can enforce.</summary>
-    internal LimitFacts Limits => services.Facts.Limits;
+    internal CgroupSupport Limits => services.Facts.Limits;
 
     /// <summary>
     /// Takes over the containers that still run, finds out which ones have ended, and removes incomplete containers and leftovers. Call it
@@ -77,12 +77,12 @@ public sealed class ContainerHost : IAsyncDisposable
     {
         var sandboxes = await services.Networks.ListSandboxesAsync(CancellationToken.None);
         // A container can only be linked to older ones, and those must run before it starts.
-        foreach (var life in index.All().OrderBy(l => l.Snapshot.Container.Links.Count > 0).ThenBy(l => l.Snapshot.Container.Created))
+        foreach (var supervisor in index.All().OrderBy(l => l.Snapshot.Container.Links.Count > 0).ThenBy(l => l.Snapshot.Container.Created))
         {
-            foreach (var target in life.Snapshot.Container.Links.Select(link => index.TryGet(link.ContainerId)).OfType<ContainerLife>())
+            foreach (var target in supervisor.Snapshot.Container.Links.Select(link => index.TryGet(link.ContainerId)).OfType<ContainerSupervisor>())
                 // It may be removed.
                 await target.SettledAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await life.ResumeAsync(wasRunning.Contains(life.Id), sandboxes.GetValueOrDefault(life.Id));
+            await supervisor.ResumeAsync(wasRunning.Contains(supervisor.Id), sandboxes.GetValueOrDefault(supervisor.Id));
         }
     }
 
@@ -94,13 +94,13 @@ public sealed class ContainerHost : IAsyncDisposable
         var exits = services.Runtime.WatchExitsAsync(stop);
         // A restarted shim may have lost containers, or list some that were being started or deleted when the previous shim died.
         var known = (await services.Runtime.ListAsync(stop)).ToDictionary(r => r.Id, r => r.Pid, StringComparer.Ordinal);
-        foreach (var life in index.All()
+        foreach (var supervisor in index.All()
             .Where(l => known.TryGetValue(l.Id, out var pid) ? pid != l.Snapshot.State.Pid : l.Snapshot.IsRunning))
-            await life.ReconcileAsync();
+            await supervisor.ReconcileAsync();
         await foreach (var exit in exits)
         {
-            if (index.TryGet(exit.Id) is { } life)
-                await life.ExitedAsync(exit);
+            if (index.TryGet(exit.Id) is { } supervisor)
+                await supervisor.ExitedAsync(exit);
         }
 
         throw new RuntimeException("exit events stopped, because the shim has ended");
@@ -111,8 +111,8 @@ public sealed class ContainerHost : IAsyncDisposable
     {
         await foreach (var id in services.Runtime.WatchOutOfMemoryAsync(stop))
         {
-            if (index.TryGet(id) is { } life)
-                await life.OutOfMemoryAsync();
+            if (index.TryGet(id) is { } supervisor)
+                await supervisor.OutOfMemoryAsync();
         }
 
         throw new RuntimeException("out-of-memory events stopped, because the shim has ended");
@@ -137,7 +137,7 @@ public sealed class ContainerHost : IAsyncDisposable
     }
 
     /// <summary>Gives a container of an earlier daemon its secrets and configs again. It cannot be started without them.</summary>
-    internal void GiveFiles(string reference, ContainerFiles files) => index.TryFind(reference)?.GiveFiles(files);
+    internal void RestoreFiles(string reference, ContainerFiles files) => index.TryFind(reference)?.RestoreFiles(files);
 
     /// <summary>Starts the container; false when it is already running.</summary>
     /// <exception cref="ContainerStartException">The container could not be started.</exception>
@@ -158,15 +158,15 @@ public sealed class ContainerHost : IAsyncDisposable
     /// <summary>Stops the container if it is running, then starts it.</summary>
     internal async Task RestartAsync(string reference, TimeSpan? grace, string? signal, CancellationToken stop)
     {
-        var life = index.Find(reference);
-        await life.RestartAsync(grace, signal, stop);
-        services.Events.Publish(life.Snapshot.Container, "restart");
+        var supervisor = index.Find(reference);
+        await supervisor.RestartAsync(grace, signal, stop);
+        services.Events.Publish(supervisor.Snapshot.Container, "restart");
     }
 
     /// <summary>Removes the container and everything that it wrote.</summary>
     /// <param name="stop">Cancels the waiting, not the removal.</param>
     /// <exception cref="ContainerConflictException">The container is running, and its removal is not forced.</exception>
-    internal Task RemoveAsync(string reference, RemoveContainer how, CancellationToken stop) =>
+    internal Task RemoveAsync(string reference, ContainerRemoveOptions how, CancellationToken stop) =>
         services.Metrics.Actions.MeasureAsync(ContainerMetrics.Delete, async () =>
     {
         await index.Find(reference).RemoveAsync(how, stop);
@@ -179,16 +179,16 @@ public sealed class ContainerHost : IAsyncDisposable
 
     internal async Task RenameAsync(string reference, string name, CancellationToken stop)
     {
-        var life = index.Find(reference);
+        var supervisor = index.Find(reference);
         name = name.TrimStart('/');
         RequestCheck.CheckName(name);
-        var before = life.Snapshot.Container.Name;
+        var before = supervisor.Snapshot.Container.Name;
         if (before == name)
             throw new InvalidContainerException("name", "Renaming a container with the same name as its current name");
-        index.Reserve(name, life.Id);
+        index.Reserve(name, supervisor.Id);
         try
         {
-            await life.RenameAsync(name, stop);
+            await supervisor.RenameAsync(name, stop);
         }
         catch
         {
@@ -214,17 +214,17 @@ public sealed class ContainerHost : IAsyncDisposable
     /// <exception cref="ContainerConflictException">The container is paused, restarting or being removed.</exception>
     internal Task<StdioAttachment> AttachAsync(string reference, CancellationToken stop)
     {
-        var life = index.Find(reference);
-        if (ContainerViews.RunState(life.Snapshot.State) is ContainerRunState.Paused or ContainerRunState.Restarting)
-            life.Snapshot.RefuseUnlessUsable("attach");
-        return life.AttachAsync(stop);
+        var supervisor = index.Find(reference);
+        if (ContainerViews.RunState(supervisor.Snapshot.State) is ContainerRunState.Paused or ContainerRunState.Restarting)
+            supervisor.Snapshot.RefuseUnlessUsable("attach");
+        return supervisor.AttachAsync(stop);
     }
 
     /// <summary>A client detached from a container's terminal by its keys; the container keeps running.</summary>
     internal void DetachedFrom(string id)
     {
-        if (index.TryGet(id) is { } life)
-            services.Events.Publish(life.Snapshot.Container, "detach");
+        if (index.TryGet(id) is { } supervisor)
+            services.Events.Publish(supervisor.Snapshot.Container, "detach");
     }
 
     /// <summary>Sets the size of the container's terminal.</summary>
@@ -250,7 +250,7 @@ public sealed class ContainerHost : IAsyncDisposable
         foreach (var container in Snapshots().Where(
             c => c.State.Status is ContainerStatus.Running or ContainerStatus.Restarting && !ContainerNetworks.IsTask(c.Container.Config)))
         {
-            foreach (var endpoint in container.State.Endpoints.Where(e => HostNetwork.IsClusters(e.NetworkId)))
+            foreach (var endpoint in container.State.Endpoints.Where(e => HostNetwork.IsClusterId(e.NetworkId)))
             {
                 try
                 {
@@ -297,18 +297,18 @@ public sealed class ContainerHost : IAsyncDisposable
 
     internal ContainerInspect Inspect(string reference)
     {
-        var life = index.Find(reference);
-        var inspect = ContainerViews.Inspect(life.Snapshot, new ContainerDirectory(services.Root, life.Id), services.AppArmor);
+        var supervisor = index.Find(reference);
+        var inspect = ContainerViews.Inspect(supervisor.Snapshot, new ContainerDirectory(services.Root, supervisor.Id), services.AppArmor);
         return inspect with
         {
-            Mounts = [.. inspect.Mounts.Select(Placed)],
-            ExecIds = Execs.Of(life.Id),
-            HostConfig = inspect.HostConfig with { Links = LinkPlan.Shown(life.Snapshot.Container, TryFind) },
+            Mounts = [.. inspect.Mounts.Select(WithVolumePaths)],
+            ExecIds = Execs.ActiveIdsFor(supervisor.Id),
+            HostConfig = inspect.HostConfig with { Links = LinkPlan.Shown(supervisor.Snapshot.Container, TryFind) },
         };
     }
 
     /// <summary>Only the plugin knows where its volume is.</summary>
-    private MountPoint Placed(MountPoint mount) => mount.Name is { } name && services.Volumes.Find(name) is { Volume.IsLocal: false } volume
+    private MountPoint WithVolumePaths(MountPoint mount) => mount.Name is { } name && services.Volumes.Find(name) is { Volume.IsLocal: false } volume
         ? mount with { Driver = volume.Volume.Driver, Source = volume.Mountpoint }
         : mount;
 
@@ -316,10 +316,10 @@ public sealed class ContainerHost : IAsyncDisposable
     internal IAsyncEnumerable<LogRecord> ReadLogsAsync(string reference, LogQuery query, CancellationToken stop)
     {
         var snapshot = index.Find(reference).Snapshot;
-        var target = LogPlan.Of(new ContainerDirectory(services.Root, snapshot.Id), snapshot.Container);
+        var target = LogPlan.TargetFor(new ContainerDirectory(services.Root, snapshot.Id), snapshot.Container);
         return !LogPlan.IsReadable(snapshot.Container.HostConfig.LogConfig)
             ? throw new LogsNotKeptException()
-            : LogReader.ReadAsync(target.Path, query, forwarding.Watch, snapshot.LogEnded, stop, LogCodec.Of(target.Format));
+            : LogReader.ReadAsync(target.Path, query, forwarding.Watch, snapshot.LogEnded, stop, LogCodec.For(target.Format));
     }
 
     /// <summary>Whether a container with this id is running. The removal of images needs to know.</summary>
@@ -344,21 +344,21 @@ public sealed class ContainerHost : IAsyncDisposable
         lock (guard)
             running = [.. loops.Values];
         var execs = Execs.DisposeAsync().AsTask();
-        foreach (var life in index.All())
-            life.Close();
+        foreach (var supervisor in index.All())
+            supervisor.Close();
         await Task.WhenAll([execs, .. running]);
         await forwarding.DisposeAsync();
     }
 
-    private async Task TakeOverAsync(TakenContainer taken, CancellationToken stop)
+    private async Task TakeOverAsync(RecoveredContainer taken, CancellationToken stop)
     {
         // Claim the image again, because the image store may have been restored from an older state.
         await HoldImageAsync(taken.Container, stop);
         var name = taken.Container.Name;
         if (!index.TryReserve(name, taken.Container.Id, out _))
             services.Log.ContainerWarning(taken.Container.Id, $"another container uses its name '{name}'; refer to it by its id");
-        var life = Begin(taken.Container, taken.State, files: null);
-        forwarding.Resume(taken.Container, life.Snapshot.LogEnded);
+        var supervisor = Begin(taken.Container, taken.State, files: null);
+        forwarding.Resume(taken.Container, supervisor.Snapshot.LogEnded);
     }
 
     private async Task HoldImageAsync(StoredContainer container, CancellationToken stop)
@@ -373,23 +373,23 @@ public sealed class ContainerHost : IAsyncDisposable
         }
     }
 
-    private ContainerLife Begin(StoredContainer container, StoredState state, ContainerFiles? files)
+    private ContainerSupervisor Begin(StoredContainer container, StoredState state, ContainerFiles? files)
     {
-        var life = new ContainerLife(services, new HostSide(TryFind, Forget, TellLinkedAsync, forwarding), container, state, files);
-        index.Add(life);
+        var supervisor = new ContainerSupervisor(services, new HostCallbacks(TryFind, Forget, NotifyLinkedAsync, forwarding), container, state, files);
+        index.Add(supervisor);
         lock (guard)
             // On the thread pool, because the caller may be a loop with its own synchronisation context.
-            loops[life] = Task.Run(life.RunAsync);
-        return life;
+            loops[supervisor] = Task.Run(supervisor.RunAsync);
+        return supervisor;
     }
 
-    private async Task TellLinkedAsync(string id)
+    private async Task NotifyLinkedAsync(string id)
     {
-        foreach (var life in index.All().Where(l => l.Snapshot.IsRunning && l.Snapshot.Container.Links.Any(link => link.ContainerId == id)))
-            await life.FollowLinksAsync();
+        foreach (var supervisor in index.All().Where(l => l.Snapshot.IsRunning && l.Snapshot.Container.Links.Any(link => link.ContainerId == id)))
+            await supervisor.FollowLinksAsync();
     }
 
-    private void Forget(ContainerLife removed)
+    private void Forget(ContainerSupervisor removed)
     {
         index.Remove(removed);
         Execs.Forget(removed.Id);

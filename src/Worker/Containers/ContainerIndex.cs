@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Containers;
 internal sealed class ContainerIndex
 {
     private readonly Lock guard = new();
-    private readonly Dictionary<string, ContainerLife> byId = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ContainerSupervisor> byId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> idByName = new(StringComparer.Ordinal);
 
     /// <summary>Reserves a name for a container that is being created.</summary>
@@ -38,22 +38,22 @@ internal sealed class ContainerIndex
             idByName.Remove(name);
     }
 
-    internal void Add(ContainerLife life)
+    internal void Add(ContainerSupervisor supervisor)
     {
         lock (guard)
-            byId[life.Id] = life;
+            byId[supervisor.Id] = supervisor;
     }
 
-    internal void Remove(ContainerLife life)
+    internal void Remove(ContainerSupervisor supervisor)
     {
         lock (guard)
         {
-            byId.Remove(life.Id);
-            idByName.Remove(life.Snapshot.Container.Name);
+            byId.Remove(supervisor.Id);
+            idByName.Remove(supervisor.Snapshot.Container.Name);
         }
     }
 
-    internal ContainerLife? TryGet(string id)
+    internal ContainerSupervisor? TryGet(string id)
     {
         lock (guard)
             return byId.GetValueOrDefault(id);
@@ -61,10 +61,10 @@ internal sealed class ContainerIndex
 
     /// <exception cref="ContainerNotFoundException">No container matches.</exception>
     /// <exception cref="InvalidContainerException">Several ids have this prefix.</exception>
-    internal ContainerLife Find(string reference) => TryFind(reference) ?? throw new ContainerNotFoundException(reference);
+    internal ContainerSupervisor Find(string reference) => TryFind(reference) ?? throw new ContainerNotFoundException(reference);
 
     /// <exception cref="InvalidContainerException">Several ids have this prefix.</exception>
-    internal ContainerLife? TryFind(string reference)
+    internal ContainerSupervisor? TryFind(string reference)
     {
         var name = reference.StartsWith('/') ? reference[1..] : reference;
         lock (guard)
@@ -82,7 +82,7 @@ internal sealed class ContainerIndex
         }
     }
 
-    internal List<ContainerLife> All()
+    internal List<ContainerSupervisor> All()
     {
         lock (guard)
             return [.. byId.Values];

@@ -23,13 +23,13 @@ internal static partial class ContainerLog
     public static partial void Recovered(this ILogger log, int running, int stopped, int leftovers);
 
     [LoggerMessage(7, LogLevel.Warning, "Container {Id} did not stop in {Grace} and is killed")]
-    public static partial void GraceIsOver(this ILogger log, string id, TimeSpan grace);
+    public static partial void GracePeriodExpired(this ILogger log, string id, TimeSpan grace);
 
     [LoggerMessage(8, LogLevel.Warning, "Leftover container {Id} could not be removed")]
     public static partial void LeftoverStays(this ILogger log, Exception failure, string id);
 
-    [LoggerMessage(9, LogLevel.Warning, "Container {Name} ({Id}) is unhealthy after {Failures} failed checks: {Said}")]
-    public static partial void ContainerUnhealthy(this ILogger log, string name, string id, int failures, string said);
+    [LoggerMessage(9, LogLevel.Warning, "Container {Name} ({Id}) is unhealthy after {Failures} failed checks: {Output}")]
+    public static partial void ContainerUnhealthy(this ILogger log, string name, string id, int failures, string output);
 
     [LoggerMessage(10, LogLevel.Error, "The state of container {Id} could not be written to disk and will be written later: {Reason}")]
     public static partial void NotRecorded(this ILogger log, string id, string reason);
@@ -42,7 +42,7 @@ internal static partial class ContainerLog
     public static partial void LogWaits(this ILogger log, string id, string address, string reason);
 
     [LoggerMessage(13, LogLevel.Information, "The log of container {Id} is sent to {Address} again")]
-    public static partial void LogGoesOn(this ILogger log, string id, string address);
+    public static partial void LogResumed(this ILogger log, string id, string address);
 
     [LoggerMessage(
         14, LogLevel.Warning, "{Address} misses lines of the log of container {Id}: they were rotated away before they could be sent")]

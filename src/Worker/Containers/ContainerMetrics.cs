@@ -7,7 +7,7 @@ public sealed class ContainerMetrics(TimeProvider time)
 {
     internal const string Create = "create", Start = "start", Stop = "stop", Delete = "delete";
 
-    internal Actions Actions { get; } = new(time, Create, Start, Stop, Delete);
+    internal ActionHistograms Actions { get; } = new(time, Create, Start, Stop, Delete);
     internal Counter HealthChecks { get; } = new();
     internal Counter HealthChecksFailed { get; } = new();
 }

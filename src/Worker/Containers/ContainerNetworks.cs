@@ -27,7 +27,7 @@ internal static class ContainerNetworks
         var found = new List<HostNetwork>();
         foreach (var reference in asked.Distinct(StringComparer.Ordinal))
         {
-            var known = EndpointPlan.Find(reference, here);
+            var known = ContainerNetworkPlan.Find(reference, here);
             if (known is { IsOfCluster: false } || held.Any(h => h.NetworkId == known?.Id))
                 continue;
             if (await services.Cluster.FindAsync(reference, stop) is { } network)
@@ -38,12 +38,12 @@ internal static class ContainerNetworks
     }
 
     /// <summary>The networks that a container's network mode and endpoint settings name.</summary>
-    internal static IEnumerable<string> Asked(HostConfig host, NetworkingConfig? networking, bool leftMode = false)
+    internal static IEnumerable<string> Requested(HostConfig host, NetworkingConfig? networking, bool leftMode = false)
     {
-        var mode = EndpointPlan.NameOf(host.NetworkMode);
+        var mode = ContainerNetworkPlan.NameOf(host.NetworkMode);
         if (mode is "host" or "none" || NamespaceModes.ContainerOf(mode) is not null)
             return [];
-        return (networking?.EndpointsConfig.Keys ?? []).Select(EndpointPlan.NameOf).Concat(leftMode ? [] : [mode]);
+        return (networking?.EndpointsConfig.Keys ?? []).Select(ContainerNetworkPlan.NameOf).Concat(leftMode ? [] : [mode]);
     }
 
     /// <summary>The endpoints of a sandbox as the container's state records them. None when the container has no sandbox.</summary>
@@ -54,7 +54,7 @@ internal static class ContainerNetworks
         var known = (await networks.ListNetworksAsync(CancellationToken.None)).ToDictionary(n => n.Id, StringComparer.Ordinal);
         return
         [
-            .. sandbox.Endpoints.Where(e => !e.IsOnlyWayOut).Select(e => new StoredEndpoint(
+            .. sandbox.Endpoints.Where(e => !e.IsGatewayOnly).Select(e => new StoredEndpoint(
                 e.NetworkId, known.GetValueOrDefault(e.NetworkId)?.Name ?? e.NetworkId, e.Address.ToString(), e.PrefixLength,
                 e.Gateway?.ToString() ?? "",
                 string.Join(':', e.Mac.GetAddressBytes().Select(b => b.ToString("x2", CultureInfo.InvariantCulture))),

@@ -17,7 +17,7 @@ internal sealed class ContainerRecovery(ContainerServices services)
         Directory.CreateDirectory(services.Root);
         MemoryFiles.Clean(services.MemoryRoot);
         var known = (await services.Runtime.ListAsync(stop))
-            .Where(r => !r.Id.StartsWith(PluginPlace.ProgramPrefix, StringComparison.Ordinal))
+            .Where(r => !r.Id.StartsWith(PluginLocation.ProgramPrefix, StringComparison.Ordinal))
             .ToDictionary(r => r.Id, StringComparer.Ordinal);
         FoundContainer[] found =
         [
@@ -25,9 +25,9 @@ internal sealed class ContainerRecovery(ContainerServices services)
                 .Where(id => !new ContainerDirectory(services.Root, id).IsForeign).Select(Read),
         ];
         var damaged = found.Where(f => f.Damage is not null).ToDictionary(f => f.Id, f => f.Damage!, StringComparer.Ordinal);
-        var plan = RecoveryPlan.Of(found, known, services.Time.GetUtcNow());
+        var plan = RecoveryPlan.Build(found, known, services.Time.GetUtcNow());
         services.Volumes.Recover(
-            [.. plan.Keep.Select(k => new FoundUser(
+            [.. plan.Keep.Select(k => new RecoveredVolumeUser(
                 k.Container.Id, known.TryGetValue(k.Container.Id, out var record)
                     && record.Exit is null, [.. k.Container.Volumes.Where(v => v.Type == "volume").Select(v => v.Name)]))]);
         foreach (var id in plan.Remove)
@@ -113,7 +113,7 @@ internal sealed class ContainerRecovery(ContainerServices services)
             }
 
             directory.UnmountShm();
-            services.Unreadable.Take(directory.Root, $"container {id}", damage);
+            services.Unreadable.Move(directory.Root, $"container {id}", damage);
         }
         catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
         {

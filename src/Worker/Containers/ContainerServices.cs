@@ -37,7 +37,7 @@ public sealed record ContainerServices
     public DockerSocket DockerSocket { get; init; } = new(null);
 
     /// <summary>Receives records that cannot be read.</summary>
-    public required SetAside Unreadable { get; init; }
+    public required CorruptRecordStore Unreadable { get; init; }
 
     public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 

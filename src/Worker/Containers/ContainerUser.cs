@@ -17,7 +17,7 @@ internal static class ContainerUser
         var view = new LayeredView([.. layers]);
         try
         {
-            return UserPlan.Of(user, moreGroups, Read(view, Users), Read(view, Groups));
+            return UserPlan.Resolve(user, moreGroups, Read(view, Users), Read(view, Groups));
         }
         catch (InvalidContainerException e) when (Array.Find([Users, Groups], path => IsTooLong(view.Find(path))) is { } path)
         {

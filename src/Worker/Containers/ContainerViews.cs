@@ -19,12 +19,12 @@ internal static class ContainerViews
             Image = container.Config.Image,
             ImageId = container.ImageId,
             Command = string.Join(
-                ' ', Arguments(container.Config).Select((word, place) => place > 0 && word.Contains(' ') ? $"'{word}'" : word)),
+                ' ', Arguments(container.Config).Select((word, defaultEndpoint) => defaultEndpoint > 0 && word.Contains(' ') ? $"'{word}'" : word)),
             Created = container.Created.ToUnixTimeSeconds(),
             Ports = Ports(snapshot),
             Labels = container.Config.Labels,
             State = RunState(state),
-            Status = StatusText.Of(state.Status, state.ExitCode, state.StartedAt, state.FinishedAt, now)
+            Status = StatusText.Format(state.Status, state.ExitCode, state.StartedAt, state.FinishedAt, now)
                 + (snapshot.IsPaused ? " (Paused)" : state.Status == ContainerStatus.Running ? HealthPlan.Suffix(state.Health) : ""),
             HostConfig = new HostConfigSummary { NetworkMode = Mode(container) },
             NetworkSettings = new NetworkSettingsSummary { Networks = Networks(snapshot) },
@@ -41,7 +41,7 @@ internal static class ContainerViews
         var (container, state) = (snapshot.Container, snapshot.State);
         var arguments = Arguments(container.Config);
         var config = container.Config;
-        var modes = NamespaceModes.Of(container.HostConfig);
+        var modes = NamespaceModes.From(container.HostConfig);
         return new ContainerInspect
         {
             Id = container.Id,
@@ -84,7 +84,7 @@ internal static class ContainerViews
                         Type = LogPlan.Driver, Config = container.HostConfig.LogConfig?.Config ?? new Dictionary<string, string>(),
                     },
                 RestartPolicy = container.HostConfig.RestartPolicy ?? new ContainerRestartPolicy(),
-                PidsLimit = container.HostConfig.PidsLimit is > 0 and var most ? most : null,
+                PidsLimit = container.HostConfig.PidsLimit is > 0 and var max ? max : null,
                 MaskedPaths = container.HostConfig.MaskedPaths ?? (container.HostConfig.Privileged ? null : SpecDefaults.MaskedPaths),
                 ReadonlyPaths = container.HostConfig.ReadonlyPaths ?? (container.HostConfig.Privileged ? null : SpecDefaults.ReadonlyPaths),
             },
@@ -107,22 +107,22 @@ internal static class ContainerViews
 
     private static List<string> Arguments(ContainerConfig config) => [.. config.Entrypoint ?? [], .. config.Cmd ?? []];
 
-    private static string Mode(StoredContainer container) => EndpointPlan.NameOf(container.HostConfig.NetworkMode);
+    private static string Mode(StoredContainer container) => ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode);
 
     private static ContainerNetworkSettings Settings(ContainerSnapshot snapshot)
     {
         var networks = Networks(snapshot);
         // Older scripts read the endpoint on the default network from these fields.
-        var place = networks.GetValueOrDefault(EndpointPlan.DefaultNetwork);
+        var defaultEndpoint = networks.GetValueOrDefault(ContainerNetworkPlan.DefaultNetwork);
         return new ContainerNetworkSettings
         {
             SandboxId = snapshot.State.Endpoints.Count > 0 ? snapshot.Id : "",
             Ports = PortMap(snapshot),
-            EndpointId = place?.EndpointId ?? "",
-            Gateway = place?.Gateway ?? "",
-            IpAddress = place?.IpAddress ?? "",
-            IpPrefixLen = place?.IpPrefixLen ?? 0,
-            MacAddress = place?.MacAddress ?? "",
+            EndpointId = defaultEndpoint?.EndpointId ?? "",
+            Gateway = defaultEndpoint?.Gateway ?? "",
+            IpAddress = defaultEndpoint?.IpAddress ?? "",
+            IpPrefixLen = defaultEndpoint?.IpPrefixLen ?? 0,
+            MacAddress = defaultEndpoint?.MacAddress ?? "",
             Networks = networks,
         };
     }
@@ -136,7 +136,7 @@ internal static class ContainerViews
             if (!snapshot.Container.LeftMode)
                 networks[Mode(snapshot.Container)] = new EndpointSettings();
             foreach (var (name, asked) in snapshot.Container.Networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>())
-                networks[EndpointPlan.NameOf(name)] = asked ?? new EndpointSettings();
+                networks[ContainerNetworkPlan.NameOf(name)] = asked ?? new EndpointSettings();
             return networks;
         }
 
@@ -144,7 +144,7 @@ internal static class ContainerViews
         foreach (var endpoint in snapshot.State.Endpoints)
         {
             var asked = snapshot.Container.Networking?.EndpointsConfig
-                .FirstOrDefault(e => e.Key == endpoint.NetworkId || EndpointPlan.NameOf(e.Key) == endpoint.NetworkName).Value;
+                .FirstOrDefault(e => e.Key == endpoint.NetworkId || ContainerNetworkPlan.NameOf(e.Key) == endpoint.NetworkName).Value;
             networks[endpoint.NetworkName] = new EndpointSettings
             {
                 IpamConfig = asked?.IpamConfig,
@@ -157,7 +157,7 @@ internal static class ContainerViews
                 IpAddress = running ? endpoint.Address : "",
                 IpPrefixLen = running ? endpoint.PrefixLength : 0,
                 MacAddress = running ? endpoint.Mac : "",
-                DnsNames = EndpointPlan.NamesOf(snapshot.Container.Name, snapshot.Id, snapshot.Container.Config.Hostname),
+                DnsNames = ContainerNetworkPlan.NamesOf(snapshot.Container.Name, snapshot.Id, snapshot.Container.Config.Hostname),
             };
         }
 

@@ -37,7 +37,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
     /// </summary>
     internal async Task<MountedVolumes> MountAsync(StoredContainer container, ImmutableArray<string> layers)
     {
-        var (volumes, lent) = (ImmutableArray.CreateBuilder<OciMount>(), ImmutableArray.CreateBuilder<OciMount>());
+        var (volumes, inherited) = (ImmutableArray.CreateBuilder<OciMount>(), ImmutableArray.CreateBuilder<OciMount>());
         var pins = new List<string>();
         try
         {
@@ -58,10 +58,10 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                     }
                 }
 
-                (mount.Type == "volume" ? volumes : lent).Add(BindMounts.Create(mount, source));
+                (mount.Type == "volume" ? volumes : inherited).Add(BindMounts.Create(mount, source));
             }
 
-            return new MountedVolumes(volumes.ToImmutable(), lent.ToImmutable(), pins);
+            return new MountedVolumes(volumes.ToImmutable(), inherited.ToImmutable(), pins);
         }
         catch (Exception e)
         {
@@ -120,7 +120,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         container.Volumes.Where(v => v.Type == "volume").DistinctBy(v => v.Name, StringComparer.Ordinal);
 
     private static Func<string, bool> Fill(StoredMount mount, ImmutableArray<string> layers) =>
-        into => mount.Subpath is null && ImageContent.CopyTo(layers, mount.Destination, into);
+        into => mount.Subpath is null && ImageDirectoryCopier.CopyTo(layers, mount.Destination, into);
 
     private static VolumeCreateRequest Request(StoredMount mount) => new()
     {
@@ -143,9 +143,9 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
 
 /// <summary>The mounts of a container's start.</summary>
 /// <param name="Volumes">The container's volumes.</param>
-/// <param name="Lent">Directories of the host that come from other containers (<c>--volumes-from</c>).</param>
+/// <param name="Inherited">Directories of the host that come from other containers (<c>--volumes-from</c>).</param>
 /// <param name="Pins">Released when the runtime has made the mounts.</param>
-internal sealed record MountedVolumes(ImmutableArray<OciMount> Volumes, ImmutableArray<OciMount> Lent, IReadOnlyList<string> Pins)
+internal sealed record MountedVolumes(ImmutableArray<OciMount> Volumes, ImmutableArray<OciMount> Inherited, IReadOnlyList<string> Pins)
 {
     internal void Unpin()
     {

@@ -65,13 +65,13 @@ public sealed class DockerSocket(string? apiSocket, string hostRoot = "/")
             && Path.TrimEndingDirectorySeparator(Path.GetFullPath(source)) is "/var/run/docker.sock" or "/run/docker.sock";
 
     /// <summary>The path that is mounted for the source of a bind.</summary>
-    internal string Resolve(string source) => apiSocket is not null && IsNamedBy(source) && !IsOfOthers() ? apiSocket : source;
+    internal string Resolve(string source) => apiSocket is not null && IsNamedBy(source) && !IsForeign() ? apiSocket : source;
 
     internal ImmutableArray<OciMount> Resolve(ImmutableArray<OciMount> mounts) =>
         [.. mounts.Select(mount => mount is { Type: "bind", Source: { } source } ? mount with { Source = Resolve(source) } : mount)];
 
     /// <summary>Whether the path belongs to Docker, or to a program or link that takes its place.</summary>
-    private bool IsOfOthers() => FileOps.Status(SocketPath)?.Kind switch
+    private bool IsForeign() => FileOps.Status(SocketPath)?.Kind switch
     {
         null => IsService,
         FileKind.Symlink => Target != OwnTarget && Target != DefaultTarget,

@@ -22,13 +22,13 @@ internal static class HostDevices
 
     /// <summary>Returns the devices that a container asks for, or all of the host's if it is privileged.</summary>
     /// <exception cref="InvalidContainerException">A device does not exist.</exception>
-    internal static ImmutableArray<GrantedDevice> Of(HostConfig host)
+    internal static ImmutableArray<GrantedDevice> For(HostConfig host)
     {
         var devices = new Dictionary<string, GrantedDevice>(StringComparer.Ordinal);
         if (host.Privileged)
         {
             foreach (var (path, status) in Below(Root))
-                devices[path] = new GrantedDevice(Node(path, status), DeviceWords.AllAccess);
+                devices[path] = new GrantedDevice(Node(path, status), DeviceValidation.AllAccess);
         }
 
         var problems = new List<Problem>();
@@ -36,7 +36,7 @@ internal static class HostDevices
         {
             foreach (var (path, status) in Find(asked.PathOnHost, asked.PathInContainer, problems))
                 devices[path] = new GrantedDevice(
-                    Node(path, status), asked.CgroupPermissions.Length > 0 ? asked.CgroupPermissions : DeviceWords.AllAccess);
+                    Node(path, status), asked.CgroupPermissions.Length > 0 ? asked.CgroupPermissions : DeviceValidation.AllAccess);
         }
 
         return problems.Count == 0 ? [.. devices.Values] : throw new InvalidContainerException(problems);

@@ -14,7 +14,7 @@ public interface IClusterNetworks
     /// Gets the container an address from the managers. When this returns, the network exists on this host and the names on it are known.
     /// </summary>
     /// <exception cref="NetworkException">The managers refuse the address, or none of them answers.</exception>
-    Task<GivenAddress> AttachAsync(StoredContainer container, EndpointRequest endpoint, CancellationToken stop);
+    Task<AddressReservation> AttachAsync(StoredContainer container, EndpointRequest endpoint, CancellationToken stop);
 
     /// <summary>
     /// Called when <see cref="StoredState.Attached"/> of a container has changed. Soon after, the managers get the new list and free the
@@ -27,7 +27,7 @@ public interface IClusterNetworks
 /// A new address that is not yet in the container's record. Until this is disposed, the agent reports to the managers that the container
 /// has the address.
 /// </summary>
-public sealed class GivenAddress(IPAddress address, Action recorded) : IDisposable
+public sealed class AddressReservation(IPAddress address, Action recorded) : IDisposable
 {
     internal IPAddress Address { get; } = address;
 

@@ -85,10 +85,10 @@ internal sealed class SocketMounts(ContainerHost containers, IReadOnlyList<strin
         var point = "." + mount.Point;
         using var program = new LaunchProgram(
             [
-                new("enter the mount namespace", SystemCall.setns, Operand.File("mounts"), MountNamespace),
-                new("enter the root", SystemCall.fchdir, Operand.File("root")),
+                new("enter the mount namespace", SystemCall.setns, SyscallArgument.File("mounts"), MountNamespace),
+                new("enter the root", SystemCall.fchdir, SyscallArgument.File("root")),
                 new($"unmount {mount.Point}", SystemCall.umount2, point, DetachWithoutLinks),
-                new($"mount {socket} on {mount.Point}", SystemCall.move_mount, Operand.File("tree"), "", AtCwd, point, FromDescriptor),
+                new($"mount {socket} on {mount.Point}", SystemCall.move_mount, SyscallArgument.File("tree"), "", AtCwd, point, FromDescriptor),
                 Step.Mount(null, point, null, Mounts.PrivateFlag),
                 new("end", SystemCall.exit_group, 0),
             ],

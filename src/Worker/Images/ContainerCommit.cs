@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Unpack;
 namespace Orchestrator.Worker.Images;
 
 /// <summary>Creates an image from a container.</summary>
-internal sealed class ContainerCommit(ImageContent content)
+internal sealed class ContainerCommit(ImageStorage content)
 {
     internal async Task<string> RunAsync(CommitRequest request, CancellationToken stop)
     {
@@ -21,7 +21,7 @@ internal sealed class ContainerCommit(ImageContent content)
         var image = await Task.Run(() => Write(request, config, below, scope, stop), stop);
         await content.UnpackAsync(image, scope, stop);
         await Task.Run(() => content.Publish([(image with { NotBuiltHere = true }, names)], content.Now), stop);
-        content.Tell("commit", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
+        content.PublishEvent("commit", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
         return image.Id;
     }
 

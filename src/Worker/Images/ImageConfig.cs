@@ -21,12 +21,12 @@ internal sealed record ImageDocument
 public sealed record ImageConfig
 {
     public string? User { get; init; }
-    public ImmutableSortedDictionary<string, EmptyObject>? ExposedPorts { get; init; }
+    public ImmutableSortedDictionary<string, EmptyJsonObject>? ExposedPorts { get; init; }
     public ImmutableArray<string>? Env { get; init; }
     public ImmutableArray<string>? Entrypoint { get; init; }
     public ImmutableArray<string>? Cmd { get; init; }
     public ImageHealthcheck? Healthcheck { get; init; }
-    public ImmutableSortedDictionary<string, EmptyObject>? Volumes { get; init; }
+    public ImmutableSortedDictionary<string, EmptyJsonObject>? Volumes { get; init; }
     public string? WorkingDir { get; init; }
     public ImmutableSortedDictionary<string, string>? Labels { get; init; }
     public string? StopSignal { get; init; }
@@ -47,9 +47,9 @@ public sealed record ImageHealthcheck
 }
 
 /// <summary>The value of a set written as a JSON object, as Go's <c>map[string]struct{}</c>.</summary>
-public sealed record EmptyObject
+public sealed record EmptyJsonObject
 {
-    internal static EmptyObject Value { get; } = new();
+    internal static EmptyJsonObject Value { get; } = new();
 }
 
 /// <summary>The uncompressed digests of an image's layers, bottom first.</summary>

@@ -8,7 +8,7 @@ internal static class ImageManifests
 {
     /// <param name="image">The image or index that has a name.</param>
     /// <param name="member">The image itself, or one of its index.</param>
-    internal static ImageManifestSummary Describe(ImageContent content, StoredImage image, StoredImage member)
+    internal static ImageManifestSummary Describe(ImageStorage content, StoredImage image, StoredImage member)
     {
         var unpacked = member.IsStatement ? 0 : member.Document.Rootfs.DiffIds.Sum(content.Layers.SizeOf);
         var stored = member.Manifest.Size + member.Layers.Sum(l => l.Size);

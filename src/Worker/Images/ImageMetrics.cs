@@ -7,7 +7,7 @@ internal sealed class ImageMetrics(TimeProvider time)
 {
     internal const string Pull = "pull", Push = "push", Load = "load", Import = "import", Commit = "commit", Delete = "delete";
 
-    internal Actions Actions { get; } = new(time, Pull, Push, Load, Import, Commit, Delete);
+    internal ActionHistograms Actions { get; } = new(time, Pull, Push, Load, Import, Commit, Delete);
     internal Counter Builds { get; } = new();
     internal Counter BuildsFailed { get; } = new();
 

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images;
 
 /// <summary>Removes images and the content that only they used.</summary>
-internal sealed class ImageRemoval(ImageContent content)
+internal sealed class ImageRemoval(ImageStorage content)
 {
     /// <summary>Untags or deletes an image, by Docker's rules.</summary>
     internal async ValueTask<ImmutableArray<RemovedItem>> RemoveAsync(string reference, RemoveOptions how, CancellationToken stop)
@@ -39,7 +39,7 @@ internal sealed class ImageRemoval(ImageContent content)
     {
         var (id, name) = state.Find(reference) ?? throw ImageException.NotFound(reference);
         var found = new FoundImage(name is null ? reference : ImageReference.Parse(name).Familiar, id, name);
-        return RemovalPlan.Of(state, found, content.HoldersOf(id), how);
+        return RemovalPlan.For(state, found, content.HoldersOf(id), how);
     }
 
     private ImmutableArray<RemovedItem> Carry(Func<CatalogState, RemovalPlan?> decide)
@@ -56,10 +56,10 @@ internal sealed class ImageRemoval(ImageContent content)
             return [];
         var removed = plan.Untag.Select(n => new RemovedItem(ImageReference.Parse(n).Familiar, null)).ToImmutableArray();
         foreach (var item in removed)
-            content.Tell("untag", plan.ImageId, item.Untagged!);
+            content.PublishEvent("untag", plan.ImageId, item.Untagged!);
         if (!plan.Delete)
             return removed;
-        content.Tell("delete", plan.ImageId, plan.ImageId);
+        content.PublishEvent("delete", plan.ImageId, plan.ImageId);
         return removed.Add(new(null, plan.ImageId));
     }
 }

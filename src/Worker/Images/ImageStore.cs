@@ -10,9 +10,9 @@ namespace Orchestrator.Worker.Images;
 /// <summary>The images of this host: content by digest, names, unpacked layers, and the containers that use them.</summary>
 public sealed class ImageStore : IImageLayers, IDisposable
 {
-    private readonly ImageContent content;
+    private readonly ImageStorage content;
 
-    private ImageStore(ImageContent content, ImageStoreOptions options, ImmutableArray<string> damaged)
+    private ImageStore(ImageStorage content, ImageStoreOptions options, ImmutableArray<string> damaged)
     {
         this.content = content;
         Metrics = new(options.Time);
@@ -28,7 +28,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
     internal int Count => content.Catalog.State.Images.Count;
 
     /// <summary>The storage of this host, for the cluster's registry.</summary>
-    internal ImageContent Content => content;
+    internal ImageStorage Content => content;
 
     /// <summary>Pulls and pushes images.</summary>
     internal Registries Registries { get; }
@@ -56,7 +56,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
         Task.Run(
             () =>
             {
-                var opened = new ImageContent(options.DataRoot, references, options.Unreadable, options.Time, options.OnEvent);
+                var opened = new ImageStorage(options.DataRoot, references, options.Unreadable, options.Time, options.OnEvent);
                 return new ImageStore(opened, options, opened.Load());
             },
             stop);
@@ -228,7 +228,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
                     }))
                     : throw ImageException.NotFound(source)),
             stop);
-        content.Tell("tag", content.Catalog.State.Names[name.Canonical], name.Familiar);
+        content.PublishEvent("tag", content.Catalog.State.Names[name.Canonical], name.Familiar);
     }
 
     /// <summary>Loads a docker-archive or OCI archive, plain or compressed, and returns the images' IDs.</summary>

@@ -10,10 +10,10 @@ public sealed record ImageStoreOptions
     public required string DataRoot { get; init; }
 
     /// <summary>Receives records that cannot be read.</summary>
-    public SetAside Unreadable { get => field ?? new(SetAside.FolderOf(DataRoot), NullLogger.Instance); init; }
+    public CorruptRecordStore Unreadable { get => field ?? new(CorruptRecordStore.FolderOf(DataRoot), NullLogger.Instance); init; }
 
     /// <summary>The settings for calls to registries.</summary>
-    public Registry.RegistryHost Registries { get; init; } = new();
+    public Registry.RegistryClientSettings Registries { get; init; } = new();
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -11,13 +11,13 @@ namespace Orchestrator.Worker.Images;
 internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
 {
     /// <summary>A failure is forgotten if there is no further attempt in this time.</summary>
-    private static readonly TimeSpan Memory = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
     private readonly Lock guard = new();
     private readonly Dictionary<(string Image, RegistryAuth Credentials), Attempts> known = [];
-    private readonly Pulse changed = new();
+    private readonly AsyncSignal changed = new();
 
-    private enum Turn
+    private enum Decision
     {
         /// <summary>Ask the registry.</summary>
         Ask,
@@ -33,12 +33,12 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
     }
 
     /// <summary>Returns when this host has the image.</summary>
-    /// <param name="wish">Returns the needed image and its credentials; called again after every change.</param>
-    /// <param name="tell">Called with the last failure when there is a delay to wait for, and with null when it is over.</param>
+    /// <param name="request">Returns the needed image and its credentials; called again after every change.</param>
+    /// <param name="report">Called with the last failure when there is a delay to wait for, and with null when it is over.</param>
     /// <param name="stop">Cancels this call and its pull; another task that needs the image then pulls it.</param>
     /// <exception cref="PullFailedException">The pull failed: this task's own, another task's that it waited for, or one a short time
     /// ago.</exception>
-    internal async Task PullAsync(Func<PullWish> wish, ImageSource source, Func<PullFailure?, ValueTask> tell, CancellationToken stop)
+    internal async Task PullAsync(Func<TaskPullRequest> request, ImageSource source, Func<PullFailure?, ValueTask> report, CancellationToken stop)
     {
         PullFailure? reported = null;
         var hasWaited = false;
@@ -46,35 +46,35 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
         {
             using var due = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
             using var awake = CancellationTokenSource.CreateLinkedTokenSource(stop, due.Token);
-            var news = changed.NextAsync(awake.Token);
+            var nextChange = changed.NextAsync(awake.Token);
             try
             {
-                var current = wish();
+                var current = request();
                 if (source.IsHere(current.Image))
                     return;
-                var (turn, failure) = Look(current);
-                if (turn == Turn.Fail || (turn == Turn.Wait && hasWaited && failure != reported))
+                var (turn, failure) = Decide(current);
+                if (turn == Decision.Fail || (turn == Decision.Wait && hasWaited && failure != reported))
                     throw new PullFailedException(failure!, null);
-                if (turn == Turn.Ask)
+                if (turn == Decision.Ask)
                 {
                     await AskAsync(current, async () =>
                     {
                         if (reported is not null)
-                            await tell(null);
+                            await report(null);
                         await source.Pull(current, stop);
                     }, stop);
                     return;
                 }
 
-                if (turn == Turn.Wait)
+                if (turn == Decision.Wait)
                 {
                     if (failure != reported)
-                        await tell(reported = failure);
+                        await report(reported = failure);
                     due.CancelAfter(Until(failure!));
                 }
 
                 hasWaited = true;
-                await news.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                await nextChange.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
                 stop.ThrowIfCancellationRequested();
             }
             finally
@@ -94,58 +94,58 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
                 known.Remove(key);
         }
 
-        changed.Beat();
+        changed.NotifyAll();
     }
 
     /// <summary>Makes waiting tasks check again, because their credentials may have changed.</summary>
-    internal void LookAgain() => changed.Beat();
+    internal void WakeWaiters() => changed.NotifyAll();
 
-    private async Task AskAsync(PullWish wish, Func<Task> pull, CancellationToken stop)
+    private async Task AskAsync(TaskPullRequest request, Func<Task> pull, CancellationToken stop)
     {
         try
         {
             await pull();
-            End(wish, null);
+            End(request, null);
         }
         catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
         {
             // For every kind of failure: without a delay the pull would be repeated at once.
-            throw new PullFailedException(End(wish, e)!, e);
+            throw new PullFailedException(End(request, e)!, e);
         }
         finally
         {
-            Leave(wish);
+            Leave(request);
         }
     }
 
-    private (Turn, PullFailure?) Look(PullWish wish)
+    private (Decision, PullFailure?) Decide(TaskPullRequest request)
     {
         lock (guard)
         {
-            var key = (wish.Image, wish.Credentials);
+            var key = (request.Image, request.Credentials);
             if (!known.TryGetValue(key, out var attempts))
                 known[key] = attempts = new();
-            var isUpdated = !wish.IsRepeated && !(attempts.Versions.TryGetValue(wish.Service, out var version) && version == wish.Version);
+            var isUpdated = !request.IsRepeated && !(attempts.Versions.TryGetValue(request.Service, out var version) && version == request.Version);
             if (isUpdated)
-                attempts.Versions[wish.Service] = wish.Version;
+                attempts.Versions[request.Service] = request.Version;
             if (attempts.IsRunning)
-                return (Turn.Join, null);
+                return (Decision.Join, null);
             if (isUpdated)
                 attempts.Failure = null;
             if (attempts.Failure is { } failure && failure.NextAttempt > time.GetUtcNow())
-                return (wish.IsRepeated ? Turn.Wait : Turn.Fail, failure);
+                return (request.IsRepeated ? Decision.Wait : Decision.Fail, failure);
             attempts.IsRunning = true;
-            return (Turn.Ask, null);
+            return (Decision.Ask, null);
         }
     }
 
     /// <summary>Records the result of a pull. Returns the failure, or null if the pull succeeded.</summary>
-    private PullFailure? End(PullWish wish, Exception? failure)
+    private PullFailure? End(TaskPullRequest request, Exception? failure)
     {
         lock (guard)
         {
-            var (key, now) = ((wish.Image, wish.Credentials), time.GetUtcNow());
-            foreach (var old in known.Where(k => !k.Value.IsRunning && !(k.Value.Failure?.NextAttempt + Memory > now)).Select(k => k.Key)
+            var (key, now) = ((request.Image, request.Credentials), time.GetUtcNow());
+            foreach (var old in known.Where(k => !k.Value.IsRunning && !(k.Value.Failure?.NextAttempt + Retention > now)).Select(k => k.Key)
                 .ToList())
                 known.Remove(old);
             var attempts = known[key];
@@ -160,15 +160,15 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
         }
     }
 
-    private void Leave(PullWish wish)
+    private void Leave(TaskPullRequest request)
     {
         lock (guard)
         {
-            if (known.TryGetValue((wish.Image, wish.Credentials), out var attempts))
+            if (known.TryGetValue((request.Image, request.Credentials), out var attempts))
                 attempts.IsRunning = false;
         }
 
-        changed.Beat();
+        changed.NotifyAll();
     }
 
     private TimeSpan Until(PullFailure failure) =>

@@ -19,7 +19,7 @@ internal sealed record RemovalPlan(string ImageId, ImmutableArray<string> Untag,
     /// it.
     /// </summary>
     /// <param name="holders">Ids of containers that use the image.</param>
-    internal static RemovalPlan Of(CatalogState state, FoundImage image, ImmutableArray<string> holders, RemoveOptions how)
+    internal static RemovalPlan For(CatalogState state, FoundImage image, ImmutableArray<string> holders, RemoveOptions how)
     {
         var (written, id, name) = image;
         var names = state.NamesOf(id);

@@ -18,7 +18,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     : IDisposable
 {
     /// <summary>Docker's client sends 0 for the default.</summary>
-    private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Ends the name of a folder with another version of a plugin, until it replaces the present one.</summary>
     private const string NewVersion = ".new";
@@ -28,7 +28,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     private readonly PluginPrograms programs = new(services, execRoot);
 
     /// <summary>One change at a time.</summary>
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim changeLock = new(1);
 
     /// <summary>Replaced as a whole, so that any thread may read it.</summary>
     private volatile IReadOnlyList<InstalledPlugin> plugins = [];
@@ -40,8 +40,8 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
         FindOrNull(reference) ?? throw new ApiException(404, $"plugin \"{reference}\" not found");
 
     /// <summary>The address at which an enabled plugin listens; null: no plugin has this name.</summary>
-    internal PluginPlace? PlaceOf(string name) => FindOrNull(name) is { Enabled: true } plugin && IsNamed(plugin, name)
-        ? new PluginPlace(name, new Uri("unix://" + programs.SocketOf(plugin)))
+    internal PluginLocation? FindLocation(string name) => FindOrNull(name) is { Enabled: true } plugin && IsNamed(plugin, name)
+        ? new PluginLocation(name, new Uri("unix://" + programs.SocketOf(plugin)))
         {
             Root = new(FolderOf(plugin).RootFs, plugin.Config.PropagatedMount, FolderOf(plugin).Propagated),
         }
@@ -71,11 +71,11 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
                 400,
                 $"plugin {plugin.Name}: the mount {open.Name} has no source: "
                 + $"set it with \"docker plugin set {plugin.Name} {ShellQuoting.Quote(open.Name)}.source=PATH\"");
-        var patience = seconds > 0 ? TimeSpan.FromSeconds(seconds) : UsualPatience;
+        var timeout = seconds > 0 ? TimeSpan.FromSeconds(seconds) : DefaultTimeout;
         try
         {
             await programs.StartAsync(plugin, FolderOf(plugin));
-            if (!await programs.ListensAsync(plugin, patience))
+            if (!await programs.ListensAsync(plugin, timeout))
                 throw new ApiException(
                     500,
                     $"plugin {plugin.Name} does not listen on {plugin.Config.Interface.Socket}: its output is in {FolderOf(plugin).Log}");
@@ -161,7 +161,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     /// <summary>Starts enabled plugins again that have ended, until cancelled.</summary>
     internal Task WatchAsync(CancellationToken stop) => new PluginRestarts(services, async id =>
     {
-        await turn.WaitAsync(stop);
+        await changeLock.WaitAsync(stop);
         try
         {
             if (FindOrNull(id) is { Enabled: true } plugin && !await programs.RunsAsync(plugin))
@@ -169,11 +169,11 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }).WatchAsync(stop);
 
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => changeLock.Dispose();
 
     private async Task RestartAsync(InstalledPlugin plugin)
     {
@@ -195,17 +195,17 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     {
         if (plugin.Enabled)
             throw new ApiException(409, $"plugin must be disabled before upgrading: plugin {plugin.Name} is enabled");
-        var place = FolderOf(plugin).Path;
-        var next = new PluginFolder(place + NewVersion);
+        var pluginPath = FolderOf(plugin).Path;
+        var next = new PluginFolder(pluginPath + NewVersion);
         try
         {
             var config = await fill(next);
             plugin = plugin with { Config = config, Settings = SettingPlan.Initial(config), PluginReference = remote.Familiar };
             next.Write(plugin);
             // Renamed first, so that a crash leaves one of the two whole.
-            Directory.Move(place, place + OldVersion);
-            Directory.Move(next.Path, place);
-            new PluginFolder(place + OldVersion).Delete();
+            Directory.Move(pluginPath, pluginPath + OldVersion);
+            Directory.Move(next.Path, pluginPath);
+            new PluginFolder(pluginPath + OldVersion).Delete();
         }
         finally
         {
@@ -229,7 +229,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
             Directory.CreateDirectory(folder.Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             var config = await fill(folder);
             plugin = plugin with { Config = config, Settings = SettingPlan.Initial(config) };
-            await turn.WaitAsync();
+            await changeLock.WaitAsync();
             try
             {
                 CheckFree(name);
@@ -238,7 +238,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
             }
             finally
             {
-                turn.Release();
+                changeLock.Release();
             }
         }
         catch
@@ -259,7 +259,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     /// <param name="change">Returns the changed plugin; null: it is gone.</param>
     private async Task ChangeAsync(string reference, Func<InstalledPlugin, Task<InstalledPlugin?>> change)
     {
-        await turn.WaitAsync();
+        await changeLock.WaitAsync();
         try
         {
             var before = Find(reference);
@@ -270,7 +270,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
@@ -291,7 +291,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
 
     private InstalledPlugin? Read(PluginFolder folder)
     {
-        if (!folder.IsWhole)
+        if (!folder.IsComplete)
         {
             folder.Delete(); // the daemon ended while it installed the plugin
             return null;
@@ -303,7 +303,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))
         {
-            services.Unreadable.Take(folder.Path, "a managed plugin", damage.Message);
+            services.Unreadable.Move(folder.Path, "a managed plugin", damage.Message);
             return null;
         }
     }

@@ -14,7 +14,7 @@ internal sealed class PluginFolder(string path)
 {
     private const string Config = "config.json";
     private const string Root = "rootfs/";
-    private const int LongestConfig = 1 << 20;
+    private const int MaxConfigBytes = 1 << 20;
     private const ulong SharedFlag = 1 << 20;
 
     internal string Path => path;
@@ -31,13 +31,13 @@ internal sealed class PluginFolder(string path)
     internal string Propagated => System.IO.Path.Combine(path, "propagated-mount");
 
     /// <summary>Whether the plugin's installation is complete.</summary>
-    internal bool IsWhole => File.Exists(Record);
+    internal bool IsComplete => File.Exists(Record);
 
     private string Record => System.IO.Path.Combine(path, "plugin.json");
 
     internal InstalledPlugin Read() => ModelJson.Read<InstalledPlugin>(File.ReadAllBytes(Record));
 
-    internal void Write(InstalledPlugin plugin) => WholeFile.Replace(Record, ModelJson.Write(plugin));
+    internal void Write(InstalledPlugin plugin) => AtomicFile.Replace(Record, ModelJson.Write(plugin));
 
     /// <summary>
     /// Unpacks what <c>docker plugin create</c> sends: a <c>config.json</c>, and the root file system in <c>rootfs</c>. Returns the
@@ -65,13 +65,13 @@ internal sealed class PluginFolder(string path)
         Directory.CreateDirectory(RootFs);
         byte[]? config = null;
         using var plain = Compression.Open(archive, "the plugin");
-        using var unpacker = new LayerUnpacker(RootFs, WhiteoutUse.Keep);
+        using var unpacker = new LayerUnpacker(RootFs, WhiteoutMode.Keep);
         var tar = new TarScanner(plain);
         while (tar.Next() is { } entry)
         {
             stop.ThrowIfCancellationRequested();
             var name = entry.Name.StartsWith("./", StringComparison.Ordinal) ? entry.Name[2..] : entry.Name;
-            if (name == Config && entry.Size <= LongestConfig)
+            if (name == Config && entry.Size <= MaxConfigBytes)
                 config = ReadAll(tar.Content, entry.Size);
             else if (name.StartsWith(Root, StringComparison.Ordinal) && name.Length > Root.Length)
             {
@@ -92,7 +92,7 @@ internal sealed class PluginFolder(string path)
     {
         Directory.CreateDirectory(RootFs);
         using var plain = Compression.Open(layer, what);
-        using var unpacker = new LayerUnpacker(RootFs, WhiteoutUse.Keep);
+        using var unpacker = new LayerUnpacker(RootFs, WhiteoutMode.Keep);
         var tar = new TarScanner(plain);
         while (tar.Next() is { } entry)
         {

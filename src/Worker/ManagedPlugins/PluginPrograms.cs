@@ -13,12 +13,12 @@ namespace Orchestrator.Worker.ManagedPlugins;
 internal sealed class PluginPrograms(ContainerServices services, string execRoot)
 {
     private const int Terminate = 15;
-    private const long LongestLog = 1 << 20;
-    private static readonly TimeSpan ToEnd = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private const long MaxLogBytes = 1 << 20;
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The program's ID in the runtime.</summary>
-    internal static string IdOf(InstalledPlugin plugin) => PluginPlace.ProgramPrefix + plugin.Id;
+    internal static string IdOf(InstalledPlugin plugin) => PluginLocation.ProgramPrefix + plugin.Id;
 
     /// <summary>The plugin's socket on the host. A short name, because a socket's path has at most 107 characters.</summary>
     internal string SocketOf(InstalledPlugin plugin) => Path.Combine(SocketsOf(plugin), plugin.Config.Interface.Socket);
@@ -37,21 +37,21 @@ internal sealed class PluginPrograms(ContainerServices services, string execRoot
         if (plugin.Config.PropagatedMount.Length > 0)
             folder.Share();
         var host = PluginSpecPlan.HostOf(plugin);
-        var spec = PluginSpecPlan.Of(id, plugin, new(folder, SocketsOf(plugin), files), HostDevices.Of(host), services.Facts);
+        var spec = PluginSpecPlan.Build(id, plugin, new(folder, SocketsOf(plugin), files), HostDevices.For(host), services.Facts);
         await services.Runtime.StartAsync(
             new()
             {
                 Id = id, Spec = spec, Root = new() { LowerLayers = [], Upper = "", Work = "", Merged = folder.RootFs, IsReady = true },
-                Log = new() { Path = folder.Log, MaxSizeBytes = LongestLog }, SeccompUnconfined = SecurityPlan.AllowsAllCalls(host),
+                Log = new() { Path = folder.Log, MaxSizeBytes = MaxLogBytes }, SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
             },
             CancellationToken.None);
     }
 
     /// <summary>Waits until the plugin listens. Returns false if it has ended, or the time is over.</summary>
-    internal async Task<bool> ListensAsync(InstalledPlugin plugin, TimeSpan patience)
+    internal async Task<bool> ListensAsync(InstalledPlugin plugin, TimeSpan timeout)
     {
         var start = services.Time.GetTimestamp();
-        while (services.Time.GetElapsedTime(start) < patience && await RunsAsync(plugin))
+        while (services.Time.GetElapsedTime(start) < timeout && await RunsAsync(plugin))
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             try
@@ -61,7 +61,7 @@ internal sealed class PluginPrograms(ContainerServices services, string execRoot
             }
             catch (SocketException)
             {
-                await Task.Delay(Look, services.Time); // not yet
+                await Task.Delay(PollInterval, services.Time); // not yet
             }
         }
 
@@ -77,8 +77,8 @@ internal sealed class PluginPrograms(ContainerServices services, string execRoot
         var start = services.Time.GetTimestamp();
         if (await RunsAsync(plugin))
             await services.Runtime.SignalAsync(IdOf(plugin), Terminate, CancellationToken.None);
-        while (await RunsAsync(plugin) && services.Time.GetElapsedTime(start) < ToEnd)
-            await Task.Delay(Look, services.Time);
+        while (await RunsAsync(plugin) && services.Time.GetElapsedTime(start) < StopTimeout)
+            await Task.Delay(PollInterval, services.Time);
         await services.Runtime.DeleteAsync(IdOf(plugin), CancellationToken.None);
         if (Directory.Exists(SocketsOf(plugin)))
             FileTree.Delete(SocketsOf(plugin));

@@ -10,7 +10,7 @@ internal sealed class PluginRegistry(Registries registries, RegistryAuth credent
     /// <summary>The permissions that a plugin in a registry needs.</summary>
     internal Task<IReadOnlyList<PluginPrivilege>> PrivilegesAsync(ImageReference remote, CancellationToken stop) =>
         registries.WithPluginAsync(
-        remote, credentials, progress, async image => PrivilegePlan.Of(PluginFolder.ReadConfig(await image.ConfigAsync(stop))), stop);
+        remote, credentials, progress, async image => PrivilegePlan.For(PluginFolder.ReadConfig(await image.ConfigAsync(stop))), stop);
 
     /// <summary>Downloads a plugin into an empty folder. Returns its config.</summary>
     internal Task<PluginConfig> PullAsync(
@@ -20,7 +20,7 @@ internal sealed class PluginRegistry(Registries registries, RegistryAuth credent
         async image =>
         {
             var config = PluginFolder.ReadConfig(await image.ConfigAsync(stop));
-            if (PrivilegePlan.Missing(PrivilegePlan.Of(config), granted) is { Count: > 0 } missing)
+            if (PrivilegePlan.Missing(PrivilegePlan.For(config), granted) is { Count: > 0 } missing)
                 throw ImageException.Invalid($"incorrect privileges: plugin {remote.Familiar} also needs {string.Join(", ", missing)}");
             await image.LayersAsync((layer, what) => folder.Unpack(layer, what, stop), stop);
             await Task.Run(() => folder.Pack(stop), stop);

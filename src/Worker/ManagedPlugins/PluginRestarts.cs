@@ -10,9 +10,9 @@ namespace Orchestrator.Worker.ManagedPlugins;
 internal sealed class PluginRestarts(ContainerServices services, Func<string, Task> restart)
 {
     /// <summary>A plugin that ran this long worked, so its next end counts as the first one.</summary>
-    private static readonly TimeSpan Worked = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BackoffResetTime = TimeSpan.FromSeconds(30);
 
-    private static readonly Backoff again = new() { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromMinutes(1) };
+    private static readonly Backoff again = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromMinutes(1) };
 
     private readonly Dictionary<string, (int Ends, long At)> last = new(StringComparer.Ordinal);
 
@@ -28,8 +28,8 @@ internal sealed class PluginRestarts(ContainerServices services, Func<string, Ta
                 await done;
             }
 
-            if (exit.Id.StartsWith(PluginPlace.ProgramPrefix, StringComparison.Ordinal))
-                waiting.Add(RestartAsync(exit.Id[PluginPlace.ProgramPrefix.Length..], stop));
+            if (exit.Id.StartsWith(PluginLocation.ProgramPrefix, StringComparison.Ordinal))
+                waiting.Add(RestartAsync(exit.Id[PluginLocation.ProgramPrefix.Length..], stop));
         }
 
         throw new RuntimeException("exit events stopped, because the shim has ended");
@@ -47,7 +47,7 @@ internal sealed class PluginRestarts(ContainerServices services, Func<string, Ta
     {
         var now = services.Time.GetTimestamp();
         var ends = last.TryGetValue(id, out var before)
-            && services.Time.GetElapsedTime(before.At, now) < again.Delay(before.Ends, 0) + Worked
+            && services.Time.GetElapsedTime(before.At, now) < again.Delay(before.Ends, 0) + BackoffResetTime
             ? before.Ends + 1
             : 1;
         last[id] = (ends, now);

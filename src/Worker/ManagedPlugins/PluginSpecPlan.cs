@@ -35,7 +35,7 @@ internal static class PluginSpecPlan
     };
 
     /// <param name="id">The program's ID in the runtime.</param>
-    internal static OciSpec Of(
+    internal static OciSpec Build(
         string id, InstalledPlugin plugin, ProgramFolders folders, ImmutableArray<GrantedDevice> devices, HostFacts facts)
     {
         var config = plugin.Config;
@@ -53,9 +53,9 @@ internal static class PluginSpecPlan
             Home = "/",
             FilesDirectory = folders.Files,
             Devices = devices,
-            Lent = [.. mounts],
+            Inherited = [.. mounts],
         };
-        var spec = SpecPlan.Of(id, command, HostOf(plugin), start, facts);
+        var spec = SpecPlan.Build(id, command, HostOf(plugin), start, facts);
         // A plugin has the host's network or, as with Docker, none.
         return config.Network.Type == Host
             ? spec

@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.ManagedPlugins;
 /// <summary>The permissions that a plugin needs, with Docker's names and descriptions.</summary>
 internal static class PrivilegePlan
 {
-    internal static IReadOnlyList<PluginPrivilege> Of(PluginConfig config)
+    internal static IReadOnlyList<PluginPrivilege> For(PluginConfig config)
     {
         var needed = new List<PluginPrivilege>();
         void Add(string name, string description, params IReadOnlyList<string> values) =>

@@ -18,8 +18,8 @@ internal static class BridgeOptions
     private const string InterfacePrefix = "com.docker.network.container_iface_prefix";
 
     /// <summary>The kernel's limit.</summary>
-    private const int LongestName = 15;
-    private const int LongestNumber = 2;
+    private const int MaxNameLength = 15;
+    private const int MaxNumberLength = 2;
 
     private static readonly string[] Supported = [Name, Icc, Masquerade, HostAddress, InterfacePrefix, NetworkMtu.Option];
     private static readonly string[] True = ["1", "t", "T", "TRUE", "true", "True"];
@@ -29,7 +29,7 @@ internal static class BridgeOptions
     {
         foreach (var (option, value) in options)
         {
-            if (WhyNot(option, value) is { } why)
+            if (Validate(option, value) is { } why)
                 problems.Add(new Problem($"Options.{option}", why));
         }
 
@@ -45,19 +45,19 @@ internal static class BridgeOptions
         string? Given(string option) => options.GetValueOrDefault(option) is { Length: > 0 } value ? value : null;
     }
 
-    private static string? WhyNot(string option, string value) => option switch
+    private static string? Validate(string option, string value) => option switch
     {
         NetworkMtu.Option => NetworkMtu.Problem(value),
-        Name => value.Length == 0 || IsLinkName(value, LongestName)
+        Name => value.Length == 0 || IsLinkName(value, MaxNameLength)
             ? null
-            : $"'{value}' is not a name for an interface: use 1 to {LongestName} characters without '/', ':' and spaces",
+            : $"'{value}' is not a name for an interface: use 1 to {MaxNameLength} characters without '/', ':' and spaces",
         Icc or Masquerade => Switch(value),
         HostAddress => AddressText.TryRead(value, out var address) && address.AddressFamily == AddressFamily.InterNetwork
             ? null
             : $"'{value}' is not an IPv4 address of this host",
-        InterfacePrefix => CanBegin(value)
+        InterfacePrefix => IsValidPrefix(value)
             ? null
-            : $"'{value}' cannot begin the name of an interface: use 1 to {LongestName - LongestNumber} characters, of which the last is not a digit",
+            : $"'{value}' cannot begin the name of an interface: use 1 to {MaxNameLength - MaxNumberLength} characters, of which the last is not a digit",
         DefaultBridge => Switch(value)
             ?? (True.Contains(value) ? "the default network is 'bridge', and no other can take its place: leave the option out" : null),
         GatewayMode =>
@@ -66,12 +66,12 @@ internal static class BridgeOptions
     };
 
     /// <summary>Whether a name of an interface can consist of this text and a number.</summary>
-    internal static bool CanBegin(string prefix) => IsLinkName(prefix, LongestName - LongestNumber) && !char.IsAsciiDigit(prefix[^1]);
+    internal static bool IsValidPrefix(string prefix) => IsLinkName(prefix, MaxNameLength - MaxNumberLength) && !char.IsAsciiDigit(prefix[^1]);
 
     private static string? Switch(string value) =>
         True.Contains(value) || False.Contains(value) ? null : $"'{value}' is neither true nor false";
 
-    private static bool IsLinkName(string text, int longest) =>
-        text.Length > 0 && text.Length <= longest && text is not ("." or "..")
+    private static bool IsLinkName(string text, int maxLength) =>
+        text.Length > 0 && text.Length <= maxLength && text is not ("." or "..")
             && text.All(c => char.IsAscii(c) && !char.IsControl(c) && c is not ('/' or ':' or ' '));
 }

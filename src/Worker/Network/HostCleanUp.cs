@@ -10,8 +10,8 @@ namespace Orchestrator.Worker.Network;
 /// </summary>
 internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvider time)
 {
-    private static readonly TimeSpan LinkPatience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LinkLook = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LinkTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LinkPollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
     /// Removes pinned namespaces without a sandbox, then this instance's links that belong to no network and no sandbox. A running
@@ -33,7 +33,7 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
             .Concat(state.Sandboxes.Values.SelectMany(
                 file => file.Sandbox.Endpoints.Select(endpoint => kernel.Names.Veth(file.Request.Id, endpoint.Index))))
             .Concat(live.Where(id => !state.Sandboxes.ContainsKey(id))
-                .SelectMany(id => Enumerable.Range(0, SandboxLinks.MostInterfaces).Select(index => kernel.Names.Veth(id, index))))
+                .SelectMany(id => Enumerable.Range(0, SandboxLinks.MaxInterfaces).Select(index => kernel.Names.Veth(id, index))))
             .ToHashSet(StringComparer.Ordinal);
         // The tunnels have already been updated.
         foreach (var link in OwnLinks().Where(link => kernel.Names.VxlanOf(link) is null && !links.Contains(link)))
@@ -46,7 +46,7 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
         var wasSwitchedOn = HostForwarding.WasSwitchedOn(kernel.Bridges.Links());
         kernel.Tunnels.Use(TunnelTable.None, state.Bridges);
         work.Remove($"nft table {kernel.Names.Table}", () => kernel.Bridges.Apply(RuleSet.Delete(kernel.Names)));
-        work.Remove("notes about answers", kernel.Answers.Delete);
+        work.Remove("notes about answers", kernel.Outliers.Delete);
         work.Remove("accepts in other rule sets", kernel.Bridges.WithdrawFromForeignRules);
         foreach (var path in Namespaces.PinnedBelow(kernel.NetnsFolder))
             work.Remove($"namespace {path}", () => Namespaces.Unpin(path));
@@ -64,14 +64,14 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
         var start = time.GetTimestamp();
         while (await kernel.Thread.RunAsync(OwnLinks) is { Count: > 0 } left)
         {
-            if (time.GetElapsedTime(start) > LinkPatience)
+            if (time.GetElapsedTime(start) > LinkTimeout)
             {
                 foreach (var link in left)
                     work.Failed($"link {link} is still there");
                 return;
             }
 
-            await Task.Delay(LinkLook, time, stop);
+            await Task.Delay(LinkPollInterval, time, stop);
         }
     }
 

@@ -66,8 +66,8 @@ public sealed record HostNetwork
     internal bool IsOfPlugin => Driver is not ("bridge" or "overlay");
 
     /// <summary>The network belongs to the cluster, whose managers assign its addresses.</summary>
-    internal bool IsOfCluster => IsClusters(Id);
+    internal bool IsOfCluster => IsClusterId(Id);
 
     /// <summary>The IDs of the cluster's networks are shorter than those that a host creates.</summary>
-    internal static bool IsClusters(string id) => id.Length == IdText.ClusterLength;
+    internal static bool IsClusterId(string id) => id.Length == IdText.ClusterLength;
 }

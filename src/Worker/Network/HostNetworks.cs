@@ -24,10 +24,10 @@ namespace Orchestrator.Worker.Network;
 /// </summary>
 internal sealed class HostNetworks : INetworks, IAsyncDisposable
 {
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Together with <see cref="SilentBackends.AnswerTime"/> less than the second after which a client retries.</summary>
-    private static readonly TimeSpan BetweenAnswers = TimeSpan.FromMilliseconds(250);
+    /// <summary>Together with <see cref="EjectedBackends.ResponseTimeout"/> less than the second after which a client retries.</summary>
+    private static readonly TimeSpan OutlierPollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly ILogger<HostNetworks> log;
     private readonly HostKernel kernel;
@@ -41,16 +41,16 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly HostCleanUp cleanUp;
     private readonly HostSandboxes sandboxes;
     private readonly RunningConnections connections;
-    private readonly HoldStore holds;
-    private readonly HoldReturns returns;
+    private readonly PluginHoldStore holds;
+    private readonly PluginHoldReleaser releaser;
     private readonly AddressReplay replay;
     private readonly NodeDiscovery discovery;
     private readonly PluginNetworks pluginNetworks;
     private readonly SandboxSetup setup;
     private readonly ServiceAddresses addresses;
-    private readonly LostConnections lost;
+    private readonly ConntrackFlusher lost;
     private readonly PublishLoop publishing;
-    private readonly SilentBackends silent;
+    private readonly EjectedBackends ejected;
     private readonly TimeProvider time;
     private readonly SandboxSockets sockets = new();
     private readonly WarmNamespaces warm;
@@ -64,26 +64,26 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         this.time = time;
         keepsRecords = options.KeepsRecords;
         hostAddress = options.HostAddress;
-        store = new NetworkStore(Path.Combine(options.DataRoot, "network"), new SetAside(SetAside.FolderOf(options.DataRoot), log));
+        store = new NetworkStore(Path.Combine(options.DataRoot, "network"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
         dns = new DnsShimClient(shim);
-        lost = new LostConnections(kernel.Thread, ForgetUnanswered, time, log);
-        forwarding = new PortForwarding(state, kernel, store, lost.ForgetSoon);
+        lost = new ConntrackFlusher(kernel.Thread, FlushUnreplied, time, log);
+        forwarding = new PortForwarding(state, kernel, store, lost.ScheduleFlush);
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
         reconciler = new HostReconciler(state, kernel, forwarding, options.Conditions, log);
         cleanUp = new HostCleanUp(state, kernel, time);
-        addresses = new ServiceAddresses(state, kernel, lost.ForgetSoon, log);
-        silent = new SilentBackends(state, kernel, time, log);
+        addresses = new ServiceAddresses(state, kernel, lost.ScheduleFlush, log);
+        ejected = new EjectedBackends(state, kernel, time, log);
         publishing = new PublishLoop(PublishAsync);
         var changes = new SandboxConnections(state, kernel, store, forwarding);
-        var wayOut = new DefaultWayOut(state, networks, changes);
-        sandboxes = new HostSandboxes(state, kernel, store, forwarding, addresses) { DefaultWayOut = wayOut };
-        holds = new HoldStore(Path.Combine(options.DataRoot, "network", "plugins"), new SetAside(SetAside.FolderOf(options.DataRoot), log));
-        returns = new HoldReturns(holds, options.Plugins, log);
-        pluginNetworks = new PluginNetworks(options.Plugins, holds, returns, kernel.Thread, networks);
+        var wayOut = new DefaultGateway(state, networks, changes);
+        sandboxes = new HostSandboxes(state, kernel, store, forwarding, addresses) { DefaultGateway = wayOut };
+        holds = new PluginHoldStore(Path.Combine(options.DataRoot, "network", "plugins"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
+        releaser = new PluginHoldReleaser(holds, options.Plugins, log);
+        pluginNetworks = new PluginNetworks(options.Plugins, holds, releaser, kernel.Thread, networks);
         replay = new AddressReplay(options.Plugins, log);
         discovery = new NodeDiscovery(options.Plugins, holds);
-        var plugged = new PluginEndpoints(options.Plugins, holds, returns, replay);
+        var plugged = new PluginEndpoints(options.Plugins, holds, releaser, replay);
         connections = new RunningConnections(kernel.Thread, changes, wayOut, plugged);
         setup = new SandboxSetup(kernel.Thread, sandboxes, ports, dns, plugged) { Publish = PublishAgainAsync };
         warm = new WarmNamespaces(options.WarmSandboxes, options.MakeOwned, time, log);
@@ -114,7 +114,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public async Task RemoveNetworkAsync(string id, CancellationToken stop)
     {
         await kernel.Thread.RunAsync(() => networks.Remove(id));
-        await returns.GiveUpAsync(holds.Of(id)?.Id);
+        await releaser.ReleaseHoldAsync(holds.Find(id)?.Id);
     }
 
     public Task<IReadOnlyList<HostNetwork>> ListNetworksAsync(CancellationToken stop)
@@ -123,7 +123,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// <summary>Counts what the networks carry now.</summary>
     internal Task<NetworkCounts> CountAsync() => kernel.Thread.RunAsync(() => new NetworkCounts(
         state.Networks.Count, state.Sandboxes.Values.Sum(file => file.Sandbox.Endpoints.Length), state.WantedPorts().Count,
-        silent.Backends().Count, state.Silent.Count) { Repairs = reconciler.Repairs });
+        ejected.Backends().Count, state.Ejected.Count) { Repairs = reconciler.Repairs });
 
     /// <summary>Lists the ranges that this host uses besides the cluster's networks, which therefore cannot use them here.</summary>
     internal Task<IReadOnlyList<TakenRange>> ListUsedRangesAsync() => kernel.Thread.RunAsync(networks.Ranges.BesideCluster);
@@ -139,19 +139,19 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public Task DetachAsync(string sandboxId, CancellationToken stop) => setup.DetachAsync(sandboxId, stop);
 
     public async Task<Sandbox> ConnectAsync(string sandboxId, EndpointRequest endpoint, CancellationToken stop)
-        => await TellNamesAsync(await connections.ConnectAsync(sandboxId, endpoint), stop);
+        => await UpdateNamesAsync(await connections.ConnectAsync(sandboxId, endpoint), stop);
 
     public async Task<Sandbox> DisconnectAsync(string sandboxId, string networkId, CancellationToken stop)
-        => await TellNamesAsync(await connections.DisconnectAsync(sandboxId, networkId), stop);
+        => await UpdateNamesAsync(await connections.DisconnectAsync(sandboxId, networkId), stop);
 
     public Task<IReadOnlyDictionary<string, Sandbox>> ListSandboxesAsync(CancellationToken stop)
         => kernel.Thread.RunAsync<IReadOnlyDictionary<string, Sandbox>>(
             () => state.Sandboxes.ToDictionary(file => file.Key, file => file.Value.Sandbox, StringComparer.Ordinal));
 
-    public Task<ImmutableHashSet<ContainerPort>> ListListenedAsync(string sandboxId, CancellationToken stop) =>
-        sockets.ListenedAsync(kernel.NetnsPath(sandboxId));
+    public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
+        sockets.ListeningPortsAsync(kernel.NetnsPath(sandboxId));
 
-    public Task<ServedClients> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
+    public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() =>
@@ -200,15 +200,15 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         }, stop),
         RepeatAsync("keeping plugins informed", async () =>
         {
-            await replay.GoOnAsync();
-            await returns.GiveUpLeftAsync();
+            await replay.ReplayPendingAsync();
+            await releaser.ReleaseUnusedAsync();
             await discovery.FollowAsync(await kernel.Thread.RunAsync(() => kernel.Tunnels.Table));
         }, stop),
         RepeatAsync("probing the tunnels", ProbeTunnelsAsync, stop),
         new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
         {
-            await Task.Delay(await kernel.Thread.RunAsync(() => silent.HasChoice) ? BetweenAnswers : BetweenLooks, time, stop);
-            await FollowAnswersAsync(stop);
+            await Task.Delay(await kernel.Thread.RunAsync(() => ejected.HasChoice) ? OutlierPollInterval : PollInterval, time, stop);
+            await DetectOutliersAsync(stop);
         }, stop));
 
     /// <summary>Reconciles what the kernel has reported as changed, without the delay of <see cref="WatchAsync"/>.</summary>
@@ -218,20 +218,20 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         kernel.Thread.RunAsync(() => kernel.Probe.Run(kernel.Tunnels.Table, kernel.Tunnels.IsFailing ? 0 : kernel.Monitor.MeshIndex));
 
     /// <summary>Sends new connections, and those that wait for a reply, to backends that do respond.</summary>
-    internal async Task FollowAnswersAsync(CancellationToken stop)
+    internal async Task DetectOutliersAsync(CancellationToken stop)
     {
         var changed = await kernel.Thread.RunAsync(() =>
         {
-            if (!silent.Look())
+            if (!ejected.Refresh())
                 return false;
             forwarding.Apply();
-            forwarding.ForgetUnanswered();
+            forwarding.FlushUnreplied();
             return true;
         });
         if (!changed)
             return;
         await PublishAgainAsync(stop);
-        await addresses.ForgetAsync(await kernel.Thread.RunAsync(addresses.TakeUnanswered));
+        await addresses.FlushUnrepliedAsync(await kernel.Thread.RunAsync(addresses.TakeUnreplied));
     }
 
     public async Task<CleanUpReport> RecoverAsync(IReadOnlySet<string> liveSandboxIds, CancellationToken stop)
@@ -277,8 +277,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         }
 
         holds.Recover(hold => keepsRecords && hold.IsNetwork);
-        await returns.GiveUpLeftAsync();
-        foreach (var left in holds.Left)
+        await releaser.ReleaseUnusedAsync();
+        foreach (var left in holds.Unused)
             work.Failed(
                 $"network {left.Network}: its plugin {left.Driver ?? left.AddressDriver} is not available, and may keep what it has made");
         await Firewall.WithdrawAsync(work, stop);
@@ -300,11 +300,11 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private Task RepeatAsync(string name, Func<Task> work, CancellationToken stop) =>
         new LoopWork("network", time, log).ForeverAsync(name, async () =>
         {
-            await Task.Delay(BetweenLooks, time, stop);
+            await Task.Delay(PollInterval, time, stop);
             await work();
         }, stop);
 
-    private DnsTable Names() => ResolverPlan.Names(state.AnsweringServices, state.Sandboxes.Values, state.Networks);
+    private DnsTable Names() => ResolverPlan.Names(state.HealthyServices, state.Sandboxes.Values, state.Networks);
 
     private Task PublishAgainAsync(CancellationToken stop) => publishing.PublishAsync(table: null, stop);
 
@@ -327,7 +327,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// <summary>
     /// Updates the names. If the shim does not answer, the interface stays as it is: the shim gets all names when it is back.
     /// </summary>
-    private async Task<Sandbox> TellNamesAsync(SandboxFile file, CancellationToken stop)
+    private async Task<Sandbox> UpdateNamesAsync(SandboxFile file, CancellationToken stop)
     {
         try
         {
@@ -336,20 +336,20 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         }
         catch (ShimException error)
         {
-            log.NamesNotTold(file.Request.Hostname, error.Message);
+            log.NamesNotUpdated(file.Request.Hostname, error.Message);
         }
 
         return file.Sandbox;
     }
 
-    private Func<CancellationToken, Task> ForgetUnanswered()
+    private Func<CancellationToken, Task> FlushUnreplied()
     {
-        forwarding.ForgetUnanswered();
+        forwarding.FlushUnreplied();
         var removed = addresses.DropRemoved();
-        var unanswered = addresses.TakeUnanswered();
+        var unreplied = addresses.TakeUnreplied();
         return async stop =>
         {
-            await addresses.ForgetAsync(unanswered);
+            await addresses.FlushUnrepliedAsync(unreplied);
             if (removed)
                 await PublishAgainAsync(stop);
         };
@@ -374,7 +374,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         var endpoints = state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints).Select(endpoint => endpoint.HoldId)
             .ToHashSet();
         holds.Recover(hold => hold.IsNetwork ? state.Networks.ContainsKey(hold.Id) : endpoints.Contains(hold.Id));
-        replay.Recover(holds.Kept);
+        replay.Recover(holds.InUse);
         cleanUp.RemoveLeftovers(live, work);
         return work.Report;
     }

@@ -8,7 +8,7 @@ using Orchestrator.Worker.Network.State;
 namespace Orchestrator.Worker.Network;
 
 /// <summary>A network that exists on this host, with its bridge and its addresses.</summary>
-internal sealed record NetworkState(HostNetwork Network, string Bridge, int BridgeIndex, int Mtu, AddressPool Pool)
+internal sealed record NetworkState(HostNetwork Network, string Bridge, int BridgeIndex, int Mtu, LocalAddressPool Pool)
 {
     internal string Ranges => string.Join(" and ", Network.Subnets.Select(subnet => subnet.Prefix));
 
@@ -41,16 +41,16 @@ internal sealed class HostState
     /// the last connection is closed,
     /// which takes minutes if the other end does not answer. Until then the old link would answer for the next owner of the address.
     /// </summary>
-    internal Dictionary<(string Network, IPAddress Address), (string Sandbox, int Interface)> Left { get; } = [];
+    internal Dictionary<(string Network, IPAddress Address), (string Sandbox, int Interface)> FormerOwners { get; } = [];
 
     /// <summary>The last service table. Of its ports, only those that are published on this host.</summary>
     internal ServiceTable Services { get; set; } = new() { Version = 0 };
 
     /// <summary>The services' backends that get no new connections now, because they did not respond to the last ones.</summary>
-    internal ImmutableHashSet<IPAddress> Silent { get; set; } = [];
+    internal ImmutableHashSet<IPAddress> Ejected { get; set; } = [];
 
     /// <summary>The service table without the ejected backends.</summary>
-    internal ServiceTable AnsweringServices => SilencePlan.Answering(Services, Silent);
+    internal ServiceTable HealthyServices => EjectionPlan.WithoutEjected(Services, Ejected);
 
     /// <summary>The running containers whose rules for virtual addresses could not be written, each with the error.</summary>
     internal ImmutableArray<(string Subject, string Message)> ContainerFaults { get; set; } = [];
@@ -88,18 +88,18 @@ internal sealed class HostState
            select new LinkRange(endpoint.InterfaceName, route.Destination),
     ];
 
-    internal ForwardedPorts WantedPorts() => PortPlan.Want(
+    internal ForwardedPorts WantedPorts() => PortForwardingPlan.Desired(
         from file in Sandboxes.Values
         let address = PublishedAddress(file)
         where address is not null
         from port in file.Sandbox.Ports
         select (address, port),
-        AnsweringServices.Ports);
+        HealthyServices.Ports);
 
     /// <summary>
     /// The endpoint that has the default route; null if all networks are internal, or their plugins have named no gateway.
     /// </summary>
-    internal EndpointInfo? WayOut(IEnumerable<EndpointRequest> requests, IEnumerable<EndpointInfo> endpoints) => WayOutPlan.Of(
+    internal EndpointInfo? DefaultRouteEndpoint(IEnumerable<EndpointRequest> requests, IEnumerable<EndpointInfo> endpoints) => DefaultRoutePlan.Choose(
         requests.Zip(
             endpoints, (wanted, endpoint) => (endpoint, wanted,
                 endpoint.Gateway is null ? null : Networks.GetValueOrDefault(endpoint.NetworkId)?.Network)));
@@ -107,11 +107,11 @@ internal sealed class HostState
     /// <summary>
     /// Whether a plugin leaves it to orch to give the container a default gateway, and none of its other networks has one.
     /// </summary>
-    internal bool LacksWayOut(SandboxFile file)
+    internal bool NeedsDefaultGateway(SandboxFile file)
     {
-        var asked = file.Request.Endpoints.Zip(file.Sandbox.Endpoints).Where(pair => !pair.Second.IsOnlyWayOut).ToList();
-        return WayOut(asked.Select(pair => pair.First), asked.Select(pair => pair.Second)) is null
-            && asked.Any(pair => pair.Second.LacksWayOut && Networks.GetValueOrDefault(pair.Second.NetworkId)?.Network.Internal == false);
+        var asked = file.Request.Endpoints.Zip(file.Sandbox.Endpoints).Where(pair => !pair.Second.IsGatewayOnly).ToList();
+        return DefaultRouteEndpoint(asked.Select(pair => pair.First), asked.Select(pair => pair.Second)) is null
+            && asked.Any(pair => pair.Second.NeedsDefaultGateway && Networks.GetValueOrDefault(pair.Second.NetworkId)?.Network.Internal == false);
     }
 
     /// <summary>The error message if this daemon has already published the port; else null.</summary>
@@ -122,11 +122,11 @@ internal sealed class HostState
         var name = new HostPort(protocol, port);
         foreach (var file in Sandboxes.Values)
         {
-            if (ports.Find(file.Sandbox, name).Any(other => Meet(other.HostIp, hostIp)))
+            if (ports.Find(file.Sandbox, name).Any(other => Overlaps(other.HostIp, hostIp)))
                 return $"port {name} is already published by container {file.Request.Name} ({Short(file.Request.Id)})";
         }
 
-        return ports.Find(Services, name).FirstOrDefault(other => Meet(other.HostIp, hostIp)) is { } service
+        return ports.Find(Services, name).FirstOrDefault(other => Overlaps(other.HostIp, hostIp)) is { } service
             ? $"port {name} is already published by service {service.ServiceName}"
             : null;
     }
@@ -149,8 +149,8 @@ internal sealed class HostState
     internal void RemoveNetwork(string id)
     {
         Networks.Remove(id);
-        foreach (var left in Left.Keys.Where(left => left.Network == id).ToList())
-            Left.Remove(left);
+        foreach (var left in FormerOwners.Keys.Where(left => left.Network == id).ToList())
+            FormerOwners.Remove(left);
     }
 
     /// <summary>Forgets all networks, containers and services.</summary>
@@ -172,9 +172,9 @@ internal sealed class HostState
     internal static string Short(string id) => id.Length > 12 ? id[..12] : id;
 
     /// <summary>Whether the same port on both addresses conflicts; null means every address.</summary>
-    internal static bool Meet(IPAddress? a, IPAddress? b) => a is null || b is null || a.Equals(b);
+    internal static bool Overlaps(IPAddress? a, IPAddress? b) => a is null || b is null || a.Equals(b);
 
     // The address that has the default route, so that replies come back through this host. Null: the container has no network any more.
     private IPAddress? PublishedAddress(SandboxFile file)
-        => (WayOut(file.Request.Endpoints, file.Sandbox.Endpoints) ?? file.Sandbox.Endpoints.FirstOrDefault())?.Address;
+        => (DefaultRouteEndpoint(file.Request.Endpoints, file.Sandbox.Endpoints) ?? file.Sandbox.Endpoints.FirstOrDefault())?.Address;
 }

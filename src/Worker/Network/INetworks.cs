@@ -43,10 +43,10 @@ public interface INetworks
     /// <summary>
     /// The ports on which a container's programs can be reached from outside; none if the container has no namespace of its own.
     /// </summary>
-    Task<ImmutableHashSet<ContainerPort>> ListListenedAsync(string sandboxId, CancellationToken stop);
+    Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop);
 
     /// <summary>Whether clients are connected to a container's programs now, and whether one of them waits for a response.</summary>
-    Task<ServedClients> ReadClientsAsync(string sandboxId, CancellationToken stop);
+    Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop);
 
     /// <summary>
     /// Sets published service ports, virtual addresses and names exactly as in the table. A table older than the last one is ignored, and

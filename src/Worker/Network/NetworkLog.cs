@@ -21,15 +21,15 @@ internal static partial class NetworkLog
     internal static partial void NetworkRepaired(this ILogger log, string objects, int count);
 
     [LoggerMessage(17, LogLevel.Warning, "This host cannot note which containers do not answer each other: {Reason}")]
-    internal static partial void AnswersNotFollowed(this ILogger log, string reason);
+    internal static partial void OutlierDetectionFailed(this ILogger log, string reason);
 
     [LoggerMessage(
         18, LogLevel.Warning, "Address {Address} does not answer. For {Seconds} s new connections go to the service's other tasks")]
-    internal static partial void BackendSilent(this ILogger log, IPAddress address, int seconds);
+    internal static partial void BackendEjected(this ILogger log, IPAddress address, int seconds);
 
     [LoggerMessage(5, LogLevel.Warning,
         "The networks of container {Hostname} have changed, but its names are updated only when the shim answers again: {Reason}")]
-    internal static partial void NamesNotTold(this ILogger log, string hostname, string reason);
+    internal static partial void NamesNotUpdated(this ILogger log, string hostname, string reason);
 
     [LoggerMessage(8, LogLevel.Warning, "Another program's rules may drop forwarded packets ({Chain}): {Action}")]
     internal static partial void ForeignForwardPolicy(this ILogger log, string chain, string action);
@@ -48,7 +48,7 @@ internal static partial class NetworkLog
     internal static partial void RangeNotReached(this ILogger log, string container, string network, string reason);
 
     [LoggerMessage(21, LogLevel.Warning, "Network {Network}: its driver has to give something up, and is asked again later: {Reason}")]
-    internal static partial void PluginNotTold(this ILogger log, string network, string reason);
+    internal static partial void PluginNotNotified(this ILogger log, string network, string reason);
 
     [LoggerMessage(22, LogLevel.Warning, "Network {Network}: its driver did not give something up: {Reason}")]
     internal static partial void PluginRefused(this ILogger log, string network, string reason);

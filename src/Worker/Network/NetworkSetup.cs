@@ -123,7 +123,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     {
         if (network.IsOfPlugin)
         {
-            state.Networks[network.Id] = Plugged(network, new AddressPool(network.Subnets.AsSpan()));
+            state.Networks[network.Id] = Plugged(network, new LocalAddressPool(network.Subnets.AsSpan()));
             return;
         }
 
@@ -131,7 +131,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var mtu = MtuOf(network);
         kernel.Backup.SaveBridge(network);
         var index = kernel.Bridges.EnsureBridge(bridge, network, mtu);
-        var pool = state.Networks.TryGetValue(network.Id, out var before) ? before.Pool : new AddressPool(network.Subnets.AsSpan());
+        var pool = state.Networks.TryGetValue(network.Id, out var before) ? before.Pool : new LocalAddressPool(network.Subnets.AsSpan());
         var first = state.Bridges.Count == 0;
         state.Networks[network.Id] = new NetworkState(network, bridge, index, mtu, pool);
         if (first)
@@ -150,7 +150,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
 
     private void Adopt(HostNetwork network)
     {
-        var pool = new AddressPool(network.Subnets.AsSpan());
+        var pool = new LocalAddressPool(network.Subnets.AsSpan());
         foreach (var endpoint in state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints)
             .Where(endpoint => endpoint.NetworkId == network.Id))
             pool = pool.Reserve(endpoint.Address);
@@ -167,7 +167,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     }
 
     /// <summary>A network whose links and rules belong to its plugin.</summary>
-    private static NetworkState Plugged(HostNetwork network, AddressPool pool) => new(network, Bridge: "", BridgeIndex: 0, Mtu: 0, pool);
+    private static NetworkState Plugged(HostNetwork network, LocalAddressPool pool) => new(network, Bridge: "", BridgeIndex: 0, Mtu: 0, pool);
 
     private string BridgeOf(HostNetwork network) => network.IsOfPlugin ? "" : kernel.Names.Bridge(network);
 
@@ -182,7 +182,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         state.Networks[wider.Id] = existing with { Network = wider, Pool = existing.Pool.Widen(more) };
         ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
         foreach (var file in state.Sandboxes.Values.Where(file => file.Uses(wider.Id)))
-            Reach(file, wider.Name);
+            AddLinkRoutes(file, wider.Name);
 
         Save(); // last: after a crash all of it is done again
         log.NetworkReady(wider.Name, existing.Bridge, state.Networks[wider.Id].Ranges);
@@ -192,12 +192,12 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     /// <summary>
     /// Lets a container reach the new ranges. A failure, for example because the container is ending, does not stop the others.
     /// </summary>
-    private void Reach(SandboxFile file, string network)
+    private void AddLinkRoutes(SandboxFile file, string network)
     {
         try
         {
             using var ns = SandboxNamespace.Open(file.Sandbox.NetnsPath, file.DnsPort);
-            ns.Reach(state.Beside(file.Sandbox.Endpoints));
+            ns.AddLinkRoutes(state.Beside(file.Sandbox.Endpoints));
         }
         catch (LinuxException error)
         {

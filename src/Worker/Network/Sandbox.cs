@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Text.Json.Serialization;
 using Orchestrator.Runtime.Network;
 
 namespace Orchestrator.Worker.Network;
@@ -59,7 +60,8 @@ public sealed record EndpointRequest
     public ImmutableArray<IPAddress> LinkLocal { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>The endpoint only gives the container a default gateway. The user has not asked for it and does not see it.</summary>
-    public bool IsOnlyWayOut { get; init; }
+    [JsonPropertyName("isOnlyWayOut")]
+    public bool IsGatewayOnly { get; init; }
 
     /// <summary>Options for the network's plugin.</summary>
     public IReadOnlyDictionary<string, string>? DriverOptions { get; init; }
@@ -102,7 +104,7 @@ public readonly record struct ContainerPort(PortProtocol Protocol, int Port)
 }
 
 /// <summary>The state of a container's TCP clients.</summary>
-public enum ServedClients
+public enum ClientActivity
 {
     None,
 
@@ -119,7 +121,7 @@ public sealed record BoundPort(PortProtocol Protocol, IPAddress? HostIp, int Hos
 /// <summary>A container's interface.</summary>
 public sealed record EndpointInfo
 {
-    private const string UsualPrefix = "eth";
+    private const string DefaultPrefix = "eth";
 
     public required string NetworkId { get; init; }
 
@@ -133,7 +135,7 @@ public sealed record EndpointInfo
         int.Parse(InterfaceName.AsSpan(InterfaceName.AsSpan().TrimEnd("0123456789").Length), CultureInfo.InvariantCulture);
 
     internal static string Name(int index, string? prefix = null) =>
-        string.Create(CultureInfo.InvariantCulture, $"{prefix ?? UsualPrefix}{index}");
+        string.Create(CultureInfo.InvariantCulture, $"{prefix ?? DefaultPrefix}{index}");
 
     public required IPAddress Address { get; init; }
 
@@ -156,11 +158,13 @@ public sealed record EndpointInfo
     /// <summary>Routes that a plugin asks for.</summary>
     public ImmutableArray<PluginRoute> Routes { get => field.IsDefault ? [] : field; init; } = [];
 
-    /// <summary>See <see cref="EndpointRequest.IsOnlyWayOut"/>.</summary>
-    public bool IsOnlyWayOut { get; init; }
+    /// <summary>See <see cref="EndpointRequest.IsGatewayOnly"/>.</summary>
+    [JsonPropertyName("isOnlyWayOut")]
+    public bool IsGatewayOnly { get; init; }
 
     /// <summary>The plugin leaves it to orch to give the container a default gateway.</summary>
-    public bool LacksWayOut { get; init; }
+    [JsonPropertyName("lacksWayOut")]
+    public bool NeedsDefaultGateway { get; init; }
 
     /// <summary>Further addresses of the interface.</summary>
     public ImmutableArray<IPAddress> LinkLocal { get => field.IsDefault ? [] : field; init; } = [];

@@ -15,40 +15,40 @@ namespace Orchestrator.Worker.Plugins;
 internal sealed class PluginCaller : IDisposable
 {
     /// <summary>The time for which a call that does not reach the plugin is retried, as with Docker. A plugin may be starting.</summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(30);
 
-    private const int LongestAnswer = 16 << 20;
+    private const int MaxResponseBytes = 16 << 20;
     private static readonly MediaTypeHeaderValue Json = new("application/json");
 
-    private readonly PluginPlace place;
+    private readonly PluginLocation location;
     private readonly TimeProvider time;
     private readonly HttpClient http;
 
-    internal PluginCaller(PluginPlace place, TimeProvider time)
+    internal PluginCaller(PluginLocation location, TimeProvider time)
     {
-        this.place = place;
+        this.location = location;
         this.time = time;
-        http = new HttpClient(Handler(place))
+        http = new HttpClient(Handler(location))
         {
-            BaseAddress = place.Address.Scheme is "unix"
+            BaseAddress = location.Address.Scheme is "unix"
                 ? new Uri("http://plugin")
-                : new Uri($"{(place.Address.Scheme is "https" ? "https" : "http")}://{place.Address.Authority}"),
+                : new Uri($"{(location.Address.Scheme is "https" ? "https" : "http")}://{location.Address.Authority}"),
             Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = LongestAnswer,
+            MaxResponseContentBufferSize = MaxResponseBytes,
         };
         http.DefaultRequestHeaders.Accept.Add(new("application/vnd.docker.plugins.v1.2+json"));
     }
 
     /// <summary>Calls a method, and repeats the call while the plugin cannot be reached.</summary>
     /// <exception cref="PluginException">The plugin refused, or did not answer in time.</exception>
-    internal async Task<TAnswer> CallAsync<TRequest, TAnswer>(
-        PluginMethod<TRequest, TAnswer> method, TRequest request, CancellationToken stop)
-        where TAnswer : class
+    internal async Task<TResponse> CallAsync<TRequest, TResponse>(
+        PluginMethod<TRequest, TResponse> method, TRequest request, CancellationToken stop)
+        where TResponse : class
     {
         try
         {
-            return await Repeated<HttpRequestException>(time)
-                .ExecuteAsync(async token => await AskAsync(method, request, method.Limit, token), stop);
+            return await RetryPipeline<HttpRequestException>(time)
+                .ExecuteAsync(async token => await AskAsync(method, request, method.Timeout, token), stop);
         }
         catch (HttpRequestException e)
         {
@@ -58,9 +58,9 @@ internal sealed class PluginCaller : IDisposable
 
     /// <summary>Calls a method once, and waits only this long.</summary>
     /// <exception cref="PluginException">The plugin refused, or did not answer in time.</exception>
-    internal async Task<TAnswer> TryAsync<TRequest, TAnswer>(
-        PluginMethod<TRequest, TAnswer> method, TRequest request, TimeSpan limit, CancellationToken stop)
-        where TAnswer : class
+    internal async Task<TResponse> TryAsync<TRequest, TResponse>(
+        PluginMethod<TRequest, TResponse> method, TRequest request, TimeSpan limit, CancellationToken stop)
+        where TResponse : class
     {
         try
         {
@@ -72,8 +72,8 @@ internal sealed class PluginCaller : IDisposable
         }
     }
 
-    /// <summary>Repeats work that fails in this way after 1, 2, 4 and 8 seconds, within <see cref="Patience"/>.</summary>
-    internal static ResiliencePipeline Repeated<TFailure>(TimeProvider time, Func<TFailure, bool>? passes = null)
+    /// <summary>Repeats work that fails in this way after 1, 2, 4 and 8 seconds, within <see cref="RetryTimeout"/>.</summary>
+    internal static ResiliencePipeline RetryPipeline<TFailure>(TimeProvider time, Func<TFailure, bool>? passes = null)
         where TFailure : Exception
     {
         var start = time.GetTimestamp();
@@ -82,7 +82,7 @@ internal sealed class PluginCaller : IDisposable
             {
                 ShouldHandle = tried => ValueTask.FromResult(
                     tried.Outcome.Exception is TFailure failure && (passes is null || passes(failure))
-                        && time.GetElapsedTime(start) + Pause(tried.AttemptNumber) < Patience),
+                        && time.GetElapsedTime(start) + Pause(tried.AttemptNumber) < RetryTimeout),
                 MaxRetryAttempts = int.MaxValue,
                 DelayGenerator = tried => ValueTask.FromResult<TimeSpan?>(Pause(tried.AttemptNumber)),
             })
@@ -91,11 +91,11 @@ internal sealed class PluginCaller : IDisposable
 
     public void Dispose() => http.Dispose();
 
-    private static TimeSpan Pause(int attempt) => TimeSpan.FromSeconds(Math.Min(1 << Math.Min(attempt, 5), Patience.TotalSeconds));
+    private static TimeSpan Pause(int attempt) => TimeSpan.FromSeconds(Math.Min(1 << Math.Min(attempt, 5), RetryTimeout.TotalSeconds));
 
-    private async Task<TAnswer> AskAsync<TRequest, TAnswer>(
-        PluginMethod<TRequest, TAnswer> method, TRequest request, TimeSpan limit, CancellationToken stop)
-        where TAnswer : class
+    private async Task<TResponse> AskAsync<TRequest, TResponse>(
+        PluginMethod<TRequest, TResponse> method, TRequest request, TimeSpan limit, CancellationToken stop)
+        where TResponse : class
     {
         using var late = new CancellationTokenSource(limit, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
@@ -107,36 +107,36 @@ internal sealed class PluginCaller : IDisposable
         try
         {
             using var response = await http.SendAsync(message, both.Token);
-            var answer = await response.Content.ReadAsByteArrayAsync(both.Token);
+            var reply = await response.Content.ReadAsByteArrayAsync(both.Token);
             if (response.StatusCode != HttpStatusCode.OK)
             {
                 throw new PluginException(
-                    PluginFault.Refused, $"{method.Name}: {Complaint(answer) ?? $"status {(int)response.StatusCode}"}")
+                    PluginFault.Refused, $"{method.Name}: {ReadError(reply) ?? $"status {(int)response.StatusCode}"}")
                 {
                     IsUnknownMethod = response.StatusCode == HttpStatusCode.NotFound,
                 };
             }
 
-            return JsonSerializer.Deserialize(answer, method.Answer) ?? throw new JsonException("null");
+            return JsonSerializer.Deserialize(reply, method.Response) ?? throw new JsonException("null");
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             throw new PluginException(
-                PluginFault.Unreachable, $"{method.Name}: plugin {place.Name} did not answer within {limit.TotalSeconds:0} seconds");
+                PluginFault.Unreachable, $"{method.Name}: plugin {location.Name} did not answer within {limit.TotalSeconds:0} seconds");
         }
         catch (JsonException e)
         {
             throw new PluginException(PluginFault.Refused,
-                $"{method.Name}: plugin {place.Name} answered something other than the protocol's JSON: {e.Message}", e);
+                $"{method.Name}: plugin {location.Name} answered something other than the protocol's JSON: {e.Message}", e);
         }
     }
 
     /// <summary>The error in a response: the field <c>Err</c> or, from older plugins, the whole text.</summary>
-    private static string? Complaint(byte[] answer)
+    private static string? ReadError(byte[] response)
     {
         try
         {
-            if (JsonSerializer.Deserialize(answer, PluginJson.Default.PluginAnswer)?.Complaint is { } error)
+            if (JsonSerializer.Deserialize(response, PluginJson.Default.PluginResponse)?.ErrorMessage is { } error)
                 return error;
         }
         catch (JsonException)
@@ -144,15 +144,15 @@ internal sealed class PluginCaller : IDisposable
             // It is a text.
         }
 
-        var text = System.Text.Encoding.UTF8.GetString(answer).Trim();
+        var text = System.Text.Encoding.UTF8.GetString(response).Trim();
         return text.Length > 0 ? text : null;
     }
 
     private PluginException Unreachable(string method, HttpRequestException e) =>
         new(PluginFault.Unreachable,
-            $"{method}: plugin {place.Name} at {place.Address.OriginalString} cannot be reached: {(e.InnerException ?? e).Message}", e);
+            $"{method}: plugin {location.Name} at {location.Address.OriginalString} cannot be reached: {(e.InnerException ?? e).Message}", e);
 
-    private static SocketsHttpHandler Handler(PluginPlace place)
+    private static SocketsHttpHandler Handler(PluginLocation location)
     {
         var handler = new SocketsHttpHandler
         {
@@ -160,23 +160,23 @@ internal sealed class PluginCaller : IDisposable
             // A connection for each call: many plugins close theirs after a response without saying so.
             PooledConnectionLifetime = TimeSpan.Zero,
         };
-        if (place.Address.Scheme == "unix")
-            handler.ConnectCallback = (_, stop) => RpcConnects.Unix(Uri.UnescapeDataString(place.Address.AbsolutePath))(stop);
-        else if (place.Address.Scheme == "https")
-            handler.SslOptions = Certificates(place);
+        if (location.Address.Scheme == "unix")
+            handler.ConnectCallback = (_, stop) => RpcConnects.Unix(Uri.UnescapeDataString(location.Address.AbsolutePath))(stop);
+        else if (location.Address.Scheme == "https")
+            handler.SslOptions = Certificates(location);
         return handler;
     }
 
     /// <exception cref="PluginException">A file cannot be read, or is not a certificate or key.</exception>
-    private static SslClientAuthenticationOptions Certificates(PluginPlace place)
+    private static SslClientAuthenticationOptions Certificates(PluginLocation location)
     {
         try
         {
-            return Certificates(place.Tls ?? new());
+            return Certificates(location.Tls ?? new());
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {
-            throw new PluginException(PluginFault.Unreachable, $"plugin {place.Name}: its certificates cannot be used: {e.Message}", e);
+            throw new PluginException(PluginFault.Unreachable, $"plugin {location.Name}: its certificates cannot be used: {e.Message}", e);
         }
     }
 
@@ -188,6 +188,6 @@ internal sealed class PluginCaller : IDisposable
         if (!string.IsNullOrEmpty(files.CaFile))
             authorities.ImportFromPem(InputFile.ReadText(files.CaFile));
         // As with Docker, the plugin's certificate is checked only if its file names a CA.
-        return new OutsideTls(authorities, clients).Options(verified: !files.InsecureSkipVerify && authorities.Count > 0);
+        return new ExternalTls(authorities, clients).Options(verified: !files.InsecureSkipVerify && authorities.Count > 0);
     }
 }

@@ -5,39 +5,39 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Orchestrator.Worker.Plugins;
 
 /// <summary>An activated plugin, with the protocols that it speaks.</summary>
-internal sealed record Plugin(PluginPlace Place, PluginCaller Caller, PluginManifest Manifest)
+internal sealed record Plugin(PluginLocation Location, PluginCaller Caller, PluginManifest Manifest)
 {
-    internal string Name => Place.Name;
+    internal string Name => Location.Name;
 
     /// <summary>Calls a method. A response that reports a failure becomes an exception.</summary>
     /// <param name="limit">
     /// The method is called once, and the response has to come within this time; null: the method's own timeout, with retries.
     /// </param>
     /// <exception cref="PluginException">The plugin refused, or did not respond in time.</exception>
-    internal async Task<TAnswer> CallAsync<TRequest, TAnswer>(PluginMethod<TRequest, TAnswer> method, TRequest request, TimeSpan? limit)
-        where TAnswer : PluginAnswer
+    internal async Task<TResponse> CallAsync<TRequest, TResponse>(PluginMethod<TRequest, TResponse> method, TRequest request, TimeSpan? limit)
+        where TResponse : PluginResponse
     {
-        var answer = limit is { } most
-            ? await Caller.TryAsync(method, request, most, CancellationToken.None)
+        var response = limit is { } timeout
+            ? await Caller.TryAsync(method, request, timeout, CancellationToken.None)
             : await Caller.CallAsync(method, request, CancellationToken.None);
-        return answer.Complaint is { } complaint ? throw new PluginException(PluginFault.Refused, $"{method.Name}: {complaint}") : answer;
+        return response.ErrorMessage is { } errorMessage ? throw new PluginException(PluginFault.Refused, $"{method.Name}: {errorMessage}") : response;
     }
 }
 
 /// <summary>The plugins of this host: programs that listen on a socket and take over a part of the engine's work.</summary>
-internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogger log) : IDisposable
+internal sealed class PluginHost(PluginDiscovery folders, TimeProvider time, ILogger log) : IDisposable
 {
     /// <summary>The time that a list of plugins waits for one that does not respond.</summary>
-    private static readonly TimeSpan Glance = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly PluginMethod<NoRequest, PluginManifest> Activate =
-        new("Plugin.Activate", PluginJson.Default.NoRequest, PluginJson.Default.PluginManifest, PluginCaller.Patience);
+        new("Plugin.Activate", PluginJson.Default.NoRequest, PluginJson.Default.PluginManifest, PluginCaller.RetryTimeout);
 
     /// <summary>A host without plugins.</summary>
-    internal static PluginHost None { get; } = new(new PluginFolders("", []), TimeProvider.System, NullLogger.Instance);
+    internal static PluginHost None { get; } = new(new PluginDiscovery("", []), TimeProvider.System, NullLogger.Instance);
 
     /// <summary>Finds an enabled managed plugin by its name.</summary>
-    internal Func<string, PluginPlace?> Managed { get; set; } = _ => null;
+    internal Func<string, PluginLocation?> Managed { get; set; } = _ => null;
 
     /// <summary>The names of the enabled managed plugins.</summary>
     internal Func<IEnumerable<string>> ManagedNames { get; set; } = () => [];
@@ -53,9 +53,9 @@ internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogg
     /// <exception cref="PluginException">There is no such plugin, or it does not answer.</exception>
     internal async Task<Plugin> GetAsync(string name, string kind, CancellationToken stop)
     {
-        var place = await PluginCaller.Repeated<PluginException>(time, e => e.Fault == PluginFault.NotFound)
+        var location = await PluginCaller.RetryPipeline<PluginException>(time, e => e.Fault == PluginFault.NotFound)
             .ExecuteAsync(_ => ValueTask.FromResult(Find(name) ?? throw NotFound(name)), stop);
-        var plugin = Known(place) ?? await ActivateAsync(place, caller => caller.CallAsync(Activate, NoRequest.Value, stop));
+        var plugin = Known(location) ?? await ActivateAsync(location, caller => caller.CallAsync(Activate, NoRequest.Value, stop));
         return plugin.Manifest.Implements.Contains(kind)
             ? plugin
             : throw new PluginException(PluginFault.NotFound, $"plugin \"{name}\" is not a {kind}: it implements {Words(plugin.Manifest)}");
@@ -90,8 +90,8 @@ internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogg
     {
         try
         {
-            return Find(name) is not { } place ? null
-                : Known(place) ?? await ActivateAsync(place, caller => caller.TryAsync(Activate, NoRequest.Value, Glance, stop));
+            return Find(name) is not { } location ? null
+                : Known(location) ?? await ActivateAsync(location, caller => caller.TryAsync(Activate, NoRequest.Value, ListTimeout, stop));
         }
         catch (Exception e) when (e is PluginException or IOException or UnauthorizedAccessException)
         {
@@ -107,23 +107,23 @@ internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogg
     }
 
     /// <summary>A plugin removes its socket when it ends. Then its last address is used, where it will listen again.</summary>
-    private PluginPlace? Find(string name)
+    private PluginLocation? Find(string name)
     {
-        if ((Managed(name) ?? folders.Find(name)) is { } place)
-            return place;
+        if ((Managed(name) ?? folders.Find(name)) is { } location)
+            return location;
         lock (guard)
-            return active.GetValueOrDefault(name)?.Place;
+            return active.GetValueOrDefault(name)?.Location;
     }
 
-    private Plugin? Known(PluginPlace place)
+    private Plugin? Known(PluginLocation location)
     {
         lock (guard)
-            return active.TryGetValue(place.Name, out var plugin) && plugin.Place == place ? plugin : null;
+            return active.TryGetValue(location.Name, out var plugin) && plugin.Location == location ? plugin : null;
     }
 
-    private async Task<Plugin> ActivateAsync(PluginPlace place, Func<PluginCaller, Task<PluginManifest>> ask)
+    private async Task<Plugin> ActivateAsync(PluginLocation location, Func<PluginCaller, Task<PluginManifest>> ask)
     {
-        var caller = new PluginCaller(place, time);
+        var caller = new PluginCaller(location, time);
         PluginManifest manifest;
         try
         {
@@ -135,14 +135,14 @@ internal sealed class PluginHost(PluginFolders folders, TimeProvider time, ILogg
             throw;
         }
 
-        var plugin = new Plugin(place, caller, manifest);
+        var plugin = new Plugin(location, caller, manifest);
         lock (guard)
         {
-            active[place.Name] = plugin; // a caller that this replaces may still be in use, so it is not disposed
-            logged.Remove(place.Name);
+            active[location.Name] = plugin; // a caller that this replaces may still be in use, so it is not disposed
+            logged.Remove(location.Name);
         }
 
-        log.PluginActivated(place.Name, Words(manifest));
+        log.PluginActivated(location.Name, Words(manifest));
         return plugin;
     }
 

@@ -18,7 +18,7 @@ internal sealed record PluginManifest
 }
 
 /// <summary>The body of a response, with the reason if the call failed.</summary>
-internal record PluginAnswer
+internal record PluginResponse
 {
     public string? Err { get; init; }
 
@@ -26,7 +26,7 @@ internal record PluginAnswer
     public string? Error { get; init; }
 
     /// <summary>Null: the call succeeded.</summary>
-    internal string? Complaint => !string.IsNullOrEmpty(Err) ? Err : !string.IsNullOrEmpty(Error) ? Error : null;
+    internal string? ErrorMessage => !string.IsNullOrEmpty(Err) ? Err : !string.IsNullOrEmpty(Error) ? Error : null;
 }
 
 internal sealed record NoRequest
@@ -37,6 +37,6 @@ internal sealed record NoRequest
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
 [JsonSerializable(typeof(PluginFile))]
 [JsonSerializable(typeof(PluginManifest))]
-[JsonSerializable(typeof(PluginAnswer))]
+[JsonSerializable(typeof(PluginResponse))]
 [JsonSerializable(typeof(NoRequest))]
 internal sealed partial class PluginJson : JsonSerializerContext;

@@ -4,6 +4,6 @@ namespace Orchestrator.Worker.Plugins;
 
 /// <summary>One method of the plugin protocol.</summary>
 /// <param name="Name">As in the request's path: <c>VolumeDriver.Create</c>.</param>
-/// <param name="Limit">The time that the plugin may take to respond.</param>
-internal sealed record PluginMethod<TRequest, TAnswer>(
-    string Name, JsonTypeInfo<TRequest> Request, JsonTypeInfo<TAnswer> Answer, TimeSpan Limit);
+/// <param name="Timeout">The time that the plugin may take to respond.</param>
+internal sealed record PluginMethod<TRequest, TResponse>(
+    string Name, JsonTypeInfo<TRequest> Request, JsonTypeInfo<TResponse> Response, TimeSpan Timeout);

@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Recovery;
 /// <summary>Stops containers without a daemon as <c>orch stop</c> does: each with its own signal and its own grace period.</summary>
 internal static class ContainerStops
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// Returns when every container has ended or has had its time. The containers that still run are for the caller to kill.
@@ -40,7 +40,7 @@ internal static class ContainerStops
                 .ToList())
                 waits.Remove(id);
             if (waits.Count > 0)
-                await Task.Delay(Look, time, stop);
+                await Task.Delay(PollInterval, time, stop);
         }
     }
 
@@ -58,7 +58,7 @@ internal static class ContainerStops
         }
         var grace = stored?.Config.StopTimeout switch
         {
-            null => ContainerLife.DefaultGrace,
+            null => ContainerSupervisor.DefaultGrace,
             < 0 => TimeSpan.MaxValue, // no limit, as in docker
             { } seconds => TimeSpan.FromSeconds(seconds),
         };

@@ -27,7 +27,7 @@ public static partial class HostTeardown
 
     private static NetworkOptions Options(string dataRoot, string execRoot, string? hostNetns) => new()
     {
-        InstanceId = InstanceId.Of(dataRoot), DataRoot = dataRoot, ExecRoot = execRoot, HostNetnsPath = hostNetns, WarmSandboxes = 0,
+        InstanceId = InstanceId.FromDataRoot(dataRoot), DataRoot = dataRoot, ExecRoot = execRoot, HostNetnsPath = hostNetns, WarmSandboxes = 0,
     };
 
     private static async Task<IReadOnlyList<string>> RunAsync(NetworkOptions network, ILoggerFactory logs, CancellationToken stop)
@@ -36,18 +36,18 @@ public static partial class HostTeardown
         var root = InstanceRecord.CgroupRoot(dataRoot);
         // No arguments, because a teardown uses a running shim or none and never starts one.
         await using var shim = new ShimProcess(
-            new ShimCommand { Arguments = [], ExecRoot = execRoot, CgroupPath = Path.Combine(root, ShimPlace.GroupName) },
+            new ShimCommand { Arguments = [], ExecRoot = execRoot, CgroupPath = Path.Combine(root, ShimPaths.GroupName) },
             logs.CreateLogger<ShimProcess>());
-        using var plugins = new PluginHost(PluginFolders.OfDocker, TimeProvider.System, logs.CreateLogger<PluginHost>());
-        var answers = await AnswersAsync(execRoot, stop);
-        var runtime = answers ? new ShimRuntime(shim) : null;
+        using var plugins = new PluginHost(PluginDiscovery.DockerDefaults, TimeProvider.System, logs.CreateLogger<PluginHost>());
+        var isReachable = await IsShimReachableAsync(execRoot, stop);
+        var runtime = isReachable ? new ShimRuntime(shim) : null;
         if (network.KeepsRecords && runtime is not null)
             await ContainerStops.RunAsync(runtime, Path.Combine(dataRoot, "containers"), TimeProvider.System, stop);
         return await RunAsync(
-            network with { Plugins = plugins }, runtime, answers ? shim : new AbsentShim(), () => shim.ShutdownAsync(stop), logs, stop);
+            network with { Plugins = plugins }, runtime, isReachable ? shim : new AbsentShim(), () => shim.ShutdownAsync(stop), logs, stop);
     }
 
-    private static async Task<bool> AnswersAsync(string execRoot, CancellationToken stop)
+    private static async Task<bool> IsShimReachableAsync(string execRoot, CancellationToken stop)
     {
         if (await ShimProcess.FindAsync(execRoot, stop) is not var (connection, _))
             return false;

@@ -21,7 +21,7 @@ public static partial class HostTeardown
         var failed = new List<string>();
         if (runtime is not null)
             await TryAsync("containers", () => DeleteAllAsync(runtime, stop), failed);
-        var groups = new InstanceGroups(CgroupLayout.Discover(), InstanceRecord.CgroupRoot(dataRoot), TimeProvider.System);
+        var groups = new InstanceCgroups(CgroupLayout.Discover(), InstanceRecord.CgroupRoot(dataRoot), TimeProvider.System);
         if (runtime is null)
             failed.AddRange(await groups.RemoveAsync(stop));
         await TryAsync("networks", () => RemoveNetworksAsync(network, shim, failed, logs, stop), failed);
@@ -37,14 +37,14 @@ public static partial class HostTeardown
     /// <summary>Whether the shim of the exec root has containers of an instance with another data root.</summary>
     public static bool HasContainersOfOthers(string dataRoot, string execRoot)
     {
-        var folder = ShimPlace.ContainersPath(execRoot);
+        var folder = ShimPaths.ContainersPath(execRoot);
         // All containers of a shim are of one instance, and the path of each one's cgroup has the instance's id.
         return Directory.Exists(folder)
-            && Directory.EnumerateDirectories(folder).Select(own => new ContainerNotes(own)).FirstOrDefault(Runs)?.Launch is { } launch
-            && !launch.CgroupsPath.Contains($"/orch-{InstanceId.Of(dataRoot)}/", StringComparison.Ordinal);
+            && Directory.EnumerateDirectories(folder).Select(own => new ContainerStateFiles(own)).FirstOrDefault(Runs)?.Launch is { } launch
+            && !launch.CgroupsPath.Contains($"/orch-{InstanceId.FromDataRoot(dataRoot)}/", StringComparison.Ordinal);
 
-        static bool Runs(ContainerNotes notes) =>
-            notes.Started is { } started && ProcessStat.Read(started.Pid)?.StartTime == started.StartTime;
+        static bool Runs(ContainerStateFiles stateFiles) =>
+            stateFiles.Started is { } started && ProcessStat.Read(started.Pid)?.StartTime == started.StartTime;
     }
 
     private static async Task DeleteAllAsync(IRuntime runtime, CancellationToken stop)

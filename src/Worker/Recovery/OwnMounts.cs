@@ -19,7 +19,7 @@ internal static class OwnMounts
             ["containers", _, "shm" or "merged", ..] or ["plugins", _, _, ..] or ["build", _, ..] => true,
             ["volumes", ['.', ..], ..] => true, // pinned subpaths, and volumes that are being removed
             ["volumes", var name, "_data", ..] => new VolumeFolder(Path.Combine(dataRoot, "volumes"), name).Read() is { } volume
-                && DeviceMountPlan.Of(volume.Options) is not null,
+                && DeviceMountPlan.FromOptions(volume.Options) is not null,
             _ => false,
         }),
     ];

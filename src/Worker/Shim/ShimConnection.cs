@@ -16,7 +16,7 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
     private readonly FrameWriter writer = new();
     private readonly CancellationTokenSource closing = new();
     private readonly ConcurrentDictionary<uint, Channel<ShimMessage>> pending = new();
-    private readonly Task reading;
+    private readonly Task readLoop;
     private readonly Task writing;
     private uint lastId;
     private bool disposed;
@@ -25,11 +25,11 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
     {
         stream = new ShimStream(socket);
         writing = writer.RunAsync(stream, closing.Token);
-        reading = ReadAsync();
+        readLoop = ReadAsync();
     }
 
     /// <summary>Completes when the connection is lost.</summary>
-    internal Task Lost => reading;
+    internal Task Lost => readLoop;
 
     /// <exception cref="ShimException">No shim answers at the path.</exception>
     internal static async Task<ShimConnection> ConnectAsync(string path, CancellationToken stop)
@@ -80,7 +80,7 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
         var ended = false;
         try
         {
-            if (reading.IsCompleted)
+            if (readLoop.IsCompleted)
             {
                 request.Close();
                 throw Gone();
@@ -107,7 +107,7 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
             replies.Writer.TryComplete();
             while (replies.Reader.TryRead(out var unread))
                 unread.Close();
-            if (!ended && !reading.IsCompleted)
+            if (!ended && !readLoop.IsCompleted)
                 await CancelAsync(id);
         }
     }
@@ -117,8 +117,8 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
         if (Interlocked.Exchange(ref disposed, true))
             return; // a lost connection is disposed when it is replaced and, if that fails, again with its owner
         await closing.CancelAsync();
-        stream.Cut();
-        await reading;
+        stream.ShutdownRead();
+        await readLoop;
         await stream.DisposeAsync();
         try
         {

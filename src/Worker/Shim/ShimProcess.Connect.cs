@@ -9,8 +9,8 @@ namespace Orchestrator.Worker.Shim;
 /// <summary>Chooses the shim: the running one, which is upgraded to this build if necessary, or a new one.</summary>
 internal sealed partial class ShimProcess
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private bool upgraded;
 
@@ -28,7 +28,7 @@ internal sealed partial class ShimProcess
                 "The shim was lost before it could be upgraded.");
             await using (running)
             {
-                if (await BecomeAsync(running, shim, stop) is { } refusal)
+                if (await RequestUpgradeAsync(running, shim, stop) is { } refusal)
                     throw refusal;
             }
             if (connection is { } old)
@@ -44,11 +44,11 @@ internal sealed partial class ShimProcess
 
     private async Task<ShimConnection> ConnectOrStartAsync(CancellationToken stop)
     {
-        var found = await FindAsync(command.ExecRoot, stop) ?? await AwaitBeginningAsync(stop);
+        var found = await FindAsync(command.ExecRoot, stop) ?? await WaitForStartingShimAsync(stop);
         if (found is { } other && other.Shim.Build != command.Build && !upgraded && !command.Arguments.IsEmpty)
         {
             upgraded = true;
-            if (await BecomeAsync(other.Connection, other.Shim, stop) is { } refusal)
+            if (await RequestUpgradeAsync(other.Connection, other.Shim, stop) is { } refusal)
             {
                 log.NotUpgraded(other.Shim.Pid, refusal.Message);
             }
@@ -61,7 +61,7 @@ internal sealed partial class ShimProcess
         if (found is null)
         {
             if (command.Arguments.IsEmpty)
-                throw new ShimException($"no shim answers at {ShimPlace.SocketPath(command.ExecRoot)}");
+                throw new ShimException($"no shim answers at {ShimPaths.SocketPath(command.ExecRoot)}");
             await StartAsync(stop);
             found = await FindAsync(command.ExecRoot, stop) ?? throw new ShimException(
                 $"The shim ended immediately after its start; see {LogPath}.");
@@ -74,7 +74,7 @@ internal sealed partial class ShimProcess
                 $"The running shim (process {shim.Pid}, version {shim.Version}) uses protocol {shim.Protocol}, but this program needs {ShimIdentity.CurrentProtocol}: stop its containers and the shim first.");
         }
         // A caller that never starts a shim mounts nothing for it either.
-        if (!command.Arguments.IsEmpty && !MountReach.Has(shim.Pid, Path.GetFullPath(command.ExecRoot)))
+        if (!command.Arguments.IsEmpty && !MountVisibility.IsVisibleTo(shim.Pid, Path.GetFullPath(command.ExecRoot)))
         {
             await made.DisposeAsync();
             throw new ShimException(
@@ -89,7 +89,7 @@ internal sealed partial class ShimProcess
     /// <summary>
     /// Asks the shim to become this program. Returns null if it has done so or has ended, otherwise the reason why it has not.
     /// </summary>
-    private async Task<ShimException?> BecomeAsync(ShimConnection running, ShimIdentity shim, CancellationToken stop)
+    private async Task<ShimException?> RequestUpgradeAsync(ShimConnection running, ShimIdentity shim, CancellationToken stop)
     {
         log.Upgrading(shim.Pid);
         using var process = PidFd.Find(shim.Pid);
@@ -108,32 +108,32 @@ internal sealed partial class ShimProcess
         {
             // Expected: the connections end with the old program.
         }
-        await AnswersAsync(() => process is not null && !PidFd.HasEnded(process), stop);
+        await WaitUntilReachableAsync(() => process is not null && !PidFd.HasEnded(process), stop);
         return null;
     }
 
     /// <summary>
     /// Waits for a shim that another daemon has just started or upgraded and that does not listen yet. Null if there is none.
     /// </summary>
-    private async Task<(ShimConnection Connection, ShimIdentity Shim)?> AwaitBeginningAsync(CancellationToken stop)
+    private async Task<(ShimConnection Connection, ShimIdentity Shim)?> WaitForStartingShimAsync(CancellationToken stop)
     {
         var groups = Cgroup.Adopt(CgroupPlan.For(CgroupLayout.Discover(), command.CgroupPath, new OciResources()));
         if (!groups.HasProcesses())
             return null;
-        return await AnswersAsync(groups.HasProcesses, stop) ? await FindAsync(command.ExecRoot, stop) : null;
+        return await WaitUntilReachableAsync(groups.HasProcesses, stop) ? await FindAsync(command.ExecRoot, stop) : null;
     }
 
-    private async Task<bool> AnswersAsync(Func<bool> stillThere, CancellationToken stop)
+    private async Task<bool> WaitUntilReachableAsync(Func<bool> stillThere, CancellationToken stop)
     {
         var began = TimeProvider.System.GetTimestamp();
-        while (stillThere() && TimeProvider.System.GetElapsedTime(began) < Patience)
+        while (stillThere() && TimeProvider.System.GetElapsedTime(began) < StartTimeout)
         {
             if (await FindAsync(command.ExecRoot, stop) is var (connection, _))
             {
                 await connection.DisposeAsync();
                 return true;
             }
-            await Task.Delay(Look, TimeProvider.System, stop);
+            await Task.Delay(PollInterval, TimeProvider.System, stop);
         }
         return false;
     }

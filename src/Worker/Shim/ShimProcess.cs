@@ -40,7 +40,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
     private const int ReadyDescriptor = 3;
     private const int SetMask = 2;
     private const int MaskSize = 8;
-    private const int MostAttempts = 3;
+    private const int MaxAttempts = 3;
     private const int CloseOnExecOnly = 4;
     private const int SetDescriptorFlags = 2;
 
@@ -87,7 +87,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
             {
                 return await asked.CallAsync(service, operation, request, stop);
             }
-            catch (ShimException lost) when (lost.Lost && attempt < MostAttempts)
+            catch (ShimException lost) when (lost.Lost && attempt < MaxAttempts)
             {
                 log.ShimLost(operation);
                 // Writing to it may fail before its end is read. The next attempts would then use it again, and all fail.
@@ -116,7 +116,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
         try
         {
             if (connection is not { Lost.IsCompleted: false })
-                connection = await ShimConnection.ConnectAsync(ShimPlace.SocketPath(command.ExecRoot), stop);
+                connection = await ShimConnection.ConnectAsync(ShimPaths.SocketPath(command.ExecRoot), stop);
             await connection.CallAsync(ControlOperations.ServiceName, ControlOperations.Shutdown, ReadOnlyMemory<byte>.Empty, stop);
             await connection.Lost.WaitAsync(stop);
         }
@@ -152,7 +152,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
         ShimConnection? made = null;
         try
         {
-            made = await ShimConnection.ConnectAsync(ShimPlace.SocketPath(execRoot), stop);
+            made = await ShimConnection.ConnectAsync(ShimPaths.SocketPath(execRoot), stop);
             var reply = await made.CallAsync(ControlOperations.ServiceName, ControlOperations.Hello, ReadOnlyMemory<byte>.Empty, stop);
             return (made, JsonSerializer.Deserialize(reply.Span, ShimJson.Default.ShimIdentity)!);
         }
@@ -189,7 +189,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
             throw new ShimException($"The shim ended before it was ready; see {LogPath}.");
     }
 
-    private string LogPath => ShimPlace.LogPath(command.ExecRoot);
+    private string LogPath => ShimPaths.LogPath(command.ExecRoot);
 
     private int Spawn(AnonymousPipeServerStream ready)
     {
@@ -214,7 +214,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
                 files.Add(name, (int)file.DangerousGetHandle());
             using var program = new LaunchProgram(
                 [
-                    .. joins.Select(j => new LaunchStep($"join cgroup {j.Name}", SystemCall.write, Operand.File(j.Name), "0", 1)),
+                    .. joins.Select(j => new LaunchStep($"join cgroup {j.Name}", SystemCall.write, SyscallArgument.File(j.Name), "0", 1)),
                     new LaunchStep("setsid", SystemCall.setsid),
                     new LaunchStep("chdir /", SystemCall.chdir, "/"),
                     Step.Duplicate("redirect stdin", "null", 0),
@@ -225,12 +225,12 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
                     .. inputs.Select(
                         i => new LaunchStep(
                             $"pass on the input of {i.Id}", SystemCall.fcntl, (int)i.File.DangerousGetHandle(), SetDescriptorFlags, 0)),
-                    .. ExecPlan.Heeded,
+                    .. ExecPlan.ResetSignals,
                     new LaunchStep(
-                        "unblock signals", SystemCall.rt_sigprocmask, SetMask, Operand.Bytes([.. new byte[MaskSize]]), 0, MaskSize),
+                        "unblock signals", SystemCall.rt_sigprocmask, SetMask, SyscallArgument.Bytes([.. new byte[MaskSize]]), 0, MaskSize),
                     new LaunchStep(
-                        $"exec {command.Arguments[0]}", SystemCall.execve, command.Arguments[0], Operand.Texts(command.Arguments), 
-                        Operand.Texts([.. Environment(ready: ReadyDescriptor),
+                        $"exec {command.Arguments[0]}", SystemCall.execve, command.Arguments[0], SyscallArgument.Texts(command.Arguments), 
+                        SyscallArgument.Texts([.. Environment(ready: ReadyDescriptor),
                             ShimInputs.Variable(inputs.Select(i => (i.Id, (int)i.File.DangerousGetHandle())))])),
                 ],
                 files);
@@ -265,8 +265,8 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
         all["DOTNET_GCgen0size"] = "0x80000";
         all["DOTNET_GCConserveMemory"] = "5";
         all["MALLOC_ARENA_MAX"] = "1"; // otherwise glibc keeps an arena for every launching thread
-        Put(ShimPlace.ReadyVariable, ready?.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        Put(ShimPlace.GroupVariable, command.InstanceGroup);
+        Put(ShimPaths.ReadyVariable, ready?.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        Put(ShimPaths.GroupVariable, command.InstanceGroup);
         Put(ShimInputs.VariableName, null);
         return [.. all.Select(v => $"{v.Key}={v.Value}")];
 

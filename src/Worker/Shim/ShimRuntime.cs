@@ -13,15 +13,15 @@ namespace Orchestrator.Worker.Shim;
 internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
 {
     private readonly IShimCaller connection;
-    private readonly Safekeeping? keep;
+    private readonly FdStore? fdStore;
     private readonly ContainerShimClient shim;
     private readonly SessionLoop loop;
     private readonly ShimSessions sessions;
 
-    internal ShimRuntime(IShimCaller connection, Safekeeping? keep = null, ILogger? log = null)
+    internal ShimRuntime(IShimCaller connection, FdStore? keep = null, ILogger? log = null)
     {
         this.connection = connection;
-        this.keep = keep;
+        this.fdStore = keep;
         shim = new ContainerShimClient(connection);
         loop = new SessionLoop(log);
         sessions = new ShimSessions(shim, loop);
@@ -61,14 +61,14 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
     public async Task DeleteAsync(string id, CancellationToken stop)
     {
         await shim.CallAsync(ContainerOperations.Delete, id, stop);
-        keep?.Release(id);
+        fdStore?.Release(id);
     }
 
     public async Task<IReadOnlyList<ContainerRecord>> ListAsync(CancellationToken stop)
     {
         var records = (await shim.CallAsync(ContainerOperations.List, ReadOnlyMemory<byte>.Empty, stop)).Containers ?? [];
         foreach (var running in records.Where(r => r.Exit is null))
-            keep?.Keep(running.Id, running.Pid, HoldInputAsync);
+            fdStore?.Keep(running.Id, running.Pid, HoldInputAsync);
         return [.. records.Select(r => r with { Exit = Completed(r.Exit) })];
     }
 
@@ -114,10 +114,10 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
     /// </summary>
     internal async IAsyncEnumerable<SafeFileHandle> HoldInputAsync(string id, [EnumeratorCancellation] CancellationToken stop)
     {
-        await foreach (var answer in shim.ExchangeAsync(
+        await foreach (var reply in shim.ExchangeAsync(
             ContainerOperations.HoldInput, new ShimMessage(ContainerShimClient.About(id)), stop))
         {
-            foreach (var file in answer.Files)
+            foreach (var file in reply.Files)
                 yield return file;
         }
     }
@@ -132,12 +132,12 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
 
     private StartedContainer Kept(StartedContainer started)
     {
-        keep?.Keep(started.Id, started.Pid, HoldInputAsync);
+        fdStore?.Keep(started.Id, started.Pid, HoldInputAsync);
         return started;
     }
 
     /// <summary>Adds the exit status if the daemon has seen it and no shim has.</summary>
-    private ContainerExit? Completed(ContainerExit? exit) => exit is { Unknown: true } && keep is not null ? keep.Complete(exit) : exit;
+    private ContainerExit? Completed(ContainerExit? exit) => exit is { Unknown: true } && fdStore is not null ? fdStore.Complete(exit) : exit;
 
     private async Task<StartedContainer> StartAsync(ReadOnlyMemory<byte> message, CancellationToken stop)
     {

@@ -18,18 +18,18 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
             RepliesInline = true,
         };
         var following = new CancellationTokenSource();
-        var answers = shim.ExchangeAsync(ContainerOperations.Exec, request, following.Token).GetAsyncEnumerator(CancellationToken.None);
+        var replies = shim.ExchangeAsync(ContainerOperations.Exec, request, following.Token).GetAsyncEnumerator(CancellationToken.None);
         try
         {
             // The caller can cancel the request, but a started exec belongs to the session.
             await using var giveUp = stop.Register(following.Cancel);
-            if (!await NextAsync(answers))
+            if (!await NextAsync(replies))
                 throw new RuntimeException($"exec in {id}: the shim sent no reply.") { ExitCode = 126 };
-            var first = answers.Current;
+            var first = replies.Current;
             var started = ContainerShimClient.Parse(first.Payload).Exec ?? throw new RuntimeException(
                 $"exec in {id}: the shim's reply describes no process.");
             var ended = new TaskCompletionSource<ContainerExit>();
-            var followed = FollowAsync(id, launch.ExecId, answers, ended);
+            var followed = FollowAsync(id, launch.ExecId, replies, ended);
             return new ExecSession(
                 new(started.Pid, ended.Task, number => SignalExecAsync(id, launch.ExecId, number)),
                 StdioFiles.Received(launch, first.Files), loop.Current, LeaveAsync);
@@ -45,7 +45,7 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
         catch
         {
             await following.CancelAsync();
-            await answers.DisposeAsync();
+            await replies.DisposeAsync();
             following.Dispose();
             stop.ThrowIfCancellationRequested();
             throw;
@@ -57,15 +57,15 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
     {
         var staying = new CancellationTokenSource();
         var request = new ShimMessage(ContainerShimClient.About(id));
-        var answers = shim.ExchangeAsync(ContainerOperations.Attach, request, staying.Token).GetAsyncEnumerator(CancellationToken.None);
+        var replies = shim.ExchangeAsync(ContainerOperations.Attach, request, staying.Token).GetAsyncEnumerator(CancellationToken.None);
         try
         {
             await using var giveUp = stop.Register(staying.Cancel);
-            if (!await NextAsync(answers))
+            if (!await NextAsync(replies))
                 throw new RuntimeException($"attach to {id}: the shim sent no reply.");
-            var opened = ContainerShimClient.Parse(answers.Current.Payload).Session ?? throw new RuntimeException(
+            var opened = ContainerShimClient.Parse(replies.Current.Payload).Session ?? throw new RuntimeException(
                 $"attach to {id}: the shim's reply describes no session.");
-            var received = answers.Current.Files;
+            var received = replies.Current.Files;
             var files = new SessionFiles
             {
                 Id = opened.Id,
@@ -85,7 +85,7 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
         async ValueTask LeaveAsync()
         {
             await staying.CancelAsync();
-            await answers.DisposeAsync();
+            await replies.DisposeAsync();
             staying.Dispose();
         }
     }
@@ -95,14 +95,14 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
     /// the shim.
     /// </summary>
     private static async Task FollowAsync(
-        string id, string exec, IAsyncEnumerator<ShimMessage> answers, TaskCompletionSource<ContainerExit> ended)
+        string id, string exec, IAsyncEnumerator<ShimMessage> replies, TaskCompletionSource<ContainerExit> ended)
     {
         try
         {
-            if (!await NextAsync(answers) || ContainerShimClient.Parse(answers.Current.Payload).Exit is not { } exit)
+            if (!await NextAsync(replies) || ContainerShimClient.Parse(replies.Current.Payload).Exit is not { } exit)
                 throw new RuntimeException($"The exit code of exec {exec} in {id} is unknown: the shim did not report it.");
             ended.SetResult(exit);
-            await NextAsync(answers);
+            await NextAsync(replies);
         }
         catch (Exception error)
         {
@@ -110,15 +110,15 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
         }
         finally
         {
-            await answers.DisposeAsync();
+            await replies.DisposeAsync();
         }
     }
 
-    private static async Task<bool> NextAsync(IAsyncEnumerator<ShimMessage> answers)
+    private static async Task<bool> NextAsync(IAsyncEnumerator<ShimMessage> replies)
     {
         try
         {
-            return await answers.MoveNextAsync();
+            return await replies.MoveNextAsync();
         }
         catch (ShimException error)
         {
@@ -134,7 +134,7 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
     {
         try
         {
-            await shim.CallAsync(ContainerOperations.MarkInputFinal, new SessionRequest(id, session), RuntimeJson.Default.SessionRequest,
+            await shim.CallAsync(ContainerOperations.MarkInputFinal, new StdioSessionRequest(id, session), RuntimeJson.Default.StdioSessionRequest,
                 CancellationToken.None);
         }
         catch (RuntimeException)

@@ -45,4 +45,4 @@ public sealed record VolumeEvent(string Action, string Name, IReadOnlyDictionary
 internal sealed record VolumeUse(string Destination, bool ReadOnly);
 
 /// <summary>A container that exists when the daemon starts, and the volumes that it uses.</summary>
-internal sealed record FoundUser(string Id, bool Running, IReadOnlyList<string> Volumes);
+internal sealed record RecoveredVolumeUser(string Id, bool Running, IReadOnlyList<string> Volumes);

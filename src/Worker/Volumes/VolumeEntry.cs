@@ -22,13 +22,13 @@ internal sealed class VolumeEntry(VolumeFolder folder)
     internal string Mountpoint { get; set; } = "";
 
     /// <summary>Containers that no longer use a plugin's volume, and that the plugin still counts.</summary>
-    internal HashSet<string> Left { get; } = new(StringComparer.Ordinal);
+    internal HashSet<string> StaleMounts { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The number of operations that have not ended. Protected by the store's lock.</summary>
     internal int Pending { get; set; }
 
     /// <summary>Queues an operation. The caller holds the store's lock.</summary>
-    internal Task<T> Then<T>(Func<Task<T>> work)
+    internal Task<T> Enqueue<T>(Func<Task<T>> work)
     {
         var next = last.ContinueWith(
             _ => work(), CancellationToken.None, TaskContinuationOptions.RunContinuationsAsynchronously, TaskScheduler.Default).Unwrap();

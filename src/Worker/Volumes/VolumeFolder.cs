@@ -27,7 +27,7 @@ internal sealed class VolumeFolder(string root, string name)
     /// <summary>
     /// For a plugin's volume: a file for each mount that the plugin counts, named after the user, with the mount's directory.
     /// </summary>
-    private string Notes => Path.Combine(Folder, "mounted");
+    private string MountRecords => Path.Combine(Folder, "mounted");
 
     internal bool IsEmpty => !Directory.EnumerateFileSystemEntries(Data).Any();
 
@@ -88,24 +88,24 @@ internal sealed class VolumeFolder(string root, string name)
         }
     }
 
-    internal void NoteMount(string user, string path)
+    internal void RecordMount(string user, string path)
     {
-        Directory.CreateDirectory(Notes);
-        File.WriteAllText(Path.Combine(Notes, user), path);
+        Directory.CreateDirectory(MountRecords);
+        File.WriteAllText(Path.Combine(MountRecords, user), path);
     }
 
     internal void ForgetMount(string user)
     {
-        if (Directory.Exists(Notes))
-            File.Delete(Path.Combine(Notes, user));
+        if (Directory.Exists(MountRecords))
+            File.Delete(Path.Combine(MountRecords, user));
     }
 
     /// <summary>The users whose mounts are recorded.</summary>
     internal IReadOnlyList<string> MountUsers() =>
-        Directory.Exists(Notes) ? [.. Directory.GetFiles(Notes).Select(file => Path.GetFileName(file))] : [];
+        Directory.Exists(MountRecords) ? [.. Directory.GetFiles(MountRecords).Select(file => Path.GetFileName(file))] : [];
 
     /// <summary>The directory of a user's mount; null if the user has not mounted the volume.</summary>
-    internal string? MountOf(string user) => File.Exists(Path.Combine(Notes, user)) ? File.ReadAllText(Path.Combine(Notes, user)) : null;
+    internal string? MountOf(string user) => File.Exists(Path.Combine(MountRecords, user)) ? File.ReadAllText(Path.Combine(MountRecords, user)) : null;
 
     /// <summary>Renames the folder away, then deletes it.</summary>
     internal void Delete()

@@ -15,7 +15,7 @@ internal sealed class VolumePins(string root)
     internal string Pin(string name, string directory, string subpath, string owner)
     {
         using var data = FileOps.OpenDirectory(directory);
-        using var found = FileOps.FindInRoot(data, subpath, LastLink.Followed)
+        using var found = FileOps.FindInRoot(data, subpath, FinalSymlink.Followed)
             ?? throw new VolumeException(
                 VolumeFault.Failed, $"the volume {name} has no \"{subpath}\": a subpath must exist before a container can use it");
         var pin = Path.Combine(root, Prefix + owner);

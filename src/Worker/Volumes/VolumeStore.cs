@@ -37,7 +37,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     private readonly PluginVolumeList others = new(options.Plugins);
 
     /// <summary>A name for a volume that the user did not name.</summary>
-    internal static string InventName() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+    internal static string GenerateName() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
 
     /// <summary>The directory of a local volume, whether it exists or not.</summary>
     internal string MountpointOf(string name) => FolderOf(name).Data;
@@ -46,7 +46,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     /// Takes over the volumes on the disk, removes those whose creation or removal was interrupted, and unmounts devices that no running
     /// container uses. Call it once, before anything else.
     /// </summary>
-    internal void Recover(IReadOnlyList<FoundUser> found)
+    internal void Recover(IReadOnlyList<RecoveredVolumeUser> found)
     {
         var recovery = new VolumeRecovery(options.Root, options.Log);
         foreach (var entry in recovery.Run())
@@ -65,14 +65,14 @@ public sealed class VolumeStore(VolumeStoreOptions options)
         }
 
         foreach (var entry in entries.Values.Where(
-            e => e.Volume is { IsLocal: true } && e.Mounted.Count == 0 && DeviceMountPlan.Of(e.Volume.Options) is not null))
+            e => e.Volume is { IsLocal: true } && e.Mounted.Count == 0 && DeviceMountPlan.FromOptions(e.Volume.Options) is not null))
             recovery.UnmountLeftover(entry.Folder.Data);
         foreach (var entry in entries.Values.Where(e => e.Volume is { IsLocal: false }))
         {
             PluginDriver.Recover(entry);
-            if (entry.Left.Count > 0)
+            if (entry.StaleMounts.Count > 0)
                 // The volume's next operation waits for it; the plugin may be a container that is about to start.
-                _ = entry.Then(() => EndMountsAsync(entry));
+                _ = entry.Enqueue(() => EndMountsAsync(entry));
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
         {
             request = request with
             {
-                Name = InventName(),
+                Name = GenerateName(),
                 Labels = new Dictionary<string, string>(request.Labels, StringComparer.Ordinal) { [AnonymousLabel] = "" },
             };
         }
@@ -155,7 +155,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     internal Task FillAsync(string name, Func<string, bool> fill) => DoAsync(name, async entry =>
     {
         // A volume with a device, or of a plugin, is filled when it is mounted (MountAsync).
-        if (entry.Volume is { IsLocal: true } volume && DeviceMountPlan.Of(volume.Options) is null && entry.Folder.IsEmpty)
+        if (entry.Volume is { IsLocal: true } volume && DeviceMountPlan.FromOptions(volume.Options) is null && entry.Folder.IsEmpty)
             VolumeException.Guard($"fill volume {name}", () => entry.Folder.Fill(fill));
         return await Task.FromResult(true);
     }, CancellationToken.None);
@@ -200,7 +200,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     internal async Task<(IReadOnlyList<string> Removed, long Bytes)> PruneAsync(bool named, VolumeFilter filter, CancellationToken stop)
     {
         var (removed, bytes) = (new List<string>(), 0L);
-        foreach (var name in VolumePrunePlan.Of(List(), named, filter))
+        foreach (var name in VolumePrunePlan.Build(List(), named, filter))
         {
             var size = await SizeAsync(name, stop);
             if (!await RemoveUnusedAsync(name, stop))
@@ -226,8 +226,8 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     /// <summary>Every volume, with what the plugins say about theirs.</summary>
     internal async Task<(IReadOnlyList<VolumeView> Volumes, IReadOnlyList<string> Warnings)> ListAllAsync(CancellationToken stop)
     {
-        var (answers, warnings) = await others.AskAsync(stop);
-        return (VolumeListPlan.Of(List(), answers), warnings);
+        var (responses, warnings) = await others.AskAsync(stop);
+        return (VolumeListPlan.Build(List(), responses), warnings);
     }
 
     /// <summary>As <see cref="Find"/>, and asks the plugins. Null when there is no such volume.</summary>
@@ -242,7 +242,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     }
 
     /// <summary>Bytes in a volume's directory.</summary>
-    internal Task<long> SizeAsync(string name, CancellationToken stop) => Task.Run(() => TreeSize.Of(MountpointOf(name), stop), stop);
+    internal Task<long> SizeAsync(string name, CancellationToken stop) => Task.Run(() => TreeSize.Measure(MountpointOf(name), stop), stop);
 
     private VolumeView View(VolumeEntry entry) => new(
         entry.Volume!,
@@ -355,7 +355,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
             if (!entries.TryGetValue(name, out entry!))
                 entries.Add(name, entry = new VolumeEntry(FolderOf(name)));
             entry.Pending++;
-            return entry.Then(Turn).WaitAsync(stop);
+            return entry.Enqueue(Turn).WaitAsync(stop);
         }
 
         async Task<T> Turn()

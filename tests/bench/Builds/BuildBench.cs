@@ -93,8 +93,8 @@ internal static class BuildBench
         }
 
         var peer = buildKit == "1" ? "BuildKit" : "Docker";
-        Figures.Print($"{what}, each with its own client", "orch", times[0], peer, times[2], "s");
-        Figures.Print($"{what}, both with docker's client", "orch", times[1], peer, times[2], "s");
+        BenchReport.Print($"{what}, each with its own client", "orch", times[0], peer, times[2], "s");
+        BenchReport.Print($"{what}, both with docker's client", "orch", times[1], peer, times[2], "s");
     }
 
     private static async Task<double> BuildAsync(string client, PeerDaemon daemon, string context, string buildKit)

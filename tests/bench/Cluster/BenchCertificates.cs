@@ -55,9 +55,9 @@ internal sealed class BenchCertificates : IDisposable
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")], false));
         using var issued = request.Create(root, from, from.AddDays(1), RandomNumberGenerator.GetBytes(16));
-        using var whole = issued.CopyWithPrivateKey(memberKey);
-        File.WriteAllText(Path.Combine(Folder, $"{name}.pem"), whole.ExportCertificatePem());
+        using var withKey = issued.CopyWithPrivateKey(memberKey);
+        File.WriteAllText(Path.Combine(Folder, $"{name}.pem"), withKey.ExportCertificatePem());
         File.WriteAllText(Path.Combine(Folder, $"{name}-key.pem"), memberKey.ExportPkcs8PrivateKeyPem());
-        return X509CertificateLoader.LoadPkcs12(whole.Export(X509ContentType.Pkcs12), null);
+        return X509CertificateLoader.LoadPkcs12(withKey.Export(X509ContentType.Pkcs12), null);
     }
 }

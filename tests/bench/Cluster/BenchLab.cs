@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Bench.Cluster;
 internal sealed class BenchLab : IAsyncDisposable
 {
     /// <summary>The time that a cluster may take to recover.</summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly string root = Path.Combine(
         Path.GetTempPath(), string.Create(CultureInfo.InvariantCulture, $"orch-bench-lab-{Environment.ProcessId}"));
@@ -34,8 +34,8 @@ internal sealed class BenchLab : IAsyncDisposable
             await lab.RunAsync("up", $"{hosts}", "--managers", $"{managers}");
             foreach (var host in Enumerable.Range(1, hosts).Select(n => $"host{n}"))
             {
-                var said = await lab.RunAsync("env", host);
-                lab.drivers[host] = new(said.Split("unix://", 2)[1].Split(['"', '\'', ' ', '\n'], 2)[0]);
+                var printed = await lab.RunAsync("env", host);
+                lab.drivers[host] = new(printed.Split("unix://", 2)[1].Split(['"', '\'', ' ', '\n'], 2)[0]);
             }
 
             await lab.ReadyAsync();
@@ -61,9 +61,9 @@ internal sealed class BenchLab : IAsyncDisposable
             RedirectStandardOutput = true, UseShellExecute = false,
         };
         using var process = Process.Start(start)!;
-        var said = await process.StandardOutput.ReadToEndAsync();
+        var printed = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
-        return process.ExitCode == 0 ? said : throw new InvalidOperationException($"orch lab {verb}: exit code {process.ExitCode}");
+        return process.ExitCode == 0 ? printed : throw new InvalidOperationException($"orch lab {verb}: exit code {process.ExitCode}");
     }
 
     /// <summary>The command prefix that runs a program in a host, or outside of the cluster at the <c>switch</c>.</summary>
@@ -95,10 +95,10 @@ internal sealed class BenchLab : IAsyncDisposable
             if (nodes.Count(n => n!["Status"]!["State"]!.GetValue<string>() == "ready") == hosts
                 && nodes.Count(n => n!["ManagerStatus"]?["Reachability"]?.GetValue<string>() == "reachable") == Managers.Count)
                 return;
-            if (Stopwatch.GetElapsedTime(began) > Patience)
+            if (Stopwatch.GetElapsedTime(began) > Timeout)
             {
                 throw new TimeoutException(
-                    $"after {Patience.TotalMinutes} minutes, the nodes are still {string.Join(", ", nodes.Select(n => $"{Name(n!)}: {n!["Status"]!["State"]}, {n["ManagerStatus"]?["Reachability"] ?? "worker"}"))}");
+                    $"after {Timeout.TotalMinutes} minutes, the nodes are still {string.Join(", ", nodes.Select(n => $"{Name(n!)}: {n!["Status"]!["State"]}, {n["ManagerStatus"]?["Reachability"] ?? "worker"}"))}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);

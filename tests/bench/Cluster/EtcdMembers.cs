@@ -31,7 +31,7 @@ internal sealed class EtcdMembers : IWriteTarget
         var cluster = new EtcdMembers();
         try
         {
-            await cluster.BeginAsync(prefix);
+            await cluster.InitializeAsync(prefix);
             return cluster;
         }
         catch
@@ -46,7 +46,7 @@ internal sealed class EtcdMembers : IWriteTarget
     public void Encode(int client, IBufferWriter<byte> into) =>
         EtcdPut.Method.Request.Write((Encoding.ASCII.GetBytes($"client-{client}"), Encoding.ASCII.GetBytes(WriteBench.Value)), into);
 
-    public void Decode(int client, ReadOnlyMemory<byte> answer)
+    public void Decode(int client, ReadOnlyMemory<byte> response)
     {
         // the new revision, which a plain Put does not need
     }
@@ -69,7 +69,7 @@ internal sealed class EtcdMembers : IWriteTarget
         Directory.Delete(root, recursive: true);
     }
 
-    private async Task BeginAsync(IReadOnlyList<string> prefix)
+    private async Task InitializeAsync(IReadOnlyList<string> prefix)
     {
         var all = string.Join(',', Enumerable.Range(0, 3).Select(n => $"m{n}=https://127.0.0.1:{Peer(n)}"));
         for (var n = 0; n < 3; n++)

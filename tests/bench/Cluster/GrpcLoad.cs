@@ -11,13 +11,13 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// what it measures hides the difference, and shares the processors with it: so this is no client library but frames (RFC 9113), written
 /// together when several are due, with header blocks that never change (RFC 7541, literals without indexing).
 /// </summary>
-internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] clients, Func<bool> goesOn, Action<int, long, long> answered)
+internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] clients, Func<bool> goesOn, Action<int, long, long> onResponse)
 {
     private const int FrameHeader = 9;
     private const int MessagePrefix = 5; // one byte that says whether it is compressed, four of length
     private const byte EndStream = 1, EndHeaders = 4, Padded = 8, Ack = 1;
     private readonly byte[] headers = HeaderBlock(target.Path);
-    private readonly Dictionary<int, (int Client, long Began, ArrayBufferWriter<byte> Answer)> calls = [];
+    private readonly Dictionary<int, (int Client, long Began, ArrayBufferWriter<byte> Response)> calls = [];
     private readonly Queue<int> due = new(clients);
     private readonly PooledBuffer outgoing = new();
     private readonly PooledBuffer message = new();
@@ -112,7 +112,7 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
             case 0 or 1 when (flags & Padded) != 0:
                 throw new IOException($"{target.Name} pads its frames");
             case 0:
-                calls[stream].Answer.Write(payload);
+                calls[stream].Response.Write(payload);
                 break;
             case 1 when (flags & EndStream) == 0:
                 break; // the answer's beginning
@@ -140,11 +140,11 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
     private void End(int stream)
     {
         calls.Remove(stream, out var call);
-        var bytes = call.Answer.WrittenSpan;
+        var bytes = call.Response.WrittenSpan;
         if (bytes.Length < MessagePrefix || bytes.Length - MessagePrefix != BinaryPrimitives.ReadUInt32BigEndian(bytes[1..]))
             throw new IOException($"{target.Name} refused a write");
-        answered(call.Client, call.Began, Stopwatch.GetTimestamp());
-        target.Decode(call.Client, call.Answer.WrittenMemory[MessagePrefix..]);
+        onResponse(call.Client, call.Began, Stopwatch.GetTimestamp());
+        target.Decode(call.Client, call.Response.WrittenMemory[MessagePrefix..]);
         due.Enqueue(call.Client);
     }
 

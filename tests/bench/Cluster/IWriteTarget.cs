@@ -22,5 +22,5 @@ internal interface IWriteTarget : IAsyncDisposable
     void Encode(int client, IBufferWriter<byte> into);
 
     /// <summary>The acknowledgement.</summary>
-    void Decode(int client, ReadOnlyMemory<byte> answer);
+    void Decode(int client, ReadOnlyMemory<byte> response);
 }

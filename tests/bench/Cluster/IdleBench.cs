@@ -14,13 +14,13 @@ internal static class IdleBench
         await using var lab = await BenchLab.UpAsync(hosts: 4, managers: 3);
         var leader = await lab.LeaderAsync();
         await Task.Delay(Settling, TimeProvider.System);
-        var before = lab.Managers.Append("host4").Select(host => (Host: host, Used: ProcessorTime.Of([lab.Data(host)]))).ToList();
+        var before = lab.Managers.Append("host4").Select(host => (Host: host, Used: CpuTime.ReadSeconds([lab.Data(host)]))).ToList();
         await Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
         foreach (var (host, used) in before)
         {
             var role = host == leader ? "leader" : lab.Managers.Contains(host) ? "follower" : "worker";
-            var share = (ProcessorTime.Of([lab.Data(host)]) - used) * 100 / seconds;
-            var memory = ProcessorTime.Pids([lab.Data(host)]).Max(pid => IdleMemory.Pss($"{pid}"));
+            var share = (CpuTime.ReadSeconds([lab.Data(host)]) - used) * 100 / seconds;
+            var memory = CpuTime.Pids([lab.Data(host)]).Max(pid => IdleMemory.Pss($"{pid}"));
             Console.WriteLine($"{role,-9} {share:F2} % of one processor, daemon {memory:F1} MiB (PSS)");
         }
 

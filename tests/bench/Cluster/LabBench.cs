@@ -112,5 +112,5 @@ internal static class LabBench
 
     private static void Print(string what, List<double> times, double swarm) =>
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-        $"{what} (n={times.Count})\n  orch           {Figures.Row(times, "s")}\n  Swarm          {swarm} s (recorded): ratio {Figures.Median(times) / swarm:F3}"));
+        $"{what} (n={times.Count})\n  orch           {BenchReport.Row(times, "s")}\n  Swarm          {swarm} s (recorded): ratio {BenchReport.Median(times) / swarm:F3}"));
 }

@@ -49,7 +49,7 @@ internal sealed class OrchManagers : IWriteTarget
         var cluster = new OrchManagers(name, firstPort, clients);
         try
         {
-            await cluster.BeginAsync(string.Join(' ', program));
+            await cluster.InitializeAsync(string.Join(' ', program));
             return cluster;
         }
         catch (Exception failure)
@@ -71,8 +71,8 @@ internal sealed class OrchManagers : IWriteTarget
             new UpdateConfigLabels(Id(client), versions[client], Spec(client, WriteBench.Value)) { At = TimeProvider.System.GetUtcNow() }),
         into);
 
-    public void Decode(int client, ReadOnlyMemory<byte> answer) =>
-        versions[client] = Judge(ControlRpc.Propose.Response.Read(new(answer))).Index;
+    public void Decode(int client, ReadOnlyMemory<byte> response) =>
+        versions[client] = CheckReply(ControlRpc.Propose.Response.Read(new(response))).Index;
 
     public async ValueTask DisposeAsync()
     {
@@ -82,7 +82,7 @@ internal sealed class OrchManagers : IWriteTarget
         client?.Certificate.Dispose();
     }
 
-    private async Task BeginAsync(string program)
+    private async Task InitializeAsync(string program)
     {
         for (var n = 0; n < 3; n++)
         {
@@ -111,14 +111,14 @@ internal sealed class OrchManagers : IWriteTarget
         for (var number = 0; number < versions.Length; number++)
         {
             var made = new CreateConfig(Id(number), Spec(number, "") with { Data = [0] }) { At = TimeProvider.System.GetUtcNow() };
-            versions[number] = Judge(await control.ProposeAsync(Request(made), CancellationToken.None)).Index;
+            versions[number] = CheckReply(await control.ProposeAsync(Request(made), CancellationToken.None)).Index;
         }
     }
 
     private ProposeRequest Request(Command command) =>
         new() { Command = ControlLink.Write(command with { RequestId = $"bench-{Interlocked.Increment(ref requests):x}" }) };
 
-    private static Outcome Judge(ProposeReply reply)
+    private static Outcome CheckReply(ProposeReply reply)
     {
         var outcome = JsonSerializer.Deserialize(reply.Outcome, StateJson.Outcome)!;
         return outcome.Refusal is { } refusal ? throw new InvalidOperationException($"the write was refused: {refusal.Message}") : outcome;

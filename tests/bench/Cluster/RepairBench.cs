@@ -41,14 +41,14 @@ internal static class RepairBench
         }
 
         foreach (var kind in times.GroupBy(time => time.Kind, time => time.Seconds).OrderBy(kind => kind.Key, StringComparer.Ordinal))
-            Console.WriteLine($"{kind.Key,-14} n={kind.Count(),-4} {Figures.Row([.. kind], "s")}");
-        Console.WriteLine($"{"all",-14} n={times.Count,-4} {Figures.Row([.. times.Select(time => time.Seconds)], "s")}");
+            Console.WriteLine($"{kind.Key,-14} n={kind.Count(),-4} {BenchReport.Row([.. kind], "s")}");
+        Console.WriteLine($"{"all",-14} n={times.Count,-4} {BenchReport.Row([.. times.Select(time => time.Seconds)], "s")}");
         foreach (var (host, load) in hosts.Zip(loads))
         {
             await using (load)
             {
                 var ended = await load.EndAsync();
-                Console.WriteLine($"{host}: {ended.Failed} of {ended.Answered + ended.Failed} requests failed");
+                Console.WriteLine($"{host}: {ended.Failed} of {ended.Succeeded + ended.Failed} requests failed");
             }
         }
 

@@ -32,38 +32,38 @@ internal static class SoakRun
         foreach (var host in Enumerable.Range(1, 5).Select(n => $"host{n}"))
             traffic.Add(await SoakTraffic.StartAsync(lab, host, Enumerable.Range(FirstPort, Services)));
         var outcomes = new List<Outcome>();
-        var isWhole = true;
-        for (var began = Stopwatch.GetTimestamp(); isWhole && Stopwatch.GetElapsedTime(began).TotalMinutes < minutes;)
+        var isHealthy = true;
+        for (var began = Stopwatch.GetTimestamp(); isHealthy && Stopwatch.GetElapsedTime(began).TotalMinutes < minutes;)
         {
             try
             {
-                outcomes.Add(await SufferAsync(lab, SoakFault.At(outcomes.Count)));
+                outcomes.Add(await InjectFaultAsync(lab, SoakFault.At(outcomes.Count)));
             }
             catch (TimeoutException stuck)
             {
                 var fault = SoakFault.At(outcomes.Count);
                 Console.WriteLine($"{fault.Host} {fault.Kind}: {stuck.Message}");
-                isWhole = false;
+                isHealthy = false;
             }
         }
 
-        var (answered, lost) = (0, new List<(SoakTraffic Asked, LostRequest Request)>());
+        var (succeeded, lost) = (0, new List<(SoakTraffic Asked, LostRequest Request)>());
         foreach (var client in traffic)
         {
             using (client)
             {
                 var ended = await client.EndAsync();
-                answered += ended.Answered;
+                succeeded += ended.Succeeded;
                 lost.AddRange(ended.Lost.Select(request => (client, request)));
             }
         }
 
-        Print(outcomes, answered, lost);
+        Print(outcomes, succeeded, lost);
         var isExplained = lost.All(l => Cause(outcomes, l.Asked.Host, l.Request) != Unexplained);
-        return isWhole && isExplained && outcomes.Sum(o => o.Needless) == 0 ? 0 : 1;
+        return isHealthy && isExplained && outcomes.Sum(o => o.Needless) == 0 ? 0 : 1;
     }
 
-    private static async Task<Outcome> SufferAsync(BenchLab lab, SoakFault fault)
+    private static async Task<Outcome> InjectFaultAsync(BenchLab lab, SoakFault fault)
     {
         var before = await TasksAsync(lab);
         var node = await lab.NodeAsync(fault.Host);
@@ -99,8 +99,8 @@ internal static class SoakRun
                 // There is no leader at this moment.
             }
 
-            if (Stopwatch.GetElapsedTime(began) > BenchLab.Patience)
-                throw new TimeoutException($"after {BenchLab.Patience.TotalMinutes} minutes, not all tasks run");
+            if (Stopwatch.GetElapsedTime(began) > BenchLab.Timeout)
+                throw new TimeoutException($"after {BenchLab.Timeout.TotalMinutes} minutes, not all tasks run");
             await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
         }
     }
@@ -115,16 +115,16 @@ internal static class SoakRun
             : Unexplained;
     }
 
-    private static void Print(List<Outcome> outcomes, int answered, List<(SoakTraffic Asked, LostRequest Request)> lost)
+    private static void Print(List<Outcome> outcomes, int succeeded, List<(SoakTraffic Asked, LostRequest Request)> lost)
     {
         Console.WriteLine();
         foreach (var kind in outcomes.GroupBy(o => o.Fault.Kind))
         {
             Console.WriteLine(
-                $"{kind.Key}: {kind.Count()} times; tasks replaced {kind.Sum(o => o.Needed)}, without need {kind.Sum(o => o.Needless)}; whole again after {Figures.Row([.. kind.Select(o => (o.Until - o.Began).TotalSeconds)], "s")}");
+                $"{kind.Key}: {kind.Count()} times; tasks replaced {kind.Sum(o => o.Needed)}, without need {kind.Sum(o => o.Needless)}; whole again after {BenchReport.Row([.. kind.Select(o => (o.Until - o.Began).TotalSeconds)], "s")}");
         }
 
-        Console.WriteLine($"requests: {answered} answered, {lost.Count} lost");
+        Console.WriteLine($"requests: {succeeded} answered, {lost.Count} lost");
         foreach (var cause in lost.GroupBy(l => Cause(outcomes, l.Asked.Host, l.Request)).OrderByDescending(c => c.Count()))
             Console.WriteLine($"  {cause.Count(),6}  {cause.Key} (for example {cause.First().Request.Url}: {cause.First().Request.Why})");
     }

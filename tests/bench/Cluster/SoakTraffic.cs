@@ -10,13 +10,13 @@ namespace Orchestrator.Tests.Bench.Cluster;
 internal sealed class SoakTraffic : IDisposable
 {
     private readonly Process process;
-    private readonly Task<string> said;
+    private readonly Task<string> output;
 
     private SoakTraffic(string host, Process process)
     {
         Host = host;
         this.process = process;
-        said = process.StandardOutput.ReadToEndAsync();
+        output = process.StandardOutput.ReadToEndAsync();
     }
 
     /// <summary>The host that is asked.</summary>
@@ -33,10 +33,10 @@ internal sealed class SoakTraffic : IDisposable
         return new(host, Process.Start(start) ?? throw new InvalidOperationException($"{command[0]} did not start"));
     }
 
-    internal async Task<(int Answered, IReadOnlyList<LostRequest> Lost)> EndAsync()
+    internal async Task<(int Succeeded, IReadOnlyList<LostRequest> Lost)> EndAsync()
     {
         process.StandardInput.Close();
-        var lines = (await said).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var lines = (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         await process.WaitForExitAsync();
         return (int.Parse(lines[^1], CultureInfo.InvariantCulture), [.. lines[..^1].Select(Read)]);
     }

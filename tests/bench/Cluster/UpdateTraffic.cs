@@ -38,18 +38,18 @@ internal static class UpdateTraffic
 
             foreach (var way in loads.GroupBy(load => load.Way, load => load.Load))
             {
-                var (answered, failed) = (0, 0);
+                var (succeeded, failed) = (0, 0);
                 foreach (var load in way)
                 {
                     await using (load)
                     {
                         var ended = await load.EndAsync();
-                        (answered, failed) = (answered + ended.Answered, failed + ended.Failed);
+                        (succeeded, failed) = (succeeded + ended.Succeeded, failed + ended.Failed);
                     }
                 }
 
                 failures += failed;
-                Console.WriteLine($"{updates} updates, {order}, {way.Key}: {failed} of {answered + failed} requests failed");
+                Console.WriteLine($"{updates} updates, {order}, {way.Key}: {failed} of {succeeded + failed} requests failed");
             }
         }
 
@@ -74,16 +74,16 @@ internal static class UpdateTraffic
                 .Single()!["Id"]!.GetValue<string>();
             loads.Add(("by address",
                 RequestLoad.Start(
-                    lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", Asks, "asks", $"http://{address}/"]))));
+                    lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", LoadScript, "asks", $"http://{address}/"]))));
             loads.Add(("by name",
-                RequestLoad.Start(lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", Asks, "asks", "http://web/"]))));
+                RequestLoad.Start(lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", LoadScript, "asks", "http://web/"]))));
         }
 
         return loads;
     }
 
     /// <summary>A <see cref="RequestLoad"/> for a container, which has busybox alone.</summary>
-    private const string Asks = """
+    private const string LoadScript = """
         (
             answered=0 failed=0
             while [ ! -e /tmp/over-$$ ]; do

@@ -22,20 +22,20 @@ internal static class WriteBench
         if (WriteArguments.Read(arguments) is not { } wanted)
             return 1;
         if (Environment.GetEnvironmentVariable(Inside) is null)
-            return await RunApartAsync(arguments);
-        var most = wanted.Clients.Max();
+            return await RunIsolatedAsync(arguments);
+        var max = wanted.Clients.Max();
         string[] prefix = wanted.SyncDelay is { } delay ? [SlowSync(), delay] : [];
         var targets = new List<IWriteTarget>();
         try
         {
             if (wanted.Only is not "etcd")
-                targets.Add(await OrchManagers.StartAsync("orch", 23770, most, [.. prefix, OrchBinary.Path]));
+                targets.Add(await OrchManagers.StartAsync("orch", 23770, max, [.. prefix, OrchBinary.Path]));
             if (wanted.Former is { } former)
-                targets.Add(await OrchManagers.StartAsync("former", 23780, most, [.. prefix, former]));
+                targets.Add(await OrchManagers.StartAsync("former", 23780, max, [.. prefix, former]));
             else if (wanted.Only is not "orch")
                 targets.Add(await EtcdMembers.StartAsync(prefix));
             foreach (var target in targets)
-                await WriteLoad.RunAsync(target, most, Warm, Running); // members that have been up for a while, as in production
+                await WriteLoad.RunAsync(target, max, Warm, Running); // members that have been up for a while, as in production
             foreach (var clients in wanted.Clients)
                 await CompareAsync(targets, clients, wanted);
         }
@@ -62,7 +62,7 @@ internal static class WriteBench
         {
             var of = loads[n];
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                $"  {targets[n].Name,-6} {Figures.Median([.. of.Select(l => l.Rate)]),8:F0}/s  p50 {Figures.Median([.. of.Select(l => l.P50)]):F2} ms  p99 {Figures.Median([.. of.Select(l => l.P99)]):F2} ms  processor {Figures.Median([.. of.Select(l => l.Processor)]):F0} µs a write"));
+                $"  {targets[n].Name,-6} {BenchReport.Median([.. of.Select(l => l.Rate)]),8:F0}/s  p50 {BenchReport.Median([.. of.Select(l => l.P50)]):F2} ms  p99 {BenchReport.Median([.. of.Select(l => l.P99)]):F2} ms  processor {BenchReport.Median([.. of.Select(l => l.Processor)]):F0} µs a write"));
         }
 
         if (targets.Count == 2)
@@ -71,12 +71,12 @@ internal static class WriteBench
         string Ratio(Func<WriteLoad, double> of)
         {
             var ratios = loads[0].Zip(loads[1], (a, b) => of(a) / of(b)).ToList();
-            return string.Create(CultureInfo.InvariantCulture, $"{Figures.Median(ratios):F2} ({ratios.Min():F2} to {ratios.Max():F2})");
+            return string.Create(CultureInfo.InvariantCulture, $"{BenchReport.Median(ratios):F2} ({ratios.Min():F2} to {ratios.Max():F2})");
         }
     }
 
     /// <summary>The same command in a network namespace that has a loopback and nothing else.</summary>
-    private static async Task<int> RunApartAsync(string[] arguments)
+    private static async Task<int> RunIsolatedAsync(string[] arguments)
     {
         var missing = new[] { "etcd", "unshare", "ip" }.Where(p => !IsHere(p)).ToList();
         if (missing.Count > 0)

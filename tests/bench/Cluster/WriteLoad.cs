@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// <param name="Processor">Microseconds of processor time a write, of all members together.</param>
 internal sealed record WriteLoad(double Rate, double P50, double P99, double Processor)
 {
-    private const int MostConnections = 8;
+    private const int MaxConnections = 8;
 
     /// <summary>Runs the clients for a while to warm up and then for the time that counts.</summary>
     /// <param name="target">Who is written to.</param>
@@ -18,11 +18,11 @@ internal sealed record WriteLoad(double Rate, double P50, double P99, double Pro
     /// <param name="time">Counted.</param>
     internal static async Task<WriteLoad> RunAsync(IWriteTarget target, int clients, TimeSpan warm, TimeSpan time)
     {
-        var connections = Math.Min(clients, MostConnections);
+        var connections = Math.Min(clients, MaxConnections);
         var streams = await Task.WhenAll(Enumerable.Range(0, connections).Select(_ => target.ConnectAsync()));
         var times = Enumerable.Range(0, connections).Select(_ => new List<double>()).ToArray();
         var writes = 0L;
-        var used = ProcessorTime.Of(target.Roots);
+        var used = CpuTime.ReadSeconds(target.Roots);
         var began = Stopwatch.GetTimestamp();
         try
         {
@@ -42,7 +42,7 @@ internal sealed record WriteLoad(double Rate, double P50, double P99, double Pro
                 await stream.DisposeAsync();
         }
 
-        used = ProcessorTime.Of(target.Roots) - used;
+        used = CpuTime.ReadSeconds(target.Roots) - used;
         var all = times.SelectMany(t => t).Order().ToArray();
         if (all.Length == 0)
             throw new InvalidOperationException("no write was acknowledged in the time that counts");

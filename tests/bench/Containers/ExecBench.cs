@@ -44,8 +44,8 @@ internal static class ExecBench
             d.Add(fourth);
         }
 
-        Figures.Print("exec true, requests", "orch", a, "docker", b, "ms");
-        Figures.Print("exec true, whole command", "orch", c, "docker", d, "ms");
+        BenchReport.Print("exec true, requests", "orch", a, "docker", b, "ms");
+        BenchReport.Print("exec true, whole command", "orch", c, "docker", d, "ms");
         foreach (var api in new[] { orchApi, dockerApi })
             await api.RemoveContainerAsync("idle");
         return 0;

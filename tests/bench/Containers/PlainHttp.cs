@@ -13,7 +13,7 @@ internal sealed partial class PlainHttp(string socket)
 {
     private const int Unix = 1;
     private const int StreamCloseOnExec = 0x80001;
-    private const int PathRoom = 108; // of struct sockaddr_un
+    private const int MaxPathLength = 108; // of struct sockaddr_un
 
     private readonly byte[] address = Address(socket);
 
@@ -27,7 +27,7 @@ internal sealed partial class PlainHttp(string socket)
             var request = Encoding.ASCII.GetBytes($"POST /{path} HTTP/1.1\r\nHost: engine\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: {json.Length}\r\n\r\n{json}");
             if (Check(Write(connection, request, request.Length), "write") != request.Length)
                 throw new IOException($"POST {path}: written in part");
-            return Answer(connection, path);
+            return Send(connection, path);
         }
         finally
         {
@@ -45,31 +45,31 @@ internal sealed partial class PlainHttp(string socket)
         Post($"exec/{id}/start", """{"Detach":false,"Tty":false}""");
     }
 
-    private static unsafe string Answer(int connection, string path)
+    private static unsafe string Send(int connection, string path)
     {
-        var answer = new byte[4096];
+        var response = new byte[4096];
         var length = 0;
         while (true)
         {
             int count;
-            fixed (byte* at = &answer[length])
-                count = (int)Check(Read(connection, at, answer.Length - length), "read");
+            fixed (byte* at = &response[length])
+                count = (int)Check(Read(connection, at, response.Length - length), "read");
             if (count == 0)
                 break;
             length += count;
-            if (length == answer.Length)
-                Array.Resize(ref answer, 2 * length);
+            if (length == response.Length)
+                Array.Resize(ref response, 2 * length);
         }
 
-        var text = Encoding.ASCII.GetString(answer, 0, length);
+        var text = Encoding.ASCII.GetString(response, 0, length);
         return text.StartsWith("HTTP/1.1 2", StringComparison.Ordinal) ? text : throw new InvalidOperationException($"POST {path}: {text}");
     }
 
     private static byte[] Address(string path)
     {
-        var bytes = new byte[2 + PathRoom];
+        var bytes = new byte[2 + MaxPathLength];
         bytes[0] = Unix;
-        if (Encoding.UTF8.GetBytes(path, bytes.AsSpan(2)) == PathRoom)
+        if (Encoding.UTF8.GetBytes(path, bytes.AsSpan(2)) == MaxPathLength)
             throw new ArgumentException($"{path} is too long for a socket's path", nameof(path));
         return bytes;
     }

@@ -40,7 +40,7 @@ internal static class JournalBench
         var directory = Directory.CreateTempSubdirectory("orch-seal-");
         try
         {
-            using var seal = new JournalSeal(
+            using var seal = new JournalCipher(
                 JournalKeys.Create(new JournalKeyFile(directory.FullName, _ => { }), TimeProvider.System), "bench");
             var payload = RandomNumberGenerator.GetBytes(EntryBytes);
             const int Rounds = 200_000;
@@ -104,7 +104,7 @@ internal static class JournalBench
                 await Next(out var index);
                 own.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
                 if (index % SnapshotEvery == 0 && snapshots.IsCompleted)
-                    snapshots = journal.SaveSnapshotAsync(new(index, 1, Membership.Of([new(1)])), new byte[4 << 20], index - 500);
+                    snapshots = journal.SaveSnapshotAsync(new(index, 1, Membership.FromVoters([new(1)])), new byte[4 << 20], index - 500);
             }
 
             took.Add(own);

@@ -145,7 +145,7 @@ internal static class RaftBench
     }
 
     /// <summary>Forgets everything, so that the log is what is measured.</summary>
-    private sealed class NoState : IReplicatedMachine, ISnapshot
+    private sealed class NoState : IStateMachine, ISnapshot
     {
         public void Apply(ulong index, ReadOnlyMemory<byte> entry)
         {

@@ -38,9 +38,9 @@ internal static class RegistryBench
         }
 
         var size = $"{Layers} layers of {megabytes} MB";
-        Figures.Print($"push, {size}", "orch", push[0], "registry", push[1], "ms");
-        Figures.Print($"pull, {size}", "orch", pull[0], "registry", pull[1], "ms");
-        Figures.Print("200 manifests by tag, 16 at once", "orch", many[0], "registry", many[1], "ms");
+        BenchReport.Print($"push, {size}", "orch", push[0], "registry", push[1], "ms");
+        BenchReport.Print($"pull, {size}", "orch", pull[0], "registry", pull[1], "ms");
+        BenchReport.Print("200 manifests by tag, 16 at once", "orch", many[0], "registry", many[1], "ms");
         await PullUnchangedAsync(both.Orch, both.Peer);
         return 0;
     }
@@ -67,9 +67,9 @@ internal static class RegistryBench
     [
         .. registry.Log.Split('\n').Select(line => line.Split('"')).Where(parts => parts.Length > 2).Select(parts =>
         {
-            var (request, answer) = (parts[1].Split(' '), parts[2].Trim().Split(' '));
+            var (request, response) = (parts[1].Split(' '), parts[2].Trim().Split(' '));
             return (request[0], request.Length > 1 ? request[1] : "",
-                answer.Length > 1 && long.TryParse(answer[1], CultureInfo.InvariantCulture, out var bytes) ? bytes : 0);
+                response.Length > 1 && long.TryParse(response[1], CultureInfo.InvariantCulture, out var bytes) ? bytes : 0);
         }).Where(call => call.Item2.StartsWith("/v2/", StringComparison.Ordinal)),
     ];
 

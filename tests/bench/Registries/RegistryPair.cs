@@ -64,5 +64,5 @@ internal sealed class RegistryPair : IAsyncDisposable
         return await OrchAsync(daemon, "registry", "token", "create", "--push");
     }
 
-    internal static Task<string> OrchAsync(PeerDaemon daemon, params string[] words) => daemon.AskAsync(OrchBinary.Path, words);
+    internal static Task<string> OrchAsync(PeerDaemon daemon, params string[] words) => daemon.RunClientAsync(OrchBinary.Path, words);
 }

@@ -31,7 +31,7 @@ internal sealed class RegistryTarget
         {
             try
             {
-                using var answer = await http.GetAsync(new Uri("/v2/", UriKind.Relative));
+                using var response = await http.GetAsync(new Uri("/v2/", UriKind.Relative));
                 return;
             }
             catch (HttpRequestException)
@@ -49,8 +49,8 @@ internal sealed class RegistryTarget
             (l, i) => $$"""{"mediaType":"application/vnd.oci.image.layer.v1.tar","digest":"{{digests[i]}}","size":{{l.Length}}}""");
         var manifest = $$"""{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":{"mediaType":"application/vnd.oci.image.config.v1+json","digest":"{{digests[^1]}}","size":2},"layers":[{{string.Join(',', named)}}]}""";
         using var body = new StringContent(manifest, new MediaTypeHeaderValue("application/vnd.oci.image.manifest.v1+json"));
-        using var answer = await http.PutAsync(new Uri("/v2/bench/manifests/1", UriKind.Relative), body);
-        answer.EnsureSuccessStatusCode();
+        using var response = await http.PutAsync(new Uri("/v2/bench/manifests/1", UriKind.Relative), body);
+        response.EnsureSuccessStatusCode();
     }
 
     internal Task PullAsync() => Task.WhenAll(digests.Select(BlobAsync).Append(ManifestAsync()));
@@ -76,10 +76,10 @@ internal sealed class RegistryTarget
         var digest = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(content));
         using var begun = await http.PostAsync(new Uri("/v2/bench/blobs/uploads/", UriKind.Relative), null);
         begun.EnsureSuccessStatusCode();
-        var place = new Uri(http.BaseAddress!, begun.Headers.Location!).ToString();
+        var location = new Uri(http.BaseAddress!, begun.Headers.Location!).ToString();
         using var body = new ByteArrayContent(content);
-        using var answer = await http.PutAsync(new Uri($"{place}{(place.Contains('?') ? '&' : '?')}digest={digest}"), body);
-        answer.EnsureSuccessStatusCode();
+        using var response = await http.PutAsync(new Uri($"{location}{(location.Contains('?') ? '&' : '?')}digest={digest}"), body);
+        response.EnsureSuccessStatusCode();
         return digest;
     }
 }

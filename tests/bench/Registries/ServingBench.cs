@@ -51,16 +51,16 @@ internal static class ServingBench
             {
                 foreach (var (i, target) in both.Targets.Index())
                 {
-                    var (used, began) = (ProcessorTime.Of([roots[i]]), Stopwatch.GetTimestamp());
+                    var (used, began) = (CpuTime.ReadSeconds([roots[i]]), Stopwatch.GetTimestamp());
                     await Parallel.ForAsync(
                         0, pulls, new ParallelOptions { MaxDegreeOfParallelism = clients }, async (_, _) => await target.PullInTurnAsync());
                     rate[i].Add(pulls / Stopwatch.GetElapsedTime(began).TotalSeconds);
-                    spent[i].Add((ProcessorTime.Of([roots[i]]) - used) * 1000 / (length > 1 << 20 ? gigabytes : pulls));
+                    spent[i].Add((CpuTime.ReadSeconds([roots[i]]) - used) * 1000 / (length > 1 << 20 ? gigabytes : pulls));
                 }
             }
 
-            Figures.Print($"{image}, {clients} clients: rate", "orch", rate[0], "registry", rate[1], "pulls/s");
-            Figures.Print(
+            BenchReport.Print($"{image}, {clients} clients: rate", "orch", rate[0], "registry", rate[1], "pulls/s");
+            BenchReport.Print(
                 $"{image}, {clients} clients: processor", "orch", spent[0], "registry", spent[1], length > 1 << 20 ? "ms/GB" : "ms/pull");
         }
     }

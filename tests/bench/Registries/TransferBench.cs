@@ -42,8 +42,8 @@ internal static class TransferBench
         }
 
         var what = $"{megabytes} MB in {SampleImage.Layers} layers and {files} files";
-        Figures.Print($"push, {what}", "orch", push[0], "Docker", push[1], "s");
-        Figures.Print($"pull and unpack, {what}", "orch", pull[0], "Docker", pull[1], "s");
+        BenchReport.Print($"push, {what}", "orch", push[0], "Docker", push[1], "s");
+        BenchReport.Print($"pull and unpack, {what}", "orch", pull[0], "Docker", pull[1], "s");
         return 0;
     }
 
@@ -53,7 +53,7 @@ internal static class TransferBench
         using (var sync = Process.Start("sync"))
             await sync.WaitForExitAsync();
         var began = Stopwatch.GetTimestamp();
-        await daemon.AskAsync("docker", words);
+        await daemon.RunClientAsync("docker", words);
         return Stopwatch.GetElapsedTime(began).TotalSeconds;
     }
 }

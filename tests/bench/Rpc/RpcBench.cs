@@ -75,9 +75,9 @@ internal static class RpcBench
         var requests = Channel.CreateUnbounded<ReadOnlyMemory<byte>>();
         requests.Writer.TryWrite(message);
         var count = 0;
-        await foreach (var answer in channel.DuplexAsync(Talk, requests.Reader.ReadAllAsync()))
+        await foreach (var response in channel.DuplexAsync(Talk, requests.Reader.ReadAllAsync()))
         {
-            Check(answer, message);
+            Check(response, message);
             count++;
             if (goesOn())
                 requests.Writer.TryWrite(message);
@@ -88,9 +88,9 @@ internal static class RpcBench
         return count;
     }
 
-    private static void Check(ReadOnlyMemory<byte> answer, byte[] message)
+    private static void Check(ReadOnlyMemory<byte> response, byte[] message)
     {
-        if (!answer.Span.SequenceEqual(message))
+        if (!response.Span.SequenceEqual(message))
             throw new InvalidDataException("what came back is not what was sent");
     }
 

@@ -42,7 +42,7 @@ internal static class ExecLatency
                 if (round >= 0)
                     times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
             }
-            Console.WriteLine($"exec true over the shim's socket (n={rounds}): {Figures.Row(times, "ms")}");
+            Console.WriteLine($"exec true over the shim's socket (n={rounds}): {BenchReport.Row(times, "ms")}");
             await runtime.DeleteAsync("idle", CancellationToken.None);
             await process.ShutdownAsync(CancellationToken.None);
             return 0;

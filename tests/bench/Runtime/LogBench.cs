@@ -38,8 +38,8 @@ internal static class LogBench
             await using (var reads = await runtime.AttachAsync("watched", CancellationToken.None))
             await using (var stands = await runtime.AttachAsync("watched", CancellationToken.None))
             {
-                var reading = reads.Output.CopyToAsync(Stream.Null);
-                await MeasureAsync("with a session that reads and one that does not", "watched", megabytes, [reading]);
+                var copying = reads.Output.CopyToAsync(Stream.Null);
+                await MeasureAsync("with a session that reads and one that does not", "watched", megabytes, [copying]);
             }
             await process.ShutdownAsync(CancellationToken.None);
             return 0;
@@ -60,20 +60,20 @@ internal static class LogBench
                 using var stop = new CancellationTokenSource();
                 var watching = ended.WatchAsync(runtime, stop.Token);
                 var exit = ended.For(id);
-                var most = Resident(shim);
+                var max = Resident(shim);
                 var ticks = Ticks(shim);
                 var watch = Stopwatch.StartNew();
                 await runtime.StartAsync(request, CancellationToken.None);
                 while (await Task.WhenAny(
                     exit, Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, CancellationToken.None)) != exit)
-                    most = Math.Max(most, Resident(shim));
+                    max = Math.Max(max, Resident(shim));
                 var seconds = watch.Elapsed.TotalSeconds;
                 var busy = (Ticks(shim) - ticks) / 100.0;
                 await Task.WhenAll(after);
                 await stop.CancelAsync();
                 await watching;
                 var logged = Count(request.Log.Path);
-                Console.WriteLine($"{what}: {size / seconds:F0} MB/s of output ({new FileInfo(request.Log.Path).Length / seconds / (1 << 20):F0} MB/s of log), {logged} of {lines} lines, shim at most {most / 1024} MiB resident, {size / busy:F0} MB for each second of its processor time");
+                Console.WriteLine($"{what}: {size / seconds:F0} MB/s of output ({new FileInfo(request.Log.Path).Length / seconds / (1 << 20):F0} MB/s of log), {logged} of {lines} lines, shim at most {max / 1024} MiB resident, {size / busy:F0} MB for each second of its processor time");
                 await runtime.DeleteAsync(id, CancellationToken.None);
                 Directory.Delete($"{root}/c/{id}", recursive: true);
                 if (logged != lines)

@@ -46,9 +46,9 @@ internal sealed class EngineDriver : IDisposable
 
     internal async Task<JsonNode> GetAsync(string path)
     {
-        using var answer = await http.GetAsync(path);
-        await Succeed(answer);
-        return (await answer.Content.ReadFromJsonAsync<JsonNode>())!;
+        using var response = await http.GetAsync(path);
+        await Succeed(response);
+        return (await response.Content.ReadFromJsonAsync<JsonNode>())!;
     }
 
     internal Task PostAsync(string path, JsonNode body) => SendAsync(path, body);

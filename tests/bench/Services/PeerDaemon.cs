@@ -45,13 +45,13 @@ internal sealed class PeerDaemon : IAsyncDisposable
         new(root, Process.Start(start) ?? throw new InvalidOperationException($"{name} did not start"));
 
     /// <summary>Runs a client against the daemon, and returns its output.</summary>
-    internal async Task<string> AskAsync(string client, string[] words)
+    internal async Task<string> RunClientAsync(string client, string[] words)
     {
         using var program = Process.Start(
             new ProcessStartInfo(client, ["-H", $"unix://{Socket}", .. words]) { RedirectStandardOutput = true, UseShellExecute = false })!;
-        var said = await program.StandardOutput.ReadToEndAsync();
+        var printed = await program.StandardOutput.ReadToEndAsync();
         await program.WaitForExitAsync();
-        return program.ExitCode == 0 ? said.Trim() : throw new InvalidOperationException($"{client} {string.Join(' ', words)} failed");
+        return program.ExitCode == 0 ? printed.Trim() : throw new InvalidOperationException($"{client} {string.Join(' ', words)} failed");
     }
 
     internal string Log => File.ReadAllText(Path.Combine(Root, "log"));
@@ -76,10 +76,10 @@ internal sealed class PeerDaemon : IAsyncDisposable
         var start = new ProcessStartInfo(OrchBinary.Path, ["system", "teardown", "--yes", "--data-root", $"{Root}/data", "--exec-root",
             $"{Root}/exec"]) { RedirectStandardOutput = true, UseShellExecute = false };
         using var child = Process.Start(start)!;
-        var said = await child.StandardOutput.ReadToEndAsync();
+        var printed = await child.StandardOutput.ReadToEndAsync();
         await child.WaitForExitAsync();
         if (child.ExitCode != 0)
-            await Console.Error.WriteLineAsync($"orch system teardown of {Root}: exit code {child.ExitCode}: {said}");
+            await Console.Error.WriteLineAsync($"orch system teardown of {Root}: exit code {child.ExitCode}: {printed}");
     }
 
     private static bool IsPart(string command) => !command.Contains("slow-sync", StringComparison.Ordinal);

@@ -25,7 +25,7 @@ internal sealed class RequestLoad : IAsyncDisposable
         return new(Process.Start(start) ?? throw new InvalidOperationException($"{command[0]} did not start"));
     }
 
-    internal async Task<(int Answered, int Failed)> EndAsync()
+    internal async Task<(int Succeeded, int Failed)> EndAsync()
     {
         process.StandardInput.Close();
         var numbers = (await process.StandardOutput.ReadToEndAsync()).Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -37,12 +37,12 @@ internal sealed class RequestLoad : IAsyncDisposable
     internal static async Task<int> RunAsync(string url)
     {
         var failed = 0;
-        var answered = await RequestLoop.RunAsync([url], TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(2), lost =>
+        var succeeded = await RequestLoop.RunAsync([url], TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(2), lost =>
         {
             failed++;
             Console.Error.WriteLine($"{lost.Ended:HH:mm:ss.fff} {url}: {lost.Why}");
         });
-        Console.WriteLine($"{answered} {failed}");
+        Console.WriteLine($"{succeeded} {failed}");
         return 0;
     }
 

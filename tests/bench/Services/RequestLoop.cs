@@ -13,14 +13,14 @@ internal static class RequestLoop
     /// because the asked servers may have no page.
     /// </summary>
     /// <returns>How many were answered.</returns>
-    internal static async Task<int> RunAsync(string[] urls, TimeSpan patience, TimeSpan pause, Action<LostRequest> lose)
+    internal static async Task<int> RunAsync(string[] urls, TimeSpan timeout, TimeSpan pause, Action<LostRequest> lose)
     {
         // The console's own reader blocks its caller, whatever its name says.
         using var input = new StreamReader(Console.OpenStandardInput());
         var ended = Task.Run(input.ReadToEnd);
         using var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.Zero };
-        using var http = new HttpClient(handler) { Timeout = patience };
-        var answered = 0;
+        using var http = new HttpClient(handler) { Timeout = timeout };
+        var succeeded = 0;
         for (var turn = 0; !ended.IsCompleted; turn++)
         {
             var (url, began) = (urls[turn % urls.Length], TimeProvider.System.GetUtcNow());
@@ -28,7 +28,7 @@ internal static class RequestLoop
             {
                 using var request = new HttpRequestMessage(HttpMethod.Get, url) { Headers = { ConnectionClose = true } };
                 using var response = await http.SendAsync(request);
-                answered++;
+                succeeded++;
             }
             catch (Exception e) when (e is HttpRequestException or TaskCanceledException or SocketException)
             {
@@ -39,6 +39,6 @@ internal static class RequestLoop
             await Task.Delay(pause, TimeProvider.System);
         }
 
-        return answered;
+        return succeeded;
     }
 }

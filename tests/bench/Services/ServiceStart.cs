@@ -39,7 +39,7 @@ internal static class ServiceStart
                 a.Add(first);
                 b.Add(second);
             }
-            Figures.Print($"service create → {replicas} running", "orch", a, "Docker Swarm", b, "s");
+            BenchReport.Print($"service create → {replicas} running", "orch", a, "Docker Swarm", b, "s");
         }
         return 0;
     }
@@ -55,7 +55,7 @@ internal static class ServiceStart
             var times = new List<double>();
             for (var round = 0; round < rounds; round++)
                 times.Add(await OnceAsync(api, replicas));
-            Console.WriteLine($"service create → {replicas} running: {Figures.Row(times, "s")}");
+            Console.WriteLine($"service create → {replicas} running: {BenchReport.Row(times, "s")}");
         }
         return 0;
     }

@@ -24,7 +24,7 @@ internal static class ServiceUpdateRun
             for (var round = 0; round <= rounds; round++)
                 await OnceAsync(orchApi, ours, "orch", round == 0 ? [] : a);
             await orchApi.RemoveServiceAsync("web");
-            Console.WriteLine($"update of {Replicas}, {Parallelism} at a time: {Figures.Row(a, "s")}");
+            Console.WriteLine($"update of {Replicas}, {Parallelism} at a time: {BenchReport.Row(a, "s")}");
             return 0;
         }
         await using var theirs = PeerDaemon.Start(
@@ -38,7 +38,7 @@ internal static class ServiceUpdateRun
         }
         await orchApi.RemoveServiceAsync("web");
         await dockerApi.RemoveServiceAsync("web");
-        Figures.Print($"update of {Replicas} replicas, {Parallelism} at a time", "orch", a, "Docker Swarm", b, "s");
+        BenchReport.Print($"update of {Replicas} replicas, {Parallelism} at a time", "orch", a, "Docker Swarm", b, "s");
         return 0;
     }
 
@@ -56,11 +56,11 @@ internal static class ServiceUpdateRun
         times.Add(await api.UpdateServiceAsync(
             "web", Replicas, new() { ["Parallelism"] = Parallelism, ["FailureAction"] = "pause", ["Order"] = "stop-first" }));
         await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
-        var (answered, failed) = await load.EndAsync();
-        var why = answered == 0 && !File.Exists("/proc/net/ip_vs")
+        var (succeeded, failed) = await load.EndAsync();
+        var why = succeeded == 0 && !File.Exists("/proc/net/ip_vs")
             ? " (its published ports need the kernel's IPVS, which is not there; its time is that of the update all the same)"
             : "";
-        Console.WriteLine($"  {name}: {answered} requests answered, {failed} failed{why}");
+        Console.WriteLine($"  {name}: {succeeded} requests answered, {failed} failed{why}");
         await api.AwaitUpdateAsync("web");
     }
 }

@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Integration.Api;
 /// <summary>An <c>orch daemon</c> on roots of its own, driven over its socket; everything of it is gone afterwards.</summary>
 internal sealed class DaemonProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = Shell.Patience;
+    private static readonly TimeSpan Timeout = Shell.Timeout;
     private readonly StringBuilder log = new();
     private Process? process;
 
@@ -29,7 +29,7 @@ internal sealed class DaemonProcess : IAsyncDisposable
         })
         {
             BaseAddress = new Uri("http://orch"),
-            Timeout = Patience,
+            Timeout = Timeout,
         };
     }
 
@@ -108,7 +108,7 @@ internal sealed class DaemonProcess : IAsyncDisposable
     internal async Task<int> StopAsync()
     {
         await RunAsync("kill", "-TERM", process!.Id.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        await process.WaitForExitAsync().WaitAsync(Patience);
+        await process.WaitForExitAsync().WaitAsync(Timeout);
         return process.ExitCode;
     }
 
@@ -124,8 +124,8 @@ internal sealed class DaemonProcess : IAsyncDisposable
         archive.Position = 0;
         using var body = new StreamContent(archive);
         body.Headers.ContentType = new MediaTypeHeaderValue("application/x-tar");
-        var answer = await Client.PostAsync(new Uri($"/images/create?fromSrc=-&repo={name}", UriKind.Relative), body);
-        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+        var response = await Client.PostAsync(new Uri($"/images/create?fromSrc=-&repo={name}", UriKind.Relative), body);
+        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
     }
 
     internal Task<(int Code, string Out, string Error)> DockerAsync(params string[] arguments) =>
@@ -139,8 +139,8 @@ internal sealed class DaemonProcess : IAsyncDisposable
                 RedirectStandardError = true, RedirectStandardOutput = true, UseShellExecute = false,
             })!;
         var error = tool.StandardError.ReadToEndAsync();
-        var output = await tool.StandardOutput.ReadToEndAsync().WaitAsync(Patience);
-        await tool.WaitForExitAsync().WaitAsync(Patience);
+        var output = await tool.StandardOutput.ReadToEndAsync().WaitAsync(Timeout);
+        await tool.WaitForExitAsync().WaitAsync(Timeout);
         return (tool.ExitCode, output, await error);
     }
 
@@ -149,7 +149,7 @@ internal sealed class DaemonProcess : IAsyncDisposable
         var clock = Stopwatch.StartNew();
         while (!await holds())
         {
-            if (clock.Elapsed > Patience)
+            if (clock.Elapsed > Timeout)
                 throw new TimeoutException($"not reached: {what}\n{Log}");
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
         }

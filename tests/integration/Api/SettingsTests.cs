@@ -40,16 +40,16 @@ public sealed class SettingsTests
             line => JsonDocument.Parse(line).Dispose());
 
         async Task<string> LabelsAsync() => (await host.OrchAsync("info", "--format", "{{.Labels}}")).Succeeded().Output;
-        async Task HangUpAsync(string answer)
+        async Task HangUpAsync(string response)
         {
             (await Shell.RunAsync("kill", ["-HUP", $"{host.DaemonPid}"])).Succeeded();
             await Shell.EventuallyAsync(
-                answer, () => Task.FromResult(host.DaemonLog), log => log.Contains(answer, StringComparison.Ordinal));
+                response, () => Task.FromResult(host.DaemonLog), log => log.Contains(response, StringComparison.Ordinal));
         }
     }
 
     [Fact]
-    public async Task An_administrator_sees_metrics_readiness_and_who_changed_what()
+    public async Task An_administrator_sees_metrics_readiness_and_the_audit_trail()
     {
         await using var host = await OrchHost.StartAsync();
         (await host.OrchAsync("swarm", "init")).Succeeded();
@@ -68,6 +68,6 @@ public sealed class SettingsTests
                 && !line.EndsWith(" 0", StringComparison.Ordinal));
         Assert.Equal("ready\n", (await FetchAsync("readyz")).Output);
 
-        Task<Ran> FetchAsync(string path) => Shell.RunAsync("curl", ["-sS", "--fail", "--unix-socket", host.Socket, $"http://orch/{path}"]);
+        Task<ShellResult> FetchAsync(string path) => Shell.RunAsync("curl", ["-sS", "--fail", "--unix-socket", host.Socket, $"http://orch/{path}"]);
     }
 }

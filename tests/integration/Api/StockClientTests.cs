@@ -26,7 +26,7 @@ public sealed class StockClientTests
         OkAsync(daemon, "swarm", "init", "--listen-addr", $"127.0.0.1:{FreePorts.Next()}", "--advertise-addr", "127.0.0.1");
 
     [Fact]
-    public async Task A_service_lives_its_whole_life_under_the_stock_client()
+    public async Task A_service_is_created_changed_and_removed_by_the_stock_client()
     {
         RequireDocker();
         await using var daemon = await DaemonProcess.StartAsync();

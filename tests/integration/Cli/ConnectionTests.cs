@@ -21,22 +21,22 @@ public sealed class ConnectionTests : IAsyncLifetime
     public async Task A_container_keeps_the_networks_it_was_given_through_restarts_of_everything(string client)
     {
         async Task<string> Do(params string[] words) => (await host.ClientAsync(client, null, words)).Succeeded().Output;
-        async Task<string> Places() =>
+        async Task<string> Addresses() =>
             await Do("inspect", "-f", "{{range $name, $place := .NetworkSettings.Networks}}{{$name}}={{$place.IPAddress}} {{end}}", "box");
 
         await Do("network", "create", "--subnet", "10.81.0.0/24", "lan");
         await Do("run", "-d", "--init", "--name", "box", "busybox", "sleep", "1000");
         await Do("network", "connect", "--alias", "store", "--ip", "10.81.0.9", "lan", "box");
         await Do("network", "disconnect", "bridge", "box");
-        Assert.Equal("lan=10.81.0.9 \n", await Places());
+        Assert.Equal("lan=10.81.0.9 \n", await Addresses());
         Assert.Contains("10.81.0.9\t", await Do("exec", "box", "cat", "/etc/hosts"), StringComparison.Ordinal);
         Assert.Contains("10.81.0.9", await Do("run", "--rm", "--network", "lan", "busybox", "nslookup", "store"), StringComparison.Ordinal);
 
         await host.KillDaemonAsync();
         await host.StartDaemonAsync();
-        Assert.Equal("lan=10.81.0.9 \n", await Places());
+        Assert.Equal("lan=10.81.0.9 \n", await Addresses());
         await Do("restart", "-t", "0", "box");
-        Assert.Equal("lan=10.81.0.9 \n", await Places());
+        Assert.Equal("lan=10.81.0.9 \n", await Addresses());
         Assert.Contains("via 10.81.0.1 dev eth0", await Do("exec", "box", "ip", "route"), StringComparison.Ordinal);
 
         // One that does not run joins by its record, and what cannot be is said at once.
@@ -46,7 +46,7 @@ public sealed class ConnectionTests : IAsyncLifetime
         Assert.True(
             outside.ExitCode == 1 && outside.Error.Contains("10.99.0.1 is not in 10.81.0.0/24", StringComparison.Ordinal), $"{outside}");
         await Do("start", "box");
-        Assert.Equal("lan=10.81.0.10 \n", await Places());
+        Assert.Equal("lan=10.81.0.10 \n", await Addresses());
         var again = await host.ClientAsync(client, null, "network", "connect", "lan", "box");
         Assert.True(again.ExitCode == 1
             && again.Error.Contains("endpoint with name box already exists in network lan", StringComparison.Ordinal), $"{again}");

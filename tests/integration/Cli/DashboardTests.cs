@@ -59,8 +59,8 @@ public sealed partial class DashboardTests : IAsyncLifetime
             await browser.GetStringAsync(At("api/orch/containers/box/files?path=/tmp"), CancellationToken.None), StringComparison.Ordinal);
         Assert.Equal(
             "some text", await browser.GetStringAsync(At("own/containers/box/file?path=/tmp/a%20%22b%22.txt"), CancellationToken.None));
-        using var nowhere = await browser.GetAsync(At("api/orch/containers/box/files?path=/nowhere"), CancellationToken.None);
-        Assert.Equal(404, (int)nowhere.StatusCode);
+        using var missing = await browser.GetAsync(At("api/orch/containers/box/files?path=/nowhere"), CancellationToken.None);
+        Assert.Equal(404, (int)missing.StatusCode);
 
         using var ended = await ShellAsync("echo $((6*7)); exit\n");
         Assert.Contains("\r\n42\r\n", await ScreenAsync(ended), StringComparison.Ordinal);
@@ -142,9 +142,9 @@ public sealed partial class DashboardTests : IAsyncLifetime
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1), TimeProvider.System);
         var screen = new StringBuilder();
-        var piece = new byte[4096];
-        while (await socket.ReceiveAsync(piece, limit.Token) is { MessageType: not WebSocketMessageType.Close } read)
-            screen.Append(Encoding.UTF8.GetString(piece, 0, read.Count));
+        var buffer = new byte[4096];
+        while (await socket.ReceiveAsync(buffer, limit.Token) is { MessageType: not WebSocketMessageType.Close } read)
+            screen.Append(Encoding.UTF8.GetString(buffer, 0, read.Count));
         await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit.Token);
         return screen.ToString();
     }

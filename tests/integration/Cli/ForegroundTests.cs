@@ -24,7 +24,7 @@ public sealed class ForegroundTests : IAsyncLifetime
         var much = new string('x', 3_000_000);
         foreach (var client in Clients)
         {
-            Task<Ran> Exec(string? input, params string[] words) => host.ClientAsync(client, input, ["exec", .. words]);
+            Task<ShellResult> Exec(string? input, params string[] words) => host.ClientAsync(client, input, ["exec", .. words]);
 
             Is((0, "hi\n", ""), await Exec(null, "box", "echo", "hi"));
             Is((0, "typed", ""), await Exec("typed", "-i", "box", "cat"));
@@ -67,7 +67,7 @@ public sealed class ForegroundTests : IAsyncLifetime
     }
 
     /// <summary>The client at the end of a pipe that holds 3 MB.</summary>
-    private Task<Ran> FedAsync(string client, string words) =>
+    private Task<ShellResult> FedAsync(string client, string words) =>
         Shell.RunAsync(
             "sh", ["-c", $"(head -c 3000000 /dev/zero | tr '\\0' x) 2>/dev/null | {string.Join(' ', host.Client(client))} {words}"]);
 
@@ -97,7 +97,7 @@ public sealed class ForegroundTests : IAsyncLifetime
         var much = string.Concat(Enumerable.Range(0, 200_000).Select(i => $"{i}\n"));
         foreach (var client in Clients)
         {
-            Task<Ran> Run(string? input, params string[] words) => host.ClientAsync(client, input, ["run", .. words]);
+            Task<ShellResult> Run(string? input, params string[] words) => host.ClientAsync(client, input, ["run", .. words]);
 
             Is((0, "typed", ""), await Run("typed", "--rm", "-i", "busybox", "cat"));
             Assert.Equal(much, (await Run(much, "--rm", "-i", "busybox", "cat")).Succeeded().Output);
@@ -139,7 +139,7 @@ public sealed class ForegroundTests : IAsyncLifetime
             await Shell.RunAsync("kill", ["-TERM", $"{process.Id}"]);
             Assert.Equal(
                 "got\n", await process.StandardOutput.ReadToEndAsync(CancellationToken.None)
-                    .WaitAsync(Shell.Patience, TimeProvider.System));
+                    .WaitAsync(Shell.Timeout, TimeProvider.System));
             await process.WaitForExitAsync(CancellationToken.None);
             Assert.Equal(9, process.ExitCode);
             (await host.DockerAsync("rm", "trap")).Succeeded();
@@ -170,6 +170,6 @@ public sealed class ForegroundTests : IAsyncLifetime
                 StringComparison.Ordinal);
     }
 
-    private static void Is((int Code, string Output, string Error) expected, Ran ran) =>
+    private static void Is((int Code, string Output, string Error) expected, ShellResult ran) =>
         Assert.True(expected == (ran.ExitCode, ran.Output, ran.Error), $"{ran}");
 }

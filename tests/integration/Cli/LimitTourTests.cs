@@ -46,7 +46,7 @@ public sealed class LimitTourTests : IAsyncLifetime
         var without = await host.OrchAsync("update", "box");
         Assert.Equal((1, "you must provide one or more flags when using this command\n"), (without.ExitCode, without.Error));
 
-        foreach (var client in (Func<string[], Task<Ran>>[])[a => host.DockerAsync(a), a => host.OrchAsync(a)])
+        foreach (var client in (Func<string[], Task<ShellResult>>[])[a => host.DockerAsync(a), a => host.OrchAsync(a)])
         {
             var table = (await client(["stats", "--no-stream", "box"])).Succeeded().Output.Split('\n');
             Assert.Matches(@"^CONTAINER ID +NAME +CPU % +MEM USAGE / LIMIT +MEM % +NET I/O +BLOCK I/O +PIDS", table[0]);
@@ -73,7 +73,7 @@ public sealed class LimitTourTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_stream_of_stats_measures_against_the_reading_before_and_ends_with_the_container()
+    public async Task A_stream_of_stats_measures_against_the_previous_sample_and_ends_with_the_container()
     {
         (await host.DockerAsync("run", "-d", "--name", "short", "busybox", "sleep", "1000")).Succeeded();
         var two = (await Shell.RunAsync(
@@ -98,7 +98,7 @@ public sealed class LimitTourTests : IAsyncLifetime
 
     private async Task RefusedAsync(string reason, params string[] arguments)
     {
-        foreach (var ran in (Ran[])[await host.DockerAsync(arguments), await host.OrchAsync(arguments)])
+        foreach (var ran in (ShellResult[])[await host.DockerAsync(arguments), await host.OrchAsync(arguments)])
         {
             Assert.NotEqual(0, ran.ExitCode);
             Assert.Contains(reason, ran.Error, StringComparison.Ordinal);

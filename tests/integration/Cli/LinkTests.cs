@@ -63,7 +63,7 @@ public sealed class LinkTests : IAsyncLifetime
         {
             ["PATH"] = $"{folder}:{Environment.GetEnvironmentVariable("PATH")}", ["DOCKER_HOST"] = "", ["ORCH_HOST"] = "",
         };
-        Task<Ran> Through(params string[] words) =>
+        Task<ShellResult> Through(params string[] words) =>
             Shell.RunAsync(OrchBinary.Path, ["-H", $"ssh://box{host.Socket}", .. words], "typed\n", environment);
 
         Assert.Contains("busybox", (await Through("images")).Succeeded().Output, StringComparison.Ordinal);

@@ -81,17 +81,17 @@ public sealed class OwnershipTests : IAsyncLifetime
     private async Task RefusesAnotherDataRootAsync()
     {
         var daemon = await host.OrchInsideAsync("daemon", "--data-root", $"{host.Root}/other", "--exec-root", Exec);
-        foreach (var ran in (Ran[])[daemon, await TeardownAsync($"{host.Root}/other")])
+        foreach (var ran in (ShellResult[])[daemon, await TeardownAsync($"{host.Root}/other")])
             Assert.Contains($"the containers of a daemon with another data root, {Data}", ran.Error, StringComparison.Ordinal);
     }
 
-    private Task<Ran> TeardownAsync(string data) =>
+    private Task<ShellResult> TeardownAsync(string data) =>
         host.OrchInsideAsync("system", "teardown", "--yes", "--data-root", data, "--exec-root", Exec);
 
     private async Task<string> BridgeAsync() =>
         (await InsideAsync("ip -4 -o addr show lan0; cd /proc/sys/net/ipv4/conf/lan0; cat route_localnet rp_filter")).Output;
 
-    private async Task<Ran> InsideAsync(string script) => (await host.InsideAsync("sh", "-ec", script)).Succeeded();
+    private async Task<ShellResult> InsideAsync(string script) => (await host.InsideAsync("sh", "-ec", script)).Succeeded();
 
-    private async Task<Ran> OrchAsync(string words) => (await host.OrchAsync(words.Split(' '))).Succeeded();
+    private async Task<ShellResult> OrchAsync(string words) => (await host.OrchAsync(words.Split(' '))).Succeeded();
 }

@@ -17,7 +17,7 @@ public sealed class ParityTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => host?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private Task<Ran> AskAsync(string client, params string[] words) => host.ClientAsync(client, null, words);
+    private Task<ShellResult> AskAsync(string client, params string[] words) => host.ClientAsync(client, null, words);
 
     [Fact]
     public async Task A_program_has_its_own_group_among_the_supplementary_ones_in_runs_and_execs()
@@ -62,15 +62,15 @@ public sealed class ParityTests : IAsyncLifetime
         (await host.DockerAsync("create", "--name", "made", "busybox", "sh", "-c", "echo a b")).Succeeded();
         foreach (var client in Clients)
         {
-            var place = (await AskAsync(client, "inspect", "-f",
+            var location = (await AskAsync(client, "inspect", "-f",
                 "{{.NetworkSettings.IPAddress}} {{.NetworkSettings.Gateway}} {{.NetworkSettings.MacAddress}}", "up"))
                 .Succeeded().Output;
             Assert.Equal(
-                place,
+                location,
                 (await AskAsync(client, "inspect", "-f",
                     "{{with .NetworkSettings.Networks.bridge}}{{.IPAddress}} {{.Gateway}} {{.MacAddress}}{{end}}", "up"))
                     .Succeeded().Output);
-            Assert.Matches(@"^\d+\.\d+\.\d+\.\d+ \d+\.\d+\.\d+\.1 ", place);
+            Assert.Matches(@"^\d+\.\d+\.\d+\.\d+ \d+\.\d+\.\d+\.1 ", location);
             Assert.Equal(
                 "0001-01-01T00:00:00Z 1\n",
                 (await AskAsync(client, "inspect", "-f", "{{.State.FinishedAt}} {{len .NetworkSettings.Networks}}", "made"))
@@ -107,7 +107,7 @@ public sealed class ParityTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_a_client_keeps_for_itself_is_no_obstacle_and_mounts_are_told_as_dockers()
+    public async Task Client_side_settings_are_accepted_and_mounts_are_shown_as_in_docker()
     {
         foreach (var client in Clients)
         {
@@ -130,7 +130,7 @@ public sealed class ParityTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_init_is_no_obstacle_where_the_hosts_own_serves_and_a_taken_port_names_its_container()
+    public async Task An_init_is_accepted_and_a_taken_port_names_its_container()
     {
         foreach (var client in Clients)
         {

@@ -40,7 +40,7 @@ public sealed class RefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_taken_unknown_or_outdated_is_named_with_exit_code_1()
+    public async Task A_taken_unknown_or_outdated_object_is_named_with_exit_code_1()
     {
         (await host.OrchAsync("service", "create", "--name", "web", "-p", "8080:80", "--init", "busybox", "sleep", "1000")).Succeeded();
         await RefusedAsync("service web already exists", "service", "create", "--name", "web", "busybox");

@@ -58,7 +58,7 @@ public sealed class SocketMountTests
         Assert.Equal("", (await host.InsideAsync("ls", "/run")).Output);
     }
 
-    private static Task<Ran> AskAsync(OrchHost host, string container) => Shell.EventuallyAsync(
+    private static Task<ShellResult> AskAsync(OrchHost host, string container) => Shell.EventuallyAsync(
         $"the service's name in {container}", () => host.OrchAsync("exec", container, "/docker", "service", "ls", "--format", "{{.Name}}"),
         ran => ran.Output.Trim() == "proxy", TimeSpan.FromMinutes(1));
 }

@@ -8,7 +8,7 @@ public sealed class SystemCheckTests
     [Fact]
     public async Task The_trials_pass_and_leave_nothing_and_a_data_root_on_an_overlay_is_refused()
     {
-        Assert.SkipWhen(OrchHost.Obstacle is not null, OrchHost.Obstacle ?? "");
+        Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
         using var scratch = new ScratchFolder();
         var ran = await Shell.RunAsync("unshare", ["--mount", "--net", "sh", "-ec", $"""
             cd {scratch.Path}; mount -t tmpfs scratch .; cd {scratch.Path}

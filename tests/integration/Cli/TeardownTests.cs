@@ -13,7 +13,7 @@ public sealed class TeardownTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Teardown_waits_for_the_daemons_end_and_leaves_nothing(bool shimAnswers)
+    public async Task Teardown_waits_for_the_daemons_end_and_leaves_nothing(bool shimResponds)
     {
         (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("hello.yml"), "hello")).Succeeded();
         var running = await TeardownAsync("--yes");
@@ -22,7 +22,7 @@ public sealed class TeardownTests : IAsyncLifetime
         Assert.NotEmpty(Directory.GetDirectories("/sys/fs/cgroup", Path.GetFileName(group), SearchOption.AllDirectories));
 
         await host.KillDaemonAsync();
-        if (!shimAnswers)
+        if (!shimResponds)
             await Shell.RunAsync("sh",
                 ["-c", $"for p in $(ps -eo pid,args | awk '/[s]him .*{Path.GetFileName(host.Root)}/ {{print $1}}'); do kill -9 $p; done"]);
         Assert.Contains("confirm it with --yes", (await TeardownAsync()).Error, StringComparison.Ordinal);
@@ -48,6 +48,6 @@ public sealed class TeardownTests : IAsyncLifetime
         Assert.True(File.Exists($"{host.Root}/precious"));
     }
 
-    private Task<Ran> TeardownAsync(params string[] more) => host.OrchInsideAsync(
+    private Task<ShellResult> TeardownAsync(params string[] more) => host.OrchInsideAsync(
         ["system", "teardown", "--data-root", $"{host.Root}/data", "--exec-root", $"{host.Root}/exec", .. more]);
 }

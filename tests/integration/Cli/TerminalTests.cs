@@ -17,7 +17,7 @@ public sealed class TerminalTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => host?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private Task<Ran> AtTerminalAsync(string client, string[] words, params (string, object)[] steps) =>
+    private Task<ShellResult> AtTerminalAsync(string client, string[] words, params (string, object)[] steps) =>
         Terminal.RunAsync([.. host.Client(client), .. words], steps);
 
     /// <summary>The stock client exits with an error when it detaches from an exec or an attach, but not from a run.</summary>
@@ -41,8 +41,8 @@ public sealed class TerminalTests : IAsyncLifetime
             Assert.True(again.ExitCode == LeftCode(client), $"{again}");
             var ended = await AtTerminalAsync(client, ["attach", "term"], Type("echo be''fore; exit 5\n"), Expect("before"));
             Assert.True(ended.ExitCode == 5, $"{ended}");
-            var anew = await AtTerminalAsync(client, ["start", "-ai", "term"], Type("echo an''ew; exit 6\n"), Expect("anew"));
-            Assert.True(anew.ExitCode == 6, $"{anew}");
+            var restarted = await AtTerminalAsync(client, ["start", "-ai", "term"], Type("echo an''ew; exit 6\n"), Expect("anew"));
+            Assert.True(restarted.ExitCode == 6, $"{restarted}");
             (await host.DockerAsync("rm", "term")).Succeeded();
         }
     }

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Clients;
 
 /// <summary>The journal on MySQL.</summary>
 public sealed class MySqlJournalTests(MySqlJournalTests.Installed installed)
-    : CompanionJournalClaims(installed.Server), IClassFixture<MySqlJournalTests.Installed>
+    : SidecarJournalContract(installed.Server), IClassFixture<MySqlJournalTests.Installed>
 {
     /// <summary>A server of conda-forge's: Debian has none.</summary>
     public sealed class Installed : IAsyncLifetime

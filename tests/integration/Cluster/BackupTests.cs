@@ -52,20 +52,20 @@ public sealed class BackupTests(ITestOutputHelper output)
         await File.WriteAllTextAsync(passphrase, "correct horse");
         (await world[0].ClientAsync("orch", "blue", "config", "create", "kept", "-")).Succeeded();
         (await world[0].OrchAsync("swarm", "backup", "--passphrase-file", passphrase, file)).Succeeded();
-        Func<NodeTraces, bool>[] instants = [t => t.Certificate is not null, t => t.Journal, t => t.Tables, t => t.Role is not null];
+        Func<NodeRoleState, bool>[] instants = [t => t.Certificate is not null, t => t.Journal, t => t.Tables, t => t.Role is not null];
         foreach (var instant in instants)
         {
             (await world[0].OrchAsync("swarm", "leave", "--force")).Succeeded();
             var restoring = world[0].OrchAsync("swarm", "restore", "--passphrase-file", passphrase, file);
-            await Shell.AtOnceAsync(() => instant(NodeTraces.Of(world[0])));
+            await Shell.AtOnceAsync(() => instant(NodeRoleState.Read(world[0])));
             await world[0].KillDaemonAsync();
             await restoring;
-            var begun = NodeTraces.Of(world[0]).Role is not null;
+            var begun = NodeRoleState.Read(world[0]).Role is not null;
             await world[0].StartDaemonAsync();
             output.WriteLine($"killed, and then {(begun ? "a swarm" : "nothing")}");
             if (!begun)
             {
-                var left = NodeTraces.Of(world[0]);
+                var left = NodeRoleState.Read(world[0]);
                 Assert.Equal((null, null, false), (left.Role, left.Certificate, left.Journal));
                 (await world[0].OrchAsync("swarm", "restore", "--passphrase-file", passphrase, file)).Succeeded();
             }

@@ -17,7 +17,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
     /// <summary>Hosts that are in no cluster yet.</summary>
     internal static async Task<ClusterWorld> StartAsync(int hosts)
     {
-        Assert.SkipWhen(OrchHost.Obstacle is not null, OrchHost.Obstacle ?? "");
+        Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
         var world = new ClusterWorld(await HostSwitch.StartAsync());
         try
         {
@@ -51,7 +51,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
     }
 
     /// <summary>Joins by a token that the first host gives.</summary>
-    internal async Task<Ran> JoinAsync(int host, string role, int through = 0) =>
+    internal async Task<ShellResult> JoinAsync(int host, string role, int through = 0) =>
         await this[host].OrchAsync("swarm", "join", "--token", await TokenAsync(role, through), $"{this[through].Address}:2377");
 
     internal async Task<string> TokenAsync(string role, int from = 0) =>
@@ -80,7 +80,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
     }
 
     /// <summary>The state and manager status of every node, by host, as one manager reports them.</summary>
-    internal async Task<string> StandingAsync(int from = 0)
+    internal async Task<string> NodeStatesAsync(int from = 0)
     {
         var nodes = await this[from].GetAsync("/nodes");
         if (nodes.ValueKind != JsonValueKind.Array)
@@ -93,11 +93,11 @@ internal sealed class ClusterWorld : IAsyncDisposable
     }
 
     /// <summary>Waits for these node states, but another manager may lead.</summary>
-    internal Task<string> EventuallyAsync(string standing, int from = 0) =>
-        Shell.EventuallyAsync($"the nodes as '{standing}'", () => StandingAsync(from),
-            s => s == standing || (Managers(s) is { } seen && seen == Managers(standing)));
+    internal Task<string> EventuallyAsync(string expected, int from = 0) =>
+        Shell.EventuallyAsync($"the nodes as '{expected}'", () => NodeStatesAsync(from),
+            s => s == expected || (Managers(s) is { } seen && seen == Managers(expected)));
 
-    private static string? Managers(string standing) => AnyLeader.In(standing, "ready/leader", "ready/reachable");
+    private static string? Managers(string expected) => AnyLeader.In(expected, "ready/leader", "ready/reachable");
 
     /// <summary>Nodes on which a service's tasks run, by host, so many on each.</summary>
     internal async Task<string> SpreadAsync(string service, int from = 0)

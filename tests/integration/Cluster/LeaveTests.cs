@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Integration.Cluster;
 public sealed class LeaveTests
 {
     [Fact]
-    public async Task Workers_and_managers_leave_and_are_seen_to()
+    public async Task Workers_and_managers_leave_and_the_cluster_notices()
     {
         await using var world = await ClusterWorld.StartAsync(managers: 3, workers: 1);
         await world.EventuallyAsync("ready/leader ready/reachable ready/reachable ready");
@@ -37,7 +37,7 @@ public sealed class LeaveTests
     }
 
     [Fact]
-    public async Task Who_may_not_join_is_told_why()
+    public async Task A_refused_join_gives_its_reason()
     {
         await using var world = await ClusterWorld.StartAsync(hosts: 2);
         (await world[0].InsideAsync(StockNetwork.Allow("tcp", 4377))).Succeeded();
@@ -46,22 +46,22 @@ public sealed class LeaveTests
         var token = await world.TokenAsync("worker");
         var (one, two) = (world[0].Address, world[1]);
 
-        async Task SaysAsync(string sentence, params string[] arguments)
+        async Task AssertPrintsAsync(string sentence, params string[] arguments)
         {
             var refused = await two.OrchAsync(["swarm", "join", .. arguments]);
             Assert.NotEqual(0, refused.ExitCode);
             Assert.Contains(sentence, refused.Error, StringComparison.Ordinal);
         }
 
-        await SaysAsync("a join token is needed", $"{one}:4377");
-        await SaysAsync("invalid join token", "--token", "SWMTKN-1-nonsense", $"{one}:4377");
-        await SaysAsync(
+        await AssertPrintsAsync("a join token is needed", $"{one}:4377");
+        await AssertPrintsAsync("invalid join token", "--token", "SWMTKN-1-nonsense", $"{one}:4377");
+        await AssertPrintsAsync(
             "'nowhere9' is neither an address nor an interface", "--token", token, "--advertise-addr", "nowhere9", $"{one}:4377");
-        await SaysAsync("no manager could be reached", "--token", token, $"{one}:2377");
+        await AssertPrintsAsync("no manager could be reached", "--token", token, $"{one}:2377");
         var last = token[^1] == '0' ? '1' : '0';
-        await SaysAsync("the join token is not valid", "--token", token[..^1] + last, $"{one}:4377");
+        await AssertPrintsAsync("the join token is not valid", "--token", token[..^1] + last, $"{one}:4377");
         (await two.OrchAsync("swarm", "join", "--token", token, "--listen-addr", "0.0.0.0:5377", $"{one}:4377")).Succeeded();
-        await SaysAsync("already part of a swarm", "--token", token, $"{one}:4377");
+        await AssertPrintsAsync("already part of a swarm", "--token", token, $"{one}:4377");
         Assert.Equal(
             $"{two.Address}:5377", (await world[0].GetAsync($"/nodes/{await world.NodeAsync(1)}")).GetProperty("ClusterAddr").GetString());
         (await world[0].OrchAsync("node", "promote", await world.NodeAsync(1))).Succeeded();

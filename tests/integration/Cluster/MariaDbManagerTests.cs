@@ -24,18 +24,18 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     }
 
     [Fact]
-    public async Task A_manager_outlives_the_kill_of_its_companion_and_moves_to_sqlite_with_everything()
+    public async Task A_manager_outlives_the_kill_of_its_sidecar_and_moves_to_sqlite_with_everything()
     {
         await using var host = await OrchHost.StartAsync();
         await RestartAsync(host, "one");
         (await host.OrchAsync("swarm", "init", "--advertise-addr", host.Address)).Succeeded();
         var before = await WriteAsync(host, "before");
-        var companion = Companions.Of(host.Root)!;
-        companion.Kill();
+        var sidecar = SidecarProcesses.Find(host.Root)!;
+        sidecar.Kill();
         var after = await WriteAsync(host, "after");
-        companion = Companions.Of(host.Root)!;
+        sidecar = SidecarProcesses.Find(host.Root)!;
         await host.StopDaemonAsync();
-        await companion.WaitForExitAsync(); // it ends with its manager
+        await sidecar.WaitForExitAsync(); // it ends with its manager
         var copied =
             (await host.OrchAsync("swarm", "journal", "copy", Uri("one"), "sqlite", "--data-root", Path.Combine(host.Root, "data")))
             .Succeeded().Output;
@@ -45,7 +45,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     }
 
     [Fact]
-    public async Task Three_managers_lose_nothing_while_daemons_companions_and_the_server_are_killed_under_load()
+    public async Task Three_managers_lose_nothing_while_daemons_sidecars_and_the_server_are_killed_under_load()
     {
         await using var world = await ClusterWorld.StartAsync(3);
         for (var i = 0; i < 3; i++)
@@ -67,7 +67,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
             }
             else if (kill % 2 == 0)
             {
-                Companions.Of(world[victim].Root)?.Kill();
+                SidecarProcesses.Find(world[victim].Root)?.Kill();
             }
             else
             {
@@ -87,7 +87,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     }
 
     [Fact]
-    public async Task A_manager_rests_while_its_server_is_away_and_its_daemon_goes_on()
+    public async Task A_manager_pauses_while_its_server_is_down_and_its_daemon_goes_on()
     {
         await using var host = await OrchHost.StartAsync();
         await RestartAsync(host, "rests");

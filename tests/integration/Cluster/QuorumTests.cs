@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Integration.Cluster;
 public sealed class QuorumTests
 {
     [Fact]
-    public async Task A_lost_majority_is_told_in_seconds_and_the_survivor_begins_anew_with_everything()
+    public async Task A_lost_majority_is_reported_in_seconds_and_the_survivor_forces_a_new_cluster_with_all_state()
     {
         await using var world = await ClusterWorld.StartAsync(managers: 3, workers: 1);
         await world.EventuallyAsync("ready/leader ready/reachable ready/reachable ready");
@@ -35,7 +35,7 @@ public sealed class QuorumTests
 
         (await world[2].OrchAsync("swarm", "init", "--force-new-cluster")).Succeeded();
         await Shell.EventuallyAsync(
-            "the old managers down and the worker back", () => Standing(world), s => s is "down down ready/leader ready");
+            "the old managers down and the worker back", () => NodeStates(world), s => s is "down down ready/leader ready");
         Assert.Contains("kept", (await world[2].OrchAsync("secret", "ls")).Succeeded().Output, StringComparison.Ordinal);
         Assert.Contains("\"web\"", before, StringComparison.Ordinal);
         (await world[2].OrchAsync("service", "update", "--label-add", "n=3", "--detach", "web")).Succeeded();
@@ -50,7 +50,7 @@ public sealed class QuorumTests
 
         // A manager that was given up comes back: it learns that it is a worker now.
         await world[0].StartDaemonAsync();
-        await Shell.EventuallyAsync("the former manager as a worker", () => Standing(world), s => s is "ready down ready/leader ready");
+        await Shell.EventuallyAsync("the former manager as a worker", () => NodeStates(world), s => s is "ready down ready/leader ready");
         Assert.Contains(
             "not a swarm manager",
             (await Shell.EventuallyAsync("its own answer", () => world[0].OrchAsync("node", "ls"),
@@ -59,10 +59,10 @@ public sealed class QuorumTests
 
         // New managers may join.
         (await world[2].OrchAsync("node", "promote", await world.NodeAsync(3))).Succeeded();
-        await Shell.EventuallyAsync("two managers", () => Standing(world),
+        await Shell.EventuallyAsync("two managers", () => NodeStates(world),
             s => s is "ready down ready/leader ready/reachable" or "ready down ready/reachable ready/leader");
 
-        static async Task<string> Standing(ClusterWorld world)
+        static async Task<string> NodeStates(ClusterWorld world)
         {
             var lines = (await world[2].OrchAsync("node", "ls", "--format", "{{.ID}} {{.Status}} {{.ManagerStatus}}")).Output.Split(
                 '\n', StringSplitOptions.RemoveEmptyEntries);
@@ -104,6 +104,6 @@ public sealed class QuorumTests
             log => log.Contains("was removed from this cluster", StringComparison.Ordinal));
         (await world[2].OrchAsync("swarm", "leave", "--force")).Succeeded();
         (await world.JoinAsync(2, "worker")).Succeeded();
-        await Shell.EventuallyAsync("it as a worker", () => world.StandingAsync(), s => s.EndsWith(" ready", StringComparison.Ordinal));
+        await Shell.EventuallyAsync("it as a worker", () => world.NodeStatesAsync(), s => s.EndsWith(" ready", StringComparison.Ordinal));
     }
 }

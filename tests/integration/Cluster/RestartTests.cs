@@ -22,16 +22,16 @@ public sealed class RestartTests
         {
             await host.StopDaemonAsync();
             await host.StartDaemonAsync();
-            await Shell.EventuallyAsync("three managers and a worker", () => world.StandingAsync(from: 1), IsWhole);
+            await Shell.EventuallyAsync("three managers and a worker", () => world.NodeStatesAsync(from: 1), IsHealthy);
         }
 
         await Task.WhenAll(world.Hosts.Take(3).Select(h => h.KillDaemonAsync()));
         await Task.WhenAll(world.Hosts.Take(3).Select(h => h.StartDaemonAsync()));
-        await Shell.EventuallyAsync("three managers and a worker", () => world.StandingAsync(from: 2), IsWhole);
+        await Shell.EventuallyAsync("three managers and a worker", () => world.NodeStatesAsync(from: 2), IsHealthy);
         await world.SpreadEventuallyAsync("web", "1 1 1 1", from: 2);
         Assert.Equal(pids, await world[2].TaskPidsAsync("web"));
 
-        static bool IsWhole(string standing) => standing.Split(' ') is [.. var managers, "ready"]
+        static bool IsHealthy(string states) => states.Split(' ') is [.. var managers, "ready"]
             && managers.Count(m => m == "ready/leader") == 1 && managers.Count(m => m == "ready/reachable") == 2;
     }
 

@@ -7,9 +7,9 @@ namespace Orchestrator.Tests.Integration.Cluster;
 public sealed class RoleCrashTests(ITestOutputHelper output)
 {
     /// <summary>A crash point: the daemon to kill, and the condition on the changing node's state before and now.</summary>
-    private sealed record Instant(string When, int Victim, Func<NodeTraces, NodeTraces, bool> Is);
+    private sealed record CrashPoint(string When, int Victim, Func<NodeRoleState, NodeRoleState, bool> Is);
 
-    private static readonly Instant[] Promotion =
+    private static readonly CrashPoint[] Promotion =
     [
         new("it was asked for", 1, (_, _) => true),
         new("the leader had it asked for", 0, (_, _) => true),
@@ -21,7 +21,7 @@ public sealed class RoleCrashTests(ITestOutputHelper output)
         new("the leader admitted it", 0, (before, now) => now.Admissions > before.Admissions),
     ];
 
-    private static readonly Instant[] Demotion =
+    private static readonly CrashPoint[] Demotion =
     [
         new("it was asked for", 1, (_, _) => true),
         new("the leader had it asked for", 0, (_, _) => true),
@@ -42,13 +42,13 @@ public sealed class RoleCrashTests(ITestOutputHelper output)
         {
             await BreakAsync(world, Promotion[i % Promotion.Length], "promote", node);
             await StandEventuallyAsync(world, "ready/leader ready/reachable", "ready/reachable ready/leader");
-            var up = NodeTraces.Of(world[1]);
+            var up = NodeRoleState.Read(world[1]);
             Assert.Equal(("manager", true), (up.Role, up.Tables));
             Assert.True(numbers.Add(up.Number!.Value), "an empty journal began with a number that another one had");
 
             await BreakAsync(world, Demotion[i % Demotion.Length], "demote", node);
             await StandEventuallyAsync(world, "ready/leader ready");
-            await Shell.EventuallyAsync("nothing of a manager", () => Task.FromResult(NodeTraces.Of(world[1])),
+            await Shell.EventuallyAsync("nothing of a manager", () => Task.FromResult(NodeRoleState.Read(world[1])),
                 t => t is { Role: "worker", Number: null, Journal: false });
         }
 
@@ -66,17 +66,17 @@ public sealed class RoleCrashTests(ITestOutputHelper output)
         var token = await world.TokenAsync("manager");
         foreach (var instant in Promotion.Where(p => p.Victim == 1))
         {
-            var before = NodeTraces.Of(world[1]);
+            var before = NodeRoleState.Read(world[1]);
             var joining = world[1].OrchAsync("swarm", "join", "--token", token, $"{world[0].Address}:2377");
             await KillAsync(world, instant, before);
             await joining; // answered, or its daemon gone
-            var member = NodeTraces.Of(world[1]).Role is not null;
-            output.WriteLine($"join, killed when {instant.When}: {NodeTraces.Of(world[1])}");
+            var member = NodeRoleState.Read(world[1]).Role is not null;
+            output.WriteLine($"join, killed when {instant.When}: {NodeRoleState.Read(world[1])}");
             await world[1].StartDaemonAsync();
             if (!member)
             {
                 // Before the identity there is nothing here, and in the cluster at most a node that was never heard of.
-                var left = NodeTraces.Of(world[1]);
+                var left = NodeRoleState.Read(world[1]);
                 Assert.Equal((null, null, false), (left.Role, left.Certificate, left.Journal));
                 (await world.JoinAsync(1, "manager")).Succeeded();
             }
@@ -84,29 +84,29 @@ public sealed class RoleCrashTests(ITestOutputHelper output)
             await StandEventuallyAsync(world, "ready/leader ready/reachable", "ready/reachable ready/leader");
             var node = await world.NodeAsync(1);
             (await world[1].OrchAsync("swarm", "leave", "--force")).Succeeded();
-            var gone = NodeTraces.Of(world[1]);
+            var gone = NodeRoleState.Read(world[1]);
             Assert.Equal((null, null, null, false), (gone.Role, gone.Number, gone.Certificate, gone.Journal));
             await RemoveOthersAsync(world);
         }
     }
 
-    private async Task BreakAsync(ClusterWorld world, Instant instant, string change, string node)
+    private async Task BreakAsync(ClusterWorld world, CrashPoint instant, string change, string node)
     {
-        var before = NodeTraces.Of(world[1]);
+        var before = NodeRoleState.Read(world[1]);
         (await world[0].OrchAsync("node", change, node)).Succeeded();
         await KillAsync(world, instant, before);
-        output.WriteLine($"{change}, killed when {instant.When}: {NodeTraces.Of(world[1])}");
+        output.WriteLine($"{change}, killed when {instant.When}: {NodeRoleState.Read(world[1])}");
         await world[instant.Victim].StartDaemonAsync();
     }
 
-    private static async Task KillAsync(ClusterWorld world, Instant instant, NodeTraces before)
+    private static async Task KillAsync(ClusterWorld world, CrashPoint instant, NodeRoleState before)
     {
-        await Shell.AtOnceAsync(() => instant.Is(before, NodeTraces.Of(world[1])));
+        await Shell.AtOnceAsync(() => instant.Is(before, NodeRoleState.Read(world[1])));
         await world[instant.Victim].KillDaemonAsync();
     }
 
     private static Task StandEventuallyAsync(ClusterWorld world, params string[] standings) =>
-        Shell.EventuallyAsync(string.Join(" or ", standings), () => world.StandingAsync(), standings.Contains);
+        Shell.EventuallyAsync(string.Join(" or ", standings), () => world.NodeStatesAsync(), standings.Contains);
 
     /// <summary>Every node but the first, as an operator does it: also those of joins that never came to be.</summary>
     private static async Task RemoveOthersAsync(ClusterWorld world)

@@ -27,7 +27,7 @@ public sealed class RoleTests
 
         // The leader itself: it hands over, leaves the consensus and goes on as a worker.
         (await world[2].OrchAsync("node", "demote", await world.NodeAsync(0))).Succeeded();
-        await Fixtures.Shell.EventuallyAsync("a leader among the other two", () => world.StandingAsync(from: 2),
+        await Fixtures.Shell.EventuallyAsync("a leader among the other two", () => world.NodeStatesAsync(from: 2),
             s => s is "ready ready/leader ready/reachable" or "ready ready/reachable ready/leader");
         // It is out of the consensus before it has become a worker.
         await Fixtures.Shell.EventuallyAsync("no manager there", () => world[0].OrchAsync("node", "ls"),
@@ -58,7 +58,7 @@ public sealed class RoleTests
         (await world[0].OrchAsync("node", "promote", node)).Succeeded();
         await Fixtures.Shell.EventuallyAsync(
             "a third manager",
-            () => world.StandingAsync(), s => s.Split(' ').All(m => m.StartsWith("ready/", StringComparison.Ordinal)));
+            () => world.NodeStatesAsync(), s => s.Split(' ').All(m => m.StartsWith("ready/", StringComparison.Ordinal)));
         // The session that would have notified it of the demotion is over.
         await Fixtures.Shell.EventuallyAsync("the session's end", () => Task.FromResult(world[2].DaemonLog),
             log => log.Contains("Lost the session", StringComparison.Ordinal));

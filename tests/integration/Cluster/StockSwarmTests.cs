@@ -11,11 +11,11 @@ public sealed class StockSwarmTests
     private static readonly string[] Tls = ["swarm", "ca"];
 
     [Fact]
-    public async Task A_cluster_lives_by_the_stock_clients_commands()
+    public async Task A_cluster_is_managed_by_the_stock_clients_commands()
     {
         StockClient.Require();
         await using var lab = await LabCluster.UpAsync(3, "--apart");
-        await SaysAsync(lab, "host1", "\"orch swarm init\" or \"orch swarm join\"", "node", "ls");
+        await AssertPrintsAsync(lab, "host1", "\"orch swarm init\" or \"orch swarm join\"", "node", "ls");
         var begun = await OkAsync(lab, "host1", "swarm", "init", "--advertise-addr", "eth0");
         var (worker, manager) = (await TokenAsync(lab, "worker"), await TokenAsync(lab, "manager"));
         Assert.Contains($"docker swarm join --token {worker} {lab.Address("host1")}:2377", begun, StringComparison.Ordinal);
@@ -24,8 +24,8 @@ public sealed class StockSwarmTests
         // The port left out.
         Assert.Equal("This node joined a swarm as a manager.\n",
             await OkAsync(lab, "host3", "swarm", "join", "--token", manager, lab.Address("host1")));
-        await SaysAsync(lab, "host2", "This node is already part of a swarm.", "swarm", "join", "--token", worker, lab.Address("host1"));
-        await SaysAsync(lab, "host2", $"{lab.Address("host1")}:2377", "node", "ls"); // a worker names the managers
+        await AssertPrintsAsync(lab, "host2", "This node is already part of a swarm.", "swarm", "join", "--token", worker, lab.Address("host1"));
+        await AssertPrintsAsync(lab, "host2", $"{lab.Address("host1")}:2377", "node", "ls"); // a worker names the managers
         // The last: its certificate is the CA's of today.
         await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
 
@@ -42,12 +42,12 @@ public sealed class StockSwarmTests
         await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready Reachable Ready", "host3 Ready Reachable Ready");
         await Shell.EventuallyAsync(
             "host2 answers as a manager", () => DockerAsync(lab, "host2", "node", "ls", "-q"), r => r.ExitCode == 0);
-        await SaysAsync(lab, "host1", "must be demoted to worker before removal", "node", "rm", "--force", "host2");
+        await AssertPrintsAsync(lab, "host1", "must be demoted to worker before removal", "node", "rm", "--force", "host2");
         Assert.Equal("Manager host2 demoted in the swarm.\n", await OkAsync(lab, "host1", "node", "demote", "host2"));
         await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
         Assert.Contains("is already a worker", await OkAsync(lab, "host1", "node", "demote", "host2"), StringComparison.Ordinal);
-        await SaysAsync(lab, "host1", "node nope not found", "node", "promote", "nope");
-        await SaysAsync(lab, "host1", "is not down and can't be removed", "node", "rm", "host2");
+        await AssertPrintsAsync(lab, "host1", "node nope not found", "node", "promote", "nope");
+        await AssertPrintsAsync(lab, "host1", "is not down and can't be removed", "node", "rm", "host2");
         Assert.Contains(
             "Raft Status:\t\tReachable", await OkAsync(lab, "host1", "node", "inspect", "--pretty", "self"), StringComparison.Ordinal);
     }
@@ -67,11 +67,11 @@ public sealed class StockSwarmTests
             r => r.Output.Split("Running").Length == 4);
         Assert.Equal("""{"Labels":{"zone":"a"},"Role":"worker","Availability":"drain"}""",
             (await OkAsync(lab, "host1", "node", "inspect", "--format", "{{json .Spec}}", "host2")).Trim());
-        await SaysAsync(lab, "host1", "Availability can't be \"asleep\"", "node", "update", "--availability", "asleep", "host2");
+        await AssertPrintsAsync(lab, "host1", "Availability can't be \"asleep\"", "node", "update", "--availability", "asleep", "host2");
         await OkAsync(lab, "host1", "node", "update", "--availability", "active", "host2");
         Assert.Equal("host2\n", await OkAsync(lab, "host1", "node", "ls", "--filter", "role=worker", "--format", "{{.Hostname}}"));
         Assert.Equal("host2\n", await OkAsync(lab, "host1", "node", "ls", "--filter", "name=host2", "--format", "{{.Hostname}}"));
-        await SaysAsync(lab, "host1", "invalid filter 'colour'", "node", "ls", "--filter", "colour=red");
+        await AssertPrintsAsync(lab, "host1", "invalid filter 'colour'", "node", "ls", "--filter", "colour=red");
         await OkAsync(lab, "host1", "service", "rm", "web");
     }
 
@@ -82,9 +82,9 @@ public sealed class StockSwarmTests
         var after = await OkAsync(lab, "host3", Tls);
         Assert.NotEqual(before, after);
         await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
-        await SaysAsync(
+        await AssertPrintsAsync(
             lab, "host1", "an external CA is not supported", "swarm", "update", "--external-ca", "protocol=cfssl,url=https://ca.example");
-        await SaysAsync(lab, "host1", "node certificates must be valid for at least", "swarm", "update", "--cert-expiry", "10m");
+        await AssertPrintsAsync(lab, "host1", "node certificates must be valid for at least", "swarm", "update", "--cert-expiry", "10m");
         var rotated = (await OkAsync(lab, "host3", "swarm", "join-token", "--rotate", "-q", "worker")).Trim();
         Assert.Equal(rotated, await TokenAsync(lab, "worker"));
         await OkAsync(lab, "host1", "swarm", "update", "--task-history-limit", "3", "--cert-expiry", "720h", "--dispatcher-heartbeat", "2s",
@@ -97,14 +97,14 @@ public sealed class StockSwarmTests
 
     private static async Task LockAsync(LabCluster lab)
     {
-        await SaysAsync(lab, "host1", "no unlock key is set", "swarm", "unlock-key");
-        await SaysAsync(lab, "host1", "swarm is not locked", "swarm", "unlock");
+        await AssertPrintsAsync(lab, "host1", "no unlock key is set", "swarm", "unlock-key");
+        await AssertPrintsAsync(lab, "host1", "swarm is not locked", "swarm", "unlock");
         Assert.Contains("SWMKEY-1-", await OkAsync(lab, "host1", "swarm", "update", "--autolock"), StringComparison.Ordinal);
         var former = (await OkAsync(lab, "host3", "swarm", "unlock-key", "-q")).Trim();
         var key = (await OkAsync(lab, "host3", "swarm", "unlock-key", "--rotate", "-q")).Trim();
         Assert.NotEqual(former, key);
         await lab.RestartDaemonsAsync("host3");
-        await SaysAsync(lab, "host3", "unlock", "node", "ls");
+        await AssertPrintsAsync(lab, "host3", "unlock", "node", "ls");
         Assert.Equal("locked\n", await OkAsync(lab, "host3", "info", "--format", "{{.Swarm.LocalNodeState}}"));
         var wrong = await Shell.RunAsync("docker", ["-H", $"unix://{lab.Socket("host3")}", "swarm", "unlock"], former + "\n");
         Assert.True(wrong.ExitCode == 1, $"{wrong}");
@@ -115,7 +115,7 @@ public sealed class StockSwarmTests
             r => r.Output.Replace("Leader", "Reachable", StringComparison.Ordinal).TrimEnd().Split('\n').Order(StringComparer.Ordinal)
                 .SequenceEqual(["host1 Ready Reachable", "host2 Ready ", "host3 Ready Reachable"]));
         await OkAsync(lab, "host1", "swarm", "update", "--autolock=false");
-        await SaysAsync(lab, "host1", "no unlock key is set", "swarm", "unlock-key");
+        await AssertPrintsAsync(lab, "host1", "no unlock key is set", "swarm", "unlock-key");
     }
 
     private static async Task LeaveAsync(LabCluster lab)
@@ -124,23 +124,23 @@ public sealed class StockSwarmTests
         Assert.Equal("Node left the swarm.\n", await OkAsync(lab, "host2", "swarm", "leave"));
         Assert.Equal("Down\n", await OkAsync(lab, "host1", "node", "ls", "--filter", "name=host2", "--format", "{{.Status}}"));
         Assert.Equal("host2\n", await OkAsync(lab, "host1", "node", "rm", "host2"));
-        await SaysAsync(lab, "host3", "participating as a manager", "swarm", "leave");
+        await AssertPrintsAsync(lab, "host3", "participating as a manager", "swarm", "leave");
         await OkAsync(lab, "host3", "swarm", "leave", "--force");
         Assert.Equal("Down\n", await OkAsync(lab, "host1", "node", "ls", "--filter", "name=host3", "--format", "{{.Status}}"));
         Assert.Equal("host3\n", await OkAsync(lab, "host1", "node", "rm", "host3"));
-        await SaysAsync(lab, "host1", "the last manager of its swarm", "swarm", "leave");
+        await AssertPrintsAsync(lab, "host1", "the last manager of its swarm", "swarm", "leave");
         await OkAsync(lab, "host1", "swarm", "leave", "--force");
         Assert.Equal("inactive\n", await OkAsync(lab, "host1", "info", "--format", "{{.Swarm.LocalNodeState}}"));
-        await SaysAsync(lab, "host1", "This node is not part of a swarm.", "swarm", "leave");
+        await AssertPrintsAsync(lab, "host1", "This node is not part of a swarm.", "swarm", "leave");
     }
 
-    private static Task<Ran> DockerAsync(LabCluster lab, string host, params string[] command) =>
+    private static Task<ShellResult> DockerAsync(LabCluster lab, string host, params string[] command) =>
         Shell.RunAsync("docker", ["-H", $"unix://{lab.Socket(host)}", .. command]);
 
     private static async Task<string> OkAsync(LabCluster lab, string host, params string[] command) =>
         (await DockerAsync(lab, host, command)).Succeeded().Output;
 
-    private static async Task SaysAsync(LabCluster lab, string host, string sentence, params string[] command)
+    private static async Task AssertPrintsAsync(LabCluster lab, string host, string sentence, params string[] command)
     {
         var ran = await DockerAsync(lab, host, command);
         Assert.NotEqual(0, ran.ExitCode);

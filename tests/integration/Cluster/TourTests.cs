@@ -124,7 +124,7 @@ public sealed class TourTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_lost_quorum_is_told_at_once_and_one_manager_goes_on_with_everything()
+    public async Task A_lost_quorum_is_reported_at_once_and_one_manager_goes_on_with_everything()
     {
         await using var lab = await LabCluster.UpAsync(4, "--managers", "3");
         (await lab.OrchAsync(
@@ -165,7 +165,7 @@ public sealed class TourTests(ITestOutputHelper output)
         var after = writers.Acknowledged;
         await EventuallyAsync("writes go on", () => Task.FromResult(writers.Acknowledged), now => now > after);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{what}: took {took.TotalSeconds:F1} s, {writers.Acknowledged - before} writes acknowledged, longest gap {writers.LongestGap.TotalSeconds:F2} s"));
+            $"{what}: took {took.TotalSeconds:F1} s, {writers.Acknowledged - before} writes acknowledged, longest gap {writers.MaxGap.TotalSeconds:F2} s"));
     }
 
     /// <summary>One of the first three hosts that is not the named one.</summary>
@@ -212,8 +212,8 @@ public sealed class TourTests(ITestOutputHelper output)
             && t.GetProperty("NodeID").GetString() is var on && nodes.Contains(on) && (node is null || on == node));
     }
 
-    private static IEnumerable<JsonElement> Items(JsonElement answer) =>
-        answer.ValueKind == JsonValueKind.Array ? answer.EnumerateArray() : [];
+    private static IEnumerable<JsonElement> Items(JsonElement response) =>
+        response.ValueKind == JsonValueKind.Array ? response.EnumerateArray() : [];
 
     /// <summary>Ids of the containers that run on the hosts that stay.</summary>
     private static async Task<HashSet<string>> ContainersAsync(LabCluster lab)

@@ -24,8 +24,8 @@ internal sealed class VersionedWriters : IAsyncDisposable
     private long acknowledged;
     private long refused;
     private long unknown;
-    private TimeSpan longest;
-    private TimeSpan longestAt;
+    private TimeSpan maxGap;
+    private TimeSpan maxGapAt;
     private long last;
 
     private VersionedWriters(IEnumerable<string> sockets)
@@ -38,12 +38,12 @@ internal sealed class VersionedWriters : IAsyncDisposable
     internal long Acknowledged => Interlocked.Read(ref acknowledged);
 
     /// <summary>The longest time in which no client's write was acknowledged.</summary>
-    internal TimeSpan LongestGap
+    internal TimeSpan MaxGap
     {
         get
         {
             lock (guard)
-                return longest;
+                return maxGap;
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class VersionedWriters : IAsyncDisposable
     {
         lock (guard)
         {
-            longest = TimeSpan.Zero;
+            maxGap = TimeSpan.Zero;
             last = time.GetTimestamp();
         }
     }
@@ -101,7 +101,7 @@ internal sealed class VersionedWriters : IAsyncDisposable
         lock (guard)
         {
             return string.Create(CultureInfo.InvariantCulture,
-                $"{acknowledged} writes acknowledged, {refused} refused as out of sequence, {unknown} of unknown outcome found out later; longest gap {longest.TotalSeconds:F2} s (at {longestAt.TotalSeconds:F1} s)");
+                $"{acknowledged} writes acknowledged, {refused} refused as out of sequence, {unknown} of unknown outcome found out later; longest gap {maxGap.TotalSeconds:F2} s (at {maxGapAt.TotalSeconds:F1} s)");
         }
     }
 
@@ -161,31 +161,31 @@ internal sealed class VersionedWriters : IAsyncDisposable
         labels["all"] = ((labels.TryGetValue("all", out var all) ? Number(all) : 0) + 1).ToString(CultureInfo.InvariantCulture);
         var spec = config["Spec"]!.DeepClone().AsObject();
         spec["Labels"] = new JsonObject(labels.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)));
-        using var answer = await manager.PostAsync(
+        using var response = await manager.PostAsync(
             $"configs/{config["ID"]!.GetValue<string>()}/update?version={config["Version"]!["Index"]!.GetValue<ulong>()}",
             JsonContent.Create(spec));
-        if (answer.IsSuccessStatusCode)
+        if (response.IsSuccessStatusCode)
         {
             Acknowledge();
             return done + 1;
         }
 
-        var said = await answer.Content.ReadAsStringAsync();
-        if (said.Contains("out of sequence", StringComparison.Ordinal))
+        var responseText = await response.Content.ReadAsStringAsync();
+        if (responseText.Contains("out of sequence", StringComparison.Ordinal))
         {
             Interlocked.Increment(ref refused);
             return done;
         }
 
-        throw new HttpRequestException($"{(int)answer.StatusCode} {said}", null, answer.StatusCode);
+        throw new HttpRequestException($"{(int)response.StatusCode} {responseText}", null, response.StatusCode);
     }
 
     private static async Task<(Dictionary<string, string> Labels, JsonObject Config)> ReadAsync(HttpClient manager, string name)
     {
-        using var answer = await manager.GetAsync($"configs/{name}");
-        if (answer.StatusCode != HttpStatusCode.OK)
-            throw new HttpRequestException($"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}", null, answer.StatusCode);
-        var config = (await answer.Content.ReadFromJsonAsync<JsonObject>())!;
+        using var response = await manager.GetAsync($"configs/{name}");
+        if (response.StatusCode != HttpStatusCode.OK)
+            throw new HttpRequestException($"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}", null, response.StatusCode);
+        var config = (await response.Content.ReadFromJsonAsync<JsonObject>())!;
         var labels = config["Spec"]!["Labels"]?.AsObject()
             .ToDictionary(l => l.Key, l => l.Value!.GetValue<string>(), StringComparer.Ordinal) ?? [];
         return (labels, config);
@@ -193,10 +193,10 @@ internal sealed class VersionedWriters : IAsyncDisposable
 
     private static async Task<IReadOnlyList<string>> NamesAsync(HttpClient manager)
     {
-        using var answer = await manager.GetAsync("configs");
-        if (!answer.IsSuccessStatusCode)
-            throw new HttpRequestException($"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}", null, answer.StatusCode);
-        var all = await answer.Content.ReadFromJsonAsync<JsonArray>();
+        using var response = await manager.GetAsync("configs");
+        if (!response.IsSuccessStatusCode)
+            throw new HttpRequestException($"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}", null, response.StatusCode);
+        var all = await response.Content.ReadFromJsonAsync<JsonArray>();
         return [.. all!.Select(c => c!["Spec"]!["Name"]!.GetValue<string>())
             .Where(n => n.StartsWith("written-", StringComparison.Ordinal))];
     }
@@ -208,10 +208,10 @@ internal sealed class VersionedWriters : IAsyncDisposable
         {
             var now = time.GetTimestamp();
             var gap = time.GetElapsedTime(last, now);
-            if (gap > longest)
+            if (gap > maxGap)
             {
-                longest = gap;
-                longestAt = time.GetElapsedTime(began, now);
+                maxGap = gap;
+                maxGapAt = time.GetElapsedTime(began, now);
             }
 
             last = now;

@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Integration.Control;
 /// <summary>The manager on its real journal, with an agent that obeys at once.</summary>
 public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
 {
-    private static readonly TimeSpan Patience = Shell.Patience;
+    private static readonly TimeSpan Timeout = Shell.Timeout;
     private static readonly NodeId Node = new("node-1");
     private readonly string root = Directory.CreateTempSubdirectory("orch-manager-").FullName;
 
@@ -63,7 +63,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
         await using var host = await BeginAsync();
         await host.InitAsync(Init(), CancellationToken.None);
         using var stop = new CancellationTokenSource();
-        var agent = ObeyAsync(host.Dispatcher, stop.Token);
+        var agent = RunFakeAgentAsync(host.Dispatcher, stop.Token);
         await UntilAsync(host, s => s.Nodes[Node].Status.State == NodeState.Ready);
         foreach (var (name, replicas) in new[] { ("warm", 1), ("one", 1), ("thirty", 30), ("again", 30) })
         {
@@ -89,7 +89,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
         return host;
     }
 
-    private static async Task ObeyAsync(IDispatcher dispatcher, CancellationToken stop)
+    private static async Task RunFakeAgentAsync(IDispatcher dispatcher, CancellationToken stop)
     {
         var reports = new List<Task>();
         try
@@ -97,10 +97,10 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
             await foreach (var message in dispatcher.SessionAsync(new() { NodeId = Node, Description = new() { Hostname = "here" } }, stop))
             {
                 if (reports.Count == 0)
-                    reports.Add(BeatAsync(dispatcher, message.SessionId, stop));
+                    reports.Add(SendHeartbeatsAsync(dispatcher, message.SessionId, stop));
                 foreach (var task in message.Tasks.Where(
                     t => t.Task.DesiredState == TaskState.Running && t.Task.Status.State == TaskState.Assigned))
-                    reports.Add(SayAsync(dispatcher, message.SessionId, task.Task.Id, stop));
+                    reports.Add(ReportRunningAsync(dispatcher, message.SessionId, task.Task.Id, stop));
             }
         }
         catch (OperationCanceledException)
@@ -112,7 +112,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
     }
 
     /// <summary>Without heartbeats a slow machine would see the node as down before its tasks run.</summary>
-    private static async Task BeatAsync(IDispatcher dispatcher, string session, CancellationToken stop)
+    private static async Task SendHeartbeatsAsync(IDispatcher dispatcher, string session, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
@@ -121,7 +121,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private static async Task SayAsync(IDispatcher dispatcher, string session, TaskId task, CancellationToken stop)
+    private static async Task ReportRunningAsync(IDispatcher dispatcher, string session, TaskId task, CancellationToken stop)
     {
         foreach (var state in new[] { TaskState.Preparing, TaskState.Starting, TaskState.Running })
         {
@@ -133,7 +133,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
 
     private static async Task UntilAsync(ManagerHost host, Func<ClusterState, bool> holds)
     {
-        using var late = new CancellationTokenSource(Patience);
+        using var late = new CancellationTokenSource(Timeout);
         var changes = host.Cluster.WatchAsync(late.Token);
         if (holds(host.Cluster.Current))
             return;

@@ -17,7 +17,7 @@ internal sealed class ApiCertificates
     /// <param name="name">The certificate's common name.</param>
     /// <param name="hosts">Its subject alternative names; a client needs none.</param>
     /// <param name="age">The time since it was issued; valid for 30 days from then.</param>
-    internal string Give(string folder, string name, string[]? hosts = null, TimeSpan age = default)
+    internal string Issue(string folder, string name, string[]? hosts = null, TimeSpan age = default)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = authority.IssueFor(name, key, hosts ?? [], Now - age, TimeSpan.FromDays(30));

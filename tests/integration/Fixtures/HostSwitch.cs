@@ -40,5 +40,5 @@ internal sealed class HostSwitch : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Shell.RunAsync("ip", ["netns", "del", name]);
 
-    private Task<Ran> InsideAsync(params string[] command) => Shell.RunAsync("ip", ["-n", name, .. command]);
+    private Task<ShellResult> InsideAsync(params string[] command) => Shell.RunAsync("ip", ["-n", name, .. command]);
 }

@@ -16,25 +16,25 @@ internal sealed class LabCluster : IAsyncDisposable
     private static readonly Lazy<Task> Swept = new(SweepAsync);
     private static int s_labs;
 
-    private readonly LabPlace place;
-    private readonly Orchestrator.Cli.Commands.Shell shell = Orchestrator.Cli.Commands.Shell.OfProcess();
+    private readonly LabPaths paths;
+    private readonly Orchestrator.Cli.Commands.Shell shell = Orchestrator.Cli.Commands.Shell.FromProcess();
 
-    private LabCluster(LabPlace place) => this.place = place;
+    private LabCluster(LabPaths paths) => this.paths = paths;
 
     /// <summary>The parent of the lab's directory; tests may put files there.</summary>
-    internal string Root => place.Root;
+    internal string Root => paths.Root;
 
-    internal string Name => place.Name;
+    internal string Name => paths.Name;
 
     /// <summary>The lab's file as it stands.</summary>
-    internal LabState State => LabFile.Read(place) ?? throw new InvalidOperationException("the lab is gone");
+    internal LabState State => LabFile.Read(paths) ?? throw new InvalidOperationException("the lab is gone");
 
     internal IReadOnlyList<string> Hosts => [.. State.Hosts.Select(h => h.Name)];
 
-    internal string Folder => place.Folder;
+    internal string Folder => paths.Folder;
 
     /// <summary>Of all hosts, below every hierarchy.</summary>
-    internal string Cgroup => place.Cgroup;
+    internal string Cgroup => paths.Cgroup;
 
     /// <summary>Raises hosts and waits until they are one cluster (<c>--apart</c> among the flags: until their daemons answer).</summary>
     internal static async Task<LabCluster> UpAsync(int hosts, params string[] flags)
@@ -56,48 +56,48 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <param name="beside">A lab whose root it shares; null: a root of its own, because <c>lab down</c> deletes an empty one.</param>
     internal static async Task<LabCluster> PlanAsync(LabCluster? beside = null)
     {
-        Assert.SkipWhen(OrchHost.Obstacle is not null, OrchHost.Obstacle ?? "");
+        Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
         await Swept.Value;
         var id = string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId}x{Interlocked.Increment(ref s_labs)}");
-        return new(new LabPlace(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}"));
+        return new(new LabPaths(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}"));
     }
 
     /// <summary>Runs <c>orch lab VERB</c> on this lab.</summary>
-    internal Task<Ran> LabAsync(string verb, params string[] arguments) =>
+    internal Task<ShellResult> LabAsync(string verb, params string[] arguments) =>
         Shell.RunAsync(OrchBinary.Path, Words(verb, arguments), environment: Plain);
 
     /// <summary>The command line of <c>orch lab VERB</c> on this lab, the program first.</summary>
     internal string[] Command(string verb, params string[] arguments) => [OrchBinary.Path, .. Words(verb, arguments)];
 
     /// <summary>Runs the command line against a host's daemon, from the machine.</summary>
-    internal Task<Ran> OrchAsync(string host, params string[] arguments) =>
+    internal Task<ShellResult> OrchAsync(string host, params string[] arguments) =>
         Shell.RunAsync(
             OrchBinary.Path, arguments, environment: new Dictionary<string, string>(Plain) { ["ORCH_HOST"] = $"unix://{Socket(host)}" });
 
     /// <summary>
     /// Runs a program in a host; <c>orch</c> and <c>busybox</c> are on its path. The host <c>switch</c> is outside of the cluster.
     /// </summary>
-    internal Task<Ran> InsideAsync(string host, params string[] command) => LabAsync("exec", [host, "--", .. command]);
+    internal Task<ShellResult> InsideAsync(string host, params string[] command) => LabAsync("exec", [host, "--", .. command]);
 
-    internal string Socket(string host) => place.Socket(host);
+    internal string Socket(string host) => paths.Socket(host);
 
     internal string Address(string host) => State.Host(host).Address;
 
-    internal string DaemonLog(string host) => File.Exists(place.Log(host)) ? File.ReadAllText(place.Log(host)) : "";
+    internal string DaemonLog(string host) => File.Exists(paths.Log(host)) ? File.ReadAllText(paths.Log(host)) : "";
 
     /// <summary>The process of the host's daemon, as this machine numbers it.</summary>
     internal int DaemonPid(string host) => State.Host(host).Daemon?.Pid ?? throw new InvalidOperationException($"{host} has no daemon");
 
     /// <summary>The host reaches nobody, or not the named ones; from the moment this returns.</summary>
-    internal Task CutAsync(string host, params string[] from) => ChangeAsync((rig, state) => rig.CutAsync(from.Length == 0
+    internal Task CutAsync(string host, params string[] from) => ChangeAsync((controller, state) => controller.CutAsync(from.Length == 0
         ? LabCutPlan.Add(state.Cuts, new LabCut(host, null))
         : from.Aggregate(state.Cuts, (all, other) => LabCutPlan.Add(all, new LabCut(host, other)))));
 
-    internal Task HealAsync(string? host = null) => ChangeAsync((rig, state) => rig.CutAsync(LabCutPlan.Heal(state.Cuts, host)));
+    internal Task HealAsync(string? host = null) => ChangeAsync((controller, state) => controller.CutAsync(LabCutPlan.Heal(state.Cuts, host)));
 
     /// <summary>Ends all processes of the hosts at once; their disks stay.</summary>
-    internal Task PowerOffAsync(params string[] hosts) => ChangeAsync((rig, _) =>
-        Task.WhenAll(hosts.Select(h => rig.PowerOffAsync(h, TestContext.Current.CancellationToken)).ToList()));
+    internal Task PowerOffAsync(params string[] hosts) => ChangeAsync((controller, _) =>
+        Task.WhenAll(hosts.Select(h => controller.PowerOffAsync(h, TestContext.Current.CancellationToken)).ToList()));
 
     internal async Task PowerOnAsync(params string[] hosts) => (await LabAsync("start", hosts)).Succeeded();
 
@@ -109,7 +109,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     /// <summary>The daemon ends by SIGKILL and stays away until <see cref="StartDaemonsAsync"/>.</summary>
     internal Task KillDaemonAsync(string host) =>
-        ChangeAsync((rig, _) => rig.StopDaemonAsync(host, 9, TestContext.Current.CancellationToken));
+        ChangeAsync((controller, _) => controller.StopDaemonAsync(host, 9, TestContext.Current.CancellationToken));
 
     internal async Task StartDaemonsAsync(params string[] hosts) => (await LabAsync("restart", hosts)).Succeeded();
 
@@ -133,17 +133,17 @@ internal sealed class LabCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        TellLogs();
+        PrintLogs();
         var down = await LabAsync("down");
-        if (Directory.Exists(place.Root) && !Directory.EnumerateFileSystemEntries(place.Root).Any())
-            Directory.Delete(place.Root);
+        if (Directory.Exists(paths.Root) && !Directory.EnumerateFileSystemEntries(paths.Root).Any())
+            Directory.Delete(paths.Root);
         down.Succeeded();
     }
 
     /// <summary>Prints the last log lines of daemons and shims; shown with a test that fails.</summary>
-    private void TellLogs()
+    private void PrintLogs()
     {
-        if (TestContext.Current.TestOutputHelper is not { } output || LabFile.Read(place) is not { } state)
+        if (TestContext.Current.TestOutputHelper is not { } output || LabFile.Read(paths) is not { } state)
             return;
         foreach (var host in state.Hosts)
         {
@@ -154,14 +154,14 @@ internal sealed class LabCluster : IAsyncDisposable
         static string Tail(string log) => string.Join('\n', log.Split('\n').TakeLast(60));
     }
 
-    private async Task ChangeAsync(Func<LabRig, LabState, Task> act)
+    private async Task ChangeAsync(Func<LabController, LabState, Task> act)
     {
-        using var file = await LabFile.OpenAsync(place, TimeProvider.System, TestContext.Current.CancellationToken);
-        await act(new LabRig(file, place, shell), file.Current ?? throw new InvalidOperationException("the lab is gone"));
+        using var file = await LabFile.OpenAsync(paths, TimeProvider.System, TestContext.Current.CancellationToken);
+        await act(new LabController(file, paths, shell), file.Current ?? throw new InvalidOperationException("the lab is gone"));
     }
 
     private ImmutableArray<string> Words(string verb, string[] arguments) =>
-        ["lab", verb, "--root", place.Root, "--name", place.Name, .. arguments];
+        ["lab", verb, "--root", paths.Root, "--name", paths.Name, .. arguments];
 
     private static Dictionary<string, string> Plain => new() { ["NO_COLOR"] = "1" };
 

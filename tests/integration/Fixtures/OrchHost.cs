@@ -27,7 +27,7 @@ internal sealed class OrchHost : IAsyncDisposable
     }
 
     /// <summary>The reason why these tests cannot run here, or null.</summary>
-    internal static string? Obstacle =>
+    internal static string? SkipReason =>
         Environment.UserName != "root" ? "needs root: namespaces, mounts and cgroups are made"
         : !File.Exists("/bin/busybox") ? "needs the package busybox-static"
         : null;
@@ -50,7 +50,7 @@ internal sealed class OrchHost : IAsyncDisposable
     /// <param name="wire">What its link leads to; null: the machine that runs the tests.</param>
     internal static async Task<OrchHost> StartAsync(HostSwitch? wire = null)
     {
-        Assert.SkipWhen(Obstacle is not null, Obstacle ?? "");
+        Assert.SkipWhen(SkipReason is not null, SkipReason ?? "");
         var root = Directory.CreateTempSubdirectory("orch-host-").FullName;
         var number = Environment.ProcessId % 200 + 20;
         var third = Interlocked.Increment(ref s_hosts);
@@ -136,7 +136,7 @@ internal sealed class OrchHost : IAsyncDisposable
     }
 
     /// <summary>Runs the orch command line against this host.</summary>
-    internal Task<Ran> OrchAsync(params string[] arguments) =>
+    internal Task<ShellResult> OrchAsync(params string[] arguments) =>
         Shell.RunAsync(OrchBinary.Path, arguments,
             environment: new Dictionary<string, string> { ["ORCH_HOST"] = $"unix://{Socket}", ["NO_COLOR"] = "1" });
 
@@ -148,23 +148,23 @@ internal sealed class OrchHost : IAsyncDisposable
         name == "docker" ? ["docker", "-H", $"unix://{Socket}"] : [OrchBinary.Path, "-H", $"unix://{Socket}"];
 
     /// <summary>Runs the stock client or ours with something on its stdin.</summary>
-    internal Task<Ran> ClientAsync(string name, string? input, params string[] arguments) =>
+    internal Task<ShellResult> ClientAsync(string name, string? input, params string[] arguments) =>
         Shell.RunAsync(Client(name)[0], [.. Client(name)[1..], .. arguments], input);
 
     /// <summary>Runs orch where the host's links, rules and mounts are.</summary>
-    internal Task<Ran> OrchInsideAsync(params string[] arguments) => InsideAsync([OrchBinary.Path, .. arguments]);
+    internal Task<ShellResult> OrchInsideAsync(params string[] arguments) => InsideAsync([OrchBinary.Path, .. arguments]);
 
     /// <summary>Runs the stock docker client against this host.</summary>
-    internal Task<Ran> DockerAsync(params string[] arguments) => Shell.RunAsync("docker", ["-H", $"unix://{Socket}", .. arguments]);
+    internal Task<ShellResult> DockerAsync(params string[] arguments) => Shell.RunAsync("docker", ["-H", $"unix://{Socket}", .. arguments]);
 
     /// <summary>Runs a program inside the host's namespaces.</summary>
-    internal Task<Ran> InsideAsync(params string[] command) => Shell.RunAsync(Inside[0], [.. Inside[1..], .. command]);
+    internal Task<ShellResult> InsideAsync(params string[] command) => Shell.RunAsync(Inside[0], [.. Inside[1..], .. command]);
 
     /// <summary>The command prefix that runs a program inside the host's namespaces.</summary>
     internal string[] Inside => ["nsenter", "-t", $"{holder.Id}", "-n", "-m"];
 
     /// <summary>Fetches a page from inside the host.</summary>
-    internal Task<Ran> FetchInsideAsync(string url) => InsideAsync("curl", "-sS", "--max-time", "60", url);
+    internal Task<ShellResult> FetchInsideAsync(string url) => InsideAsync("curl", "-sS", "--max-time", "60", url);
 
     /// <summary>An Engine API response as JSON.</summary>
     internal async Task<JsonElement> GetAsync(string path)

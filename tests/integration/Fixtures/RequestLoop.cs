@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Fixtures;
 internal static class RequestLoop
 {
     /// <summary>The minimum number of requests, even if the loop is stopped earlier, as on a slow machine.</summary>
-    private const int Least = 50;
+    private const int MinRequests = 50;
 
     /// <summary>One request after the other on new connections from outside the host; returns those that got no answer.</summary>
     /// <param name="url">What is asked for.</param>
@@ -19,7 +19,7 @@ internal static class RequestLoop
         if (connect is not null)
             handler.ConnectCallback = async (_, cancel) => await connect(cancel);
         using var http = new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(1) };
-        for (var asked = 0; asked < Least || !stop.IsCancellationRequested; asked++)
+        for (var asked = 0; asked < MinRequests || !stop.IsCancellationRequested; asked++)
         {
             try
             {

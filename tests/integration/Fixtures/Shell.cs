@@ -5,9 +5,9 @@ using System.Text;
 namespace Orchestrator.Tests.Integration.Fixtures;
 
 /// <summary>The result of a command: its output and exit code.</summary>
-internal sealed record Ran(string Command, int ExitCode, string Output, string Error)
+internal sealed record ShellResult(string Command, int ExitCode, string Output, string Error)
 {
-    internal Ran Succeeded() =>
+    internal ShellResult Succeeded() =>
         ExitCode == 0 ? this : throw new InvalidOperationException($"{Command}: exit code {ExitCode}\n{Output}\n{Error}");
 }
 
@@ -22,9 +22,9 @@ internal static class Shell
     /// <summary>
     /// The timeout for something that must happen: longer than the slowest machine takes. Only a test that fails waits so long.
     /// </summary>
-    internal static TimeSpan Patience { get; } = TimeSpan.FromMinutes(5);
+    internal static TimeSpan Timeout { get; } = TimeSpan.FromMinutes(5);
 
-    internal static async Task<Ran> RunAsync(string program, IReadOnlyList<string> arguments, string? input = null,
+    internal static async Task<ShellResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input = null,
         IReadOnlyDictionary<string, string>? environment = null, TimeSpan? limit = null)
     {
         var start = new ProcessStartInfo(program, arguments)
@@ -42,7 +42,7 @@ internal static class Shell
         if (input is not null)
             await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
-        using var deadline = new CancellationTokenSource(limit ?? Patience, TimeProvider.System);
+        using var deadline = new CancellationTokenSource(limit ?? Timeout, TimeProvider.System);
         try
         {
             await process.WaitForExitAsync(deadline.Token);
@@ -52,7 +52,7 @@ internal static class Shell
             process.Kill(entireProcessTree: true);
             throw new TimeoutException($"{program} {string.Join(' ', arguments)} did not end in time: {await output}{await error}", e);
         }
-        return new Ran($"{program} {string.Join(' ', arguments)}", process.ExitCode, await output, await error);
+        return new ShellResult($"{program} {string.Join(' ', arguments)}", process.ExitCode, await output, await error);
     }
 
     /// <summary>Asks again until the answer is there, with the last one in the message when it never comes.</summary>
@@ -68,7 +68,7 @@ internal static class Shell
             var last = await ask();
             if (good(last))
                 return last;
-            if (TimeProvider.System.GetElapsedTime(began) > (limit ?? Patience))
+            if (TimeProvider.System.GetElapsedTime(began) > (limit ?? Timeout))
                 throw new TimeoutException($"{what} did not come true; last seen: {Show(last)}");
             await Task.Delay(
                 TimeSpan.FromMilliseconds(Math.Clamp(2 * TimeProvider.System.GetElapsedTime(asked).TotalMilliseconds, 50, 500)),
@@ -79,7 +79,7 @@ internal static class Shell
     /// <summary>Returns as soon as it is so, without a step in between that takes long.</summary>
     internal static async Task AtOnceAsync(Func<bool> isSo)
     {
-        using var limit = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var limit = new CancellationTokenSource(Timeout, TimeProvider.System);
         while (!isSo())
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, limit.Token);
     }

@@ -64,7 +64,7 @@ internal static class Terminal
     internal static (string, object) Resize(int rows, int columns) => ("resize", new[] { rows, columns });
 
     /// <summary>Returns the screen's text and the client's exit code.</summary>
-    internal static Task<Ran> RunAsync(IReadOnlyList<string> command, params (string Kind, object Value)[] steps)
+    internal static Task<ShellResult> RunAsync(IReadOnlyList<string> command, params (string Kind, object Value)[] steps)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/python3"), "needs python3 for a pseudo terminal");
         return Shell.RunAsync("python3",

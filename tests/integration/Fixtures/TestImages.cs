@@ -41,7 +41,7 @@ internal static class TestImages
             Os = HostPlatform.Os,
             Created = DateTimeOffset.UnixEpoch,
             Config = config,
-            Rootfs = new() { DiffIds = [.. tars.Select(t => Digests.Of(SHA256.HashData(t)))] },
+            Rootfs = new() { DiffIds = [.. tars.Select(t => Digests.Compute(SHA256.HashData(t)))] },
             History = [.. tars.Select(_ => new ImageHistoryEntry { CreatedBy = "test" })],
         };
         var json = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);

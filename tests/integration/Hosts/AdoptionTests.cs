@@ -20,7 +20,7 @@ public sealed class AdoptionTests
 
         await File.WriteAllTextAsync($"/proc/{before.Pid}/root/go", "");
         await File.WriteAllTextAsync($"/proc/{ending.Pid}/root/go", "");
-        await Fixtures.Shell.EventuallyAsync("the end of one", () => Task.FromResult(HostWorld.Lives(ending.Pid)), lives => !lives);
+        await Fixtures.Shell.EventuallyAsync("the end of one", () => Task.FromResult(HostWorld.IsAlive(ending.Pid)), alive => !alive);
         await world.StartDaemonAsync();
 
         var after = world.Containers.Inspect(stays).State;
@@ -34,6 +34,6 @@ public sealed class AdoptionTests
         await Fixtures.Shell.EventuallyAsync("one sandbox left", () => world.Host.Networks.ListSandboxesAsync(HostWorld.Soon),
             sandboxes => sandboxes.Keys.SequenceEqual([stays]));
         await world.Containers.RemoveAsync(stays, new() { Force = true }, HostWorld.Soon);
-        Assert.False(HostWorld.Lives(before.Pid));
+        Assert.False(HostWorld.IsAlive(before.Pid));
     }
 }

@@ -31,7 +31,7 @@ public sealed class BuildEncodingTests
         Assert.Contains(refusal, (await BuildAsync(context)).Error, StringComparison.Ordinal);
         Assert.Contains(refusal, (await BuildAsync("-", $"tar -C {context} -c . |")).Error, StringComparison.Ordinal);
 
-        Task<Ran> BuildAsync(string arguments, string before = "") =>
+        Task<ShellResult> BuildAsync(string arguments, string before = "") =>
             Shell.RunAsync("sh", ["-c", $"{before} {host.CommandLine} build {arguments}"]);
 
         async Task<IEnumerable<string?>> FilesAsync(string arguments, string before = "")

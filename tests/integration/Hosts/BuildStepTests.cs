@@ -40,7 +40,7 @@ public sealed class BuildStepTests
         var failure = await Assert.ThrowsAsync<ImageException>(
             () => BuildAsync(world, "bad", "FROM busybox:latest\nRUN echo why; exit 4\n"));
         Assert.Contains("non-zero code: 4", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("why", world.Said, StringComparison.Ordinal);
+        Assert.Contains("why", world.Output, StringComparison.Ordinal);
         Assert.Empty(await world.Host.Networks.ListSandboxesAsync(HostWorld.Soon));
         Assert.Empty(Directory.EnumerateFileSystemEntries($"{world.Root}/run/build"));
         Assert.DoesNotContain(await world.TracesAsync(), t => t.Contains("overlay", StringComparison.Ordinal));
@@ -66,9 +66,9 @@ public sealed class BuildStepTests
             EOF
             """;
         await BuildAsync(world, "mounts", text, secret: "hidden!");
-        Assert.Contains("more\n", world.Said, StringComparison.Ordinal);
+        Assert.Contains("more\n", world.Output, StringComparison.Ordinal);
         await BuildAsync(world, "again", text.Replace("cat /c/x", "cat /c/x; echo again", StringComparison.Ordinal), secret: "changed");
-        Assert.Contains("more\nmore\nagain\n", world.Said, StringComparison.Ordinal);
+        Assert.Contains("more\nmore\nagain\n", world.Output, StringComparison.Ordinal);
         var id = await world.RunAsync(
             new ContainerCreateRequest
             {
@@ -102,8 +102,8 @@ public sealed class BuildStepTests
             ExtraHosts = ["a:10.9.8.1", "b:10.9.8.2"], Ulimits = [new Ulimit { Name = "nofile", Soft = 99, Hard = 99 }], ShmSize = 1 << 20,
         };
         await BuildAsync(world, "limits", text, request => request with { Host = host });
-        Assert.Contains("2\n99\neth0 lo 1024\n", world.Said, StringComparison.Ordinal);
-        Assert.Contains("\nlo  ---> Removed", world.Said, StringComparison.Ordinal);
+        Assert.Contains("2\n99\neth0 lo 1024\n", world.Output, StringComparison.Ordinal);
+        Assert.Contains("\nlo  ---> Removed", world.Output, StringComparison.Ordinal);
         var refusal = await Assert.ThrowsAsync<ImageException>(
             () => BuildAsync(world, "bad", "FROM busybox:latest\nRUN --network=host true\n"));
         Assert.StartsWith("Dockerfile:2: RUN --network=host needs the permission network.host", refusal.Message, StringComparison.Ordinal);

@@ -44,16 +44,16 @@ public sealed class FluentdTests
     }
 
     [Fact]
-    public async Task Long_lines_come_in_numbered_pieces()
+    public async Task Long_lines_come_in_numbered_fragments()
     {
         await using var world = await HostWorld.StartAsync();
         var port = FreePorts.Next();
         using var server = new ForwardServer(port, _ => true);
-        await world.RunAsync(HostWorld.Script($"head -c {LogLines.LongestPiece + 3} /dev/zero | tr '\\0' x; echo; printf end",
+        await world.RunAsync(HostWorld.Script($"head -c {LogRecordLimits.MaxChunkSize + 3} /dev/zero | tr '\\0' x; echo; printf end",
             Log(("fluentd-address", $"tcp://127.0.0.1:{port}"))));
         await server.UntilAsync(3);
         Assert.Equal(
-            [(LogLines.LongestPiece, "1 false"), (3, "2 true"), (3, " ")],
+            [(LogRecordLimits.MaxChunkSize, "1 false"), (3, "2 true"), (3, " ")],
             server.Events.Select(e => (e.Fields["log"].Length,
                 $"{e.Fields.GetValueOrDefault("partial_ordinal")} {e.Fields.GetValueOrDefault("partial_last")}")));
         Assert.IsType<long>(server.Events[0].Time);

@@ -22,10 +22,10 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal const string Image = "busybox:latest";
 
     /// <summary>Only there so that a broken test ends.</summary>
-    private static readonly TimeSpan Patience = Shell.Patience;
+    private static readonly TimeSpan Timeout = Shell.Timeout;
 
     private readonly string name = "hw" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3));
-    private readonly StringBuilder said = new();
+    private readonly StringBuilder output = new();
     private WorkerHost? host;
 
     private HostWorld()
@@ -39,16 +39,16 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal string Root => $"/tmp/orch-{name}";
 
     /// <summary>The progress output of image loads and builds, and the log.</summary>
-    internal string Said
+    internal string Output
     {
         get
         {
-            lock (said)
-                return said.ToString();
+            lock (output)
+                return output.ToString();
         }
     }
 
-    internal static CancellationToken Soon => new CancellationTokenSource(Patience).Token;
+    internal static CancellationToken Soon => new CancellationTokenSource(Timeout).Token;
 
     private string Netns => $"/run/netns/{name}";
 
@@ -97,7 +97,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
             HostNetnsPath = Netns,
             ShimCommand = ["/usr/bin/nsenter", $"--net={Netns}", Path.Combine(AppContext.BaseDirectory, "orch")],
         }),
-        new LoggerFactory([new Journal(said)]), Soon);
+        new LoggerFactory([new RecordingLogProvider(output)]), Soon);
 
     /// <summary>Lets the daemon go and leaves everything else as it is.</summary>
     internal async Task StopDaemonAsync()
@@ -105,7 +105,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
         if (host is not { } running)
             return;
         host = null;
-        await running.DisposeAsync().AsTask().WaitAsync(Patience);
+        await running.DisposeAsync().AsTask().WaitAsync(Timeout);
         running.Images.Dispose();
     }
 
@@ -113,10 +113,10 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     /// <param name="frozen">What it does at the containers waits for ever; the rest of it is stopped.</param>
     internal async Task AbandonDaemonAsync(Task frozen)
     {
-        await frozen.WaitAsync(Patience);
+        await frozen.WaitAsync(Timeout);
         var running = Host;
         host = null;
-        await running.AbandonAsync().AsTask().WaitAsync(Patience);
+        await running.AbandonAsync().AsTask().WaitAsync(Timeout);
         running.Images.Dispose();
     }
 
@@ -138,7 +138,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     }
 
     internal Task<ContainerInspect> UntilAsync(string id, string what, Func<ContainerInspect, bool> holds) =>
-        Shell.EventuallyAsync(what, () => Task.FromResult(Containers.Inspect(id)), holds, Patience);
+        Shell.EventuallyAsync(what, () => Task.FromResult(Containers.Inspect(id)), holds, Timeout);
 
     /// <summary>The container's output on one stream: between the two there is no order.</summary>
     internal async Task<string> OutputAsync(string id, string stream = "stdout")
@@ -151,17 +151,17 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     }
 
     internal Task UntilOutputAsync(string id, string text) =>
-        Shell.EventuallyAsync($"'{text}' in the log", () => OutputAsync(id), o => o.Contains(text, StringComparison.Ordinal), Patience);
+        Shell.EventuallyAsync($"'{text}' in the log", () => OutputAsync(id), o => o.Contains(text, StringComparison.Ordinal), Timeout);
 
     /// <summary>Runs a program of the machine where the host's links and rules are.</summary>
     internal async Task<string> InsideAsync(params string[] command) =>
-        (await Shell.RunAsync("nsenter", [$"--net={Netns}", .. command], limit: Patience)).Succeeded().Output;
+        (await Shell.RunAsync("nsenter", [$"--net={Netns}", .. command], limit: Timeout)).Succeeded().Output;
 
     internal Task<string> FetchAsync(int port) => Shell.EventuallyAsync(
         $"an answer on port {port}",
         async () => (await Shell.RunAsync(
-            "nsenter", [$"--net={Netns}", "curl", "-sS", "--max-time", "60", $"http://127.0.0.1:{port}/"], limit: Patience)).Output,
-        page => page.Length > 0, Patience);
+            "nsenter", [$"--net={Netns}", "curl", "-sS", "--max-time", "60", $"http://127.0.0.1:{port}/"], limit: Timeout)).Output,
+        page => page.Length > 0, Timeout);
 
     internal async Task<int> ShimPidAsync() => (await PidsAsync($"shim --exec-root {ExecRoot}")) switch
     {
@@ -173,11 +173,11 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal static async Task KillAsync(int pid)
     {
         (await Shell.RunAsync("kill", ["-KILL", pid.ToString(CultureInfo.InvariantCulture)])).Succeeded();
-        await Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(Lives(pid)), lives => !lives, Patience);
+        await Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(IsAlive(pid)), alive => !alive, Timeout);
     }
 
     /// <summary>Whether a process exists and is no zombie.</summary>
-    internal static bool Lives(int pid)
+    internal static bool IsAlive(int pid)
     {
         try
         {
@@ -191,7 +191,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     }
 
     internal async Task<IReadOnlyList<string>> TeardownAsync() =>
-        await HostTeardown.RunAsync(DataRoot, ExecRoot, NullLoggerFactory.Instance, Soon, Netns).WaitAsync(Patience);
+        await HostTeardown.RunAsync(DataRoot, ExecRoot, NullLoggerFactory.Instance, Soon, Netns).WaitAsync(Timeout);
 
     /// <summary>Lists this host's resources on the machine, except files.</summary>
     internal async Task<ImmutableArray<string>> TracesAsync()
@@ -207,15 +207,15 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     /// <summary>Cgroups of this host in every hierarchy.</summary>
     internal ImmutableArray<string> Groups()
     {
-        var group = $"orch-{InstanceId.Of(DataRoot)}";
+        var group = $"orch-{InstanceId.FromDataRoot(DataRoot)}";
         return [.. Directory.EnumerateDirectories("/sys/fs/cgroup").Prepend("/sys/fs/cgroup").Select(h => $"{h}/{group}")
             .Where(Directory.Exists)];
     }
 
     public void Report(ProgressMessage value)
     {
-        lock (said)
-            said.Append(value.Stream);
+        lock (output)
+            output.Append(value.Stream);
     }
 
     public async ValueTask DisposeAsync()
@@ -248,10 +248,10 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     {
         var ran = await Shell.RunAsync("pgrep", ["-f", "--", words]);
         int[] found = [.. ran.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
-        return [.. found.Where(Lives)];
+        return [.. found.Where(IsAlive)];
     }
 
-    private sealed class Journal(StringBuilder lines) : ILoggerProvider, ILogger
+    private sealed class RecordingLogProvider(StringBuilder lines) : ILoggerProvider, ILogger
     {
         public ILogger CreateLogger(string categoryName) => this;
 

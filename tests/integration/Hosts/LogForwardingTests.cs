@@ -12,7 +12,7 @@ namespace Orchestrator.Tests.Integration.Hosts;
 public sealed class LogForwardingTests
 {
     [Fact]
-    public async Task Lines_reach_a_syslog_server_once_and_in_order_over_its_absence_and_a_daemons()
+    public async Task Lines_reach_a_syslog_server_once_and_in_order_across_outages_of_server_and_daemon()
     {
         await using var world = await HostWorld.StartAsync();
         var port = FreePorts.Next();
@@ -21,8 +21,8 @@ public sealed class LogForwardingTests
             "i=0; while [ $i -lt 3000 ]; do i=$((i+1)); echo line $i; [ $((i%100)) = 0 ] && sleep 0.1; done; echo wrong >&2",
             Log("syslog", ("syslog-address", $"tcp://127.0.0.1:{port}"), ("tag", "{{.Name}}"), ("syslog-format", "rfc5424"))));
         await world.UntilOutputAsync(id, "line 300\n");
-        await Shell.EventuallyAsync("a warning", () => Task.FromResult(world.Said),
-            said => said.Contains($"cannot be sent to tcp://127.0.0.1:{port}", StringComparison.Ordinal));
+        await Shell.EventuallyAsync("a warning", () => Task.FromResult(world.Output),
+            logged => logged.Contains($"cannot be sent to tcp://127.0.0.1:{port}", StringComparison.Ordinal));
         var name = world.Containers.Inspect(id).Name[1..];
 
         using var server = new SyslogServer(port);

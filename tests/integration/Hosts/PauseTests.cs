@@ -38,7 +38,7 @@ public sealed class PauseTests
         Assert.Equal((ContainerRunState.Running, false),
             (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
         await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.UnpauseAsync(id, HostWorld.Soon));
-        await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon);
         Assert.Equal(3, world.Containers.Inspect(id).State.ExitCode);
     }
 
@@ -49,7 +49,7 @@ public sealed class PauseTests
         var obeys = await world.RunAsync(HostWorld.Script(Counts));
         await world.UntilOutputAsync(obeys, "up");
         await world.Containers.PauseAsync(obeys, HostWorld.Soon);
-        await world.Containers.StopAsync(obeys, Shell.Patience, null, HostWorld.Soon);
+        await world.Containers.StopAsync(obeys, Shell.Timeout, null, HostWorld.Soon);
         Assert.Equal(
             (3, "told"), (world.Containers.Inspect(obeys).State.ExitCode, (await world.OutputAsync(obeys)).Trim().Split('\n')[^1]));
 
@@ -104,23 +104,23 @@ public sealed class PauseTests
             () => world.Containers.CreateAsync(HostWorld.Script("true", new HostConfig { CgroupParent = "/../x" }), null, HostWorld.Soon));
         Assert.Contains("cgroup parent", refused.Message);
         var id = await world.RunAsync(HostWorld.Script("sleep 1000", new HostConfig { CgroupParent = "/" + parent, PidsLimit = 5 }));
-        string[] Places() =>
+        string[] CgroupPaths() =>
             [.. Directory.EnumerateDirectories("/sys/fs/cgroup").Prepend("/sys/fs/cgroup").Select(h => $"{h}/{parent}")
                 .Where(Directory.Exists)];
         var instance = Path.GetFileName(world.Groups()[0]);
         Assert.Contains(
-            Places(), p => File.Exists($"{p}/{instance}/{id}/pids.max") && File.ReadAllText($"{p}/{instance}/{id}/pids.max") == "5\n");
+            CgroupPaths(), p => File.Exists($"{p}/{instance}/{id}/pids.max") && File.ReadAllText($"{p}/{instance}/{id}/pids.max") == "5\n");
         Assert.DoesNotContain(world.Groups().Where(g => !g.Contains(parent, StringComparison.Ordinal)), g => Directory.Exists($"{g}/{id}"));
         await world.StopDaemonAsync();
         await HostWorld.KillAsync(await world.ShimPidAsync());
         Assert.Empty(await world.TeardownAsync());
-        Assert.DoesNotContain(Places(), p => Directory.Exists($"{p}/{instance}"));
-        foreach (var place in Places())
-            Directory.Delete(place);
+        Assert.DoesNotContain(CgroupPaths(), p => Directory.Exists($"{p}/{instance}"));
+        foreach (var cgroupPath in CgroupPaths())
+            Directory.Delete(cgroupPath);
     }
 
     [Fact]
-    public async Task Processes_and_usage_are_told()
+    public async Task Processes_and_usage_are_reported()
     {
         await using var world = await HostWorld.StartAsync();
         var id = await world.RunAsync(HostWorld.Script("sleep 1000 & echo up; wait", new HostConfig { Memory = 64 * Mebi }));
@@ -146,7 +146,7 @@ public sealed class PauseTests
     }
 
     [Fact]
-    public async Task A_container_that_lives_on_without_memory_says_so_at_once()
+    public async Task A_container_that_survives_an_OOM_kill_reports_it_at_once()
     {
         await using var world = await HostWorld.StartAsync();
         var id = await world.RunAsync(HostWorld.Script(

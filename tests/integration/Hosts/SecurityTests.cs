@@ -122,7 +122,7 @@ public sealed class SecurityTests
         var id = await world.RunAsync(HostWorld.Script("sleep 4242 & echo $!; exit 0", new HostConfig { PidMode = "host" }));
         await world.EndAsync(id);
         var pid = int.Parse((await world.OutputAsync(id)).Trim(), System.Globalization.CultureInfo.InvariantCulture);
-        await Fixtures.Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(HostWorld.Lives(pid)), lives => !lives);
+        await Fixtures.Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(HostWorld.IsAlive(pid)), alive => !alive);
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class SecurityTests
         var id = await world.RunAsync(HostWorld.Script(
             "trap 'echo stopped; exit 9' TERM; (sleep 0.05 &); until set -- /proc/[0-9]*; [ $# -eq 2 ]; do :; done; echo $$; echo ready; while :; do sleep 0.05; done", new HostConfig { Init = true }));
         await world.UntilOutputAsync(id, "ready");
-        await world.Containers.StopAsync(id, Shell.Patience, null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon);
         Assert.Equal("2\nready\nstopped\n", await world.OutputAsync(id));
         Assert.Equal(9, world.Containers.Inspect(id).State.ExitCode);
     }

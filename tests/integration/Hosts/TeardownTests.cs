@@ -12,12 +12,12 @@ public sealed class TeardownTests
         var running = ids.Select(id => world.Containers.Inspect(id)).ToList();
         Assert.All(running, c => Assert.True(c.State.Running));
         Assert.Equal(30, running.Select(c => c.NetworkSettings.Networks["bridge"].IpAddress).Distinct().Count());
-        Assert.Equal(30, running.Select(c => c.State.Pid).Distinct().Count(HostWorld.Lives));
+        Assert.Equal(30, running.Select(c => c.State.Pid).Distinct().Count(HostWorld.IsAlive));
 
         await world.StopDaemonAsync();
         Assert.Empty(await world.TeardownAsync());
         Assert.Empty(await world.TracesAsync());
-        Assert.DoesNotContain(running, c => HostWorld.Lives(c.State.Pid));
+        Assert.DoesNotContain(running, c => HostWorld.IsAlive(c.State.Pid));
     }
 
     [Fact]
@@ -29,11 +29,11 @@ public sealed class TeardownTests
         var shim = await world.ShimPidAsync();
         await world.StopDaemonAsync(); // closes what the kernel would close for a killed process, and takes nothing down
         await HostWorld.KillAsync(shim);
-        Assert.All(pids, pid => Assert.True(HostWorld.Lives(pid)));
+        Assert.All(pids, pid => Assert.True(HostWorld.IsAlive(pid)));
 
         Assert.Empty(await world.TeardownAsync());
         Assert.Empty(await world.TracesAsync());
-        Assert.DoesNotContain(pids, HostWorld.Lives);
+        Assert.DoesNotContain(pids, HostWorld.IsAlive);
     }
 
     [Fact]

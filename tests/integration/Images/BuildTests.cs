@@ -30,7 +30,7 @@ public sealed class BuildTests
         Assert.Contains("done\n", store.Text);
         Assert.EndsWith(
             $"Successfully built {ImageIds.Short(first)}\nSuccessfully tagged site:1\nSuccessfully tagged other/site:latest\n", store.Text);
-        Assert.Equal(first, store.Said.Single(m => m.Aux is not null).Aux!.Id);
+        Assert.Equal(first, store.Progress.Single(m => m.Aux is not null).Aux!.Id);
         Assert.DoesNotContain("Using cache", store.Text);
 
         var second = await store.BuildAsync(text, runner, request, TestImages.TextFile("index.html", "<h1>hi</h1>"));
@@ -56,7 +56,7 @@ public sealed class BuildTests
     }
 
     [Fact]
-    public async Task Folders_and_files_belong_to_whom_people_expect()
+    public async Task Folders_and_files_have_the_expected_owners()
     {
         using var store = await StoreFixture.StartAsync();
         await store.LoadAsync(TestImages.Busybox());
@@ -230,15 +230,15 @@ public sealed class BuildTests
         var name = FileNames.Read([(byte)'s', 0xfc, 0xdf]); // "süß" in Latin-1
         const string text = "FROM busybox\nCOPY s* /c/\nRUN cp -r /c /d && rm -r /c/*\n";
         await store.BuildAsync(text, new ChrootRunner(), new() { Context = Stream.Null, Tags = ["latin"] }, TestImages.TextFile(name, "x"));
-        const string look = "cd $M; ls c; ls d | od -An -tx1; cat d/*";
-        Assert.Equal(" 73 fc df 0a\nx", await store.InOverlayAsync("latin", look));
+        const string inspect = "cd $M; ls c; ls d | od -An -tx1; cat d/*";
+        Assert.Equal(" 73 fc df 0a\nx", await store.InOverlayAsync("latin", inspect));
 
         using var saved = new MemoryStream();
         await store.Store.SaveAsync(["latin"], saved, default);
         await store.Store.RemoveAsync("latin", new(), default);
         await store.Builds.PruneBuildCacheAsync(DateTimeOffset.MaxValue, default);
         await store.LoadAsync(saved.ToArray());
-        Assert.Equal(" 73 fc df 0a\nx", await store.InOverlayAsync("latin", look));
+        Assert.Equal(" 73 fc df 0a\nx", await store.InOverlayAsync("latin", inspect));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class ExportedCacheTests
     {
         await using var registry = await RegistryServer.StartAsync();
         using StoreFixture first = await StoreFixture.WithBusyboxAsync(), second = await StoreFixture.WithBusyboxAsync();
-        var cache = new CachePlace(CacheKind.Registry, $"{registry.Address}/web:cache") { HasAllStages = hasAllStages };
+        var cache = new CacheLocation(CacheKind.Registry, $"{registry.Address}/web:cache") { HasAllStages = hasAllStages };
         var built = await first.BuildAsync(Dockerfile, new ChrootRunner(), plain with { CacheFrom = [cache], CacheTo = [cache] });
         Assert.Contains("[Warning] importing cache manifest", first.Text, StringComparison.Ordinal);
 
@@ -42,7 +42,7 @@ public sealed class ExportedCacheTests
     {
         await using var registry = await RegistryServer.StartAsync(isGuarded: true);
         using var store = await StoreFixture.WithBusyboxAsync();
-        var cache = new CachePlace(CacheKind.Registry, $"{registry.Address}/web:cache");
+        var cache = new CacheLocation(CacheKind.Registry, $"{registry.Address}/web:cache");
         var refusal = await Assert.ThrowsAsync<ImageException>(
             () => store.BuildAsync(Dockerfile, new ChrootRunner(), plain with { CacheTo = [cache] }));
         Assert.Equal(ImageFault.Denied, refusal.Fault);

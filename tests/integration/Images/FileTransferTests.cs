@@ -73,7 +73,7 @@ public sealed class FileTransferTests
     }
 
     [Fact]
-    public async Task A_large_file_takes_no_place_before_it_arrives()
+    public async Task A_large_file_takes_no_space_before_it_arrives()
     {
         using var folder = new ScratchFolder();
         var scratch = Made(folder, "scratch");

@@ -100,15 +100,15 @@ public sealed class LoadTests
     public async Task A_cut_archive_is_refused_and_leaves_nothing()
     {
         using var store = await StoreFixture.StartAsync();
-        var whole = TestImages.Busybox();
-        foreach (var length in (int[])[0, 100, 512, 700, whole.Length / 2, whole.Length - 1024])
+        var complete = TestImages.Busybox();
+        foreach (var length in (int[])[0, 100, 512, 700, complete.Length / 2, complete.Length - 1024])
         {
-            var refusal = await Assert.ThrowsAsync<ImageException>(() => store.LoadAsync(whole[..length]));
+            var refusal = await Assert.ThrowsAsync<ImageException>(() => store.LoadAsync(complete[..length]));
             Assert.Equal(ImageFault.BadContent, refusal.Fault);
         }
         using var zipped = new MemoryStream();
         using (var gzip = new GZipStream(zipped, CompressionLevel.Fastest, leaveOpen: true))
-            gzip.Write(whole);
+            gzip.Write(complete);
         await Assert.ThrowsAsync<ImageException>(() => store.LoadAsync(zipped.ToArray()[..(int)(zipped.Length / 2)]));
         AssertEmpty(store);
     }

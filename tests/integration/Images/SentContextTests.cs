@@ -27,10 +27,10 @@ public sealed class SentContextTests
     public async Task A_failed_build_is_not_repeated_with_half_of_a_context()
     {
         using var store = await StoreFixture.StartAsync();
-        var whole = TestImages.Tar([TestImages.TextFile("Dockerfile", Dockerfile), TestImages.TextFile("a", new string('x', 5000))]);
-        await Assert.ThrowsAnyAsync<ImageException>(() => SendAsync(store, whole[..4000]));
+        var complete = TestImages.Tar([TestImages.TextFile("Dockerfile", Dockerfile), TestImages.TextFile("a", new string('x', 5000))]);
+        await Assert.ThrowsAnyAsync<ImageException>(() => SendAsync(store, complete[..4000]));
         Assert.Empty(Contexts(store));
-        await SendAsync(store, whole);
+        await SendAsync(store, complete);
         Assert.Equal("5000", (await store.InOverlayAsync("web", "wc -c <$M/all/a")).Trim());
     }
 
@@ -48,7 +48,7 @@ public sealed class SentContextTests
             Assert.NotNull(kept);
             Assert.Null(store.Builds.TakeContext("files-of-today"));
             var request = new BuildRequest { Context = Stream.Null, Tags = ["web"], NoCache = times == 1 };
-            request = request with { Client = new SentClient(request, kept) };
+            request = request with { Client = new UploadBuildClient(request, kept) };
             var again = await store.Builds.BuildAsync(request, new ChrootRunner(), store, default);
             Assert.Equal(times == 0, first == again);
             Assert.Equal("1", await store.InOverlayAsync("web", "cat $M/all/a"));

@@ -33,7 +33,7 @@ public sealed class StageTests
             COPY --from=b /bin/busybox /b
             COPY --from=a /bin/busybox /a
             """,
-            new MeetingRunner(2), new() { Context = Stream.Null, Tags = ["both"] });
+            new BarrierRunner(2), new() { Context = Stream.Null, Tags = ["both"] });
         Assert.DoesNotContain("unused", store.Text, StringComparison.Ordinal);
         var steps = store.Text.Split('\n').Where(l => l.StartsWith("Step", StringComparison.Ordinal)).Select(l => l.Split(" : ")[0]);
         Assert.Equal(["Step 1/7", "Step 2/7", "Step 3/7", "Step 4/7", "Step 5/7", "Step 6/7", "Step 7/7"], steps);

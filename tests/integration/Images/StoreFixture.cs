@@ -13,18 +13,18 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
 {
     private readonly ScratchFolder folder = new();
 
-    private readonly RegistryHost registries;
+    private readonly RegistryClientSettings registries;
 
-    private StoreFixture(RegistryHost registries) => this.registries = registries;
+    private StoreFixture(RegistryClientSettings registries) => this.registries = registries;
 
     public ImageStore Store { get; private set; } = null!;
     public BuildService Builds { get; private set; } = null!;
     public string Root => folder.Path;
-    public ConcurrentQueue<ProgressMessage> Said { get; } = new();
+    public ConcurrentQueue<ProgressMessage> Progress { get; } = new();
     public ConcurrentQueue<ImageEvent> Events { get; } = new();
-    public string Text => string.Concat(Said.Select(m => m.Stream));
+    public string Text => string.Concat(Progress.Select(m => m.Stream));
 
-    internal static async Task<StoreFixture> StartAsync(RegistryHost? registries = null)
+    internal static async Task<StoreFixture> StartAsync(RegistryClientSettings? registries = null)
     {
         if (Environment.UserName != "root")
             Assert.Skip("unpacking layers needs root");
@@ -52,7 +52,7 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
     internal Task<string> BuildAsync(
         string dockerfile, IBuildRunner runner, BuildRequest? request = null, params (TarEntry, byte[])[] files)
     {
-        Said.Clear();
+        Progress.Clear();
         var context = TestImages.Tar([TestImages.TextFile("Dockerfile", dockerfile), .. files]);
         return Builds.BuildAsync(
             (request ?? new() { Context = Stream.Null }) with { Context = new MemoryStream(context) }, runner, this, default);
@@ -96,7 +96,7 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
             .Order(StringComparer.Ordinal)]
         : [];
 
-    public void Report(ProgressMessage value) => Said.Enqueue(value);
+    public void Report(ProgressMessage value) => Progress.Enqueue(value);
 
     public void Dispose()
     {

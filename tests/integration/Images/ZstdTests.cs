@@ -81,15 +81,15 @@ public sealed class ZstdTests
     }
 
     [Fact]
-    public async Task What_is_cut_off_or_damaged_is_refused_in_a_sentence_and_leaves_nothing()
+    public async Task What_is_cut_off_or_damaged_is_refused_with_a_message_and_leaves_nothing()
     {
         using var store = await StoreFixture.StartAsync();
-        var whole = Compressed(TestImages.Busybox());
-        foreach (var length in (int[])[4, 5, 20, whole.Length / 2, whole.Length - 5, whole.Length - 1])
-            await RefusedAsync(whole[..length], "the archive is damaged: its zstd stream is truncated");
-        foreach (var at in (int[])[4, whole.Length / 2, whole.Length - 1])
+        var complete = Compressed(TestImages.Busybox());
+        foreach (var length in (int[])[4, 5, 20, complete.Length / 2, complete.Length - 5, complete.Length - 1])
+            await RefusedAsync(complete[..length], "the archive is damaged: its zstd stream is truncated");
+        foreach (var at in (int[])[4, complete.Length / 2, complete.Length - 1])
         {
-            var bad = (byte[])whole.Clone();
+            var bad = (byte[])complete.Clone();
             bad[at] ^= 0xff;
             await RefusedAsync(bad, "the archive is damaged: its zstd stream cannot be read: ");
         }

@@ -22,7 +22,7 @@ public sealed class DownTests
     }
 
     [Fact]
-    public async Task A_lab_whose_maker_was_killed_half_way_is_taken_away_whatever_was_written_down()
+    public async Task A_lab_whose_creation_was_killed_half_way_is_removed_whatever_was_recorded()
     {
         await using var lab = await LabCluster.PlanAsync();
         using (var up = Process.Start(
@@ -50,20 +50,20 @@ public sealed class DownTests
     }
 
     [Fact]
-    public async Task After_the_machine_restarted_nobody_with_a_noted_number_is_touched_and_hosts_start_again()
+    public async Task After_a_reboot_no_process_with_a_recorded_pid_is_touched_and_hosts_start_again()
     {
         await using var lab = await LabCluster.UpAsync(2, "--apart");
         (await lab.InsideAsync("host1", "orch", "run", "-d", "--name", "work", "busybox", "sleep", "1000")).Succeeded();
         await lab.PowerOffAsync("host1", "host2");
         // A reboot leaves the file, with pids that belong to other processes now. This test's own process stands for one of them.
         var file = Path.Combine(lab.Folder, "lab.json");
-        var stranger = $$"""{ "Process": { "Pid": {{Environment.ProcessId}}, "StartTime": {{StartTime(Environment.ProcessId)}} }, "Namespaces": [] }""";
+        var unrelated = $$"""{ "Process": { "Pid": {{Environment.ProcessId}}, "StartTime": {{StartTime(Environment.ProcessId)}} }, "Namespaces": [] }""";
         var text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
         using (var json = System.Text.Json.JsonDocument.Parse(text))
         {
             var boot = json.RootElement.GetProperty("Boot").GetString()!;
             text = text.Replace(boot, "another-boot", StringComparison.Ordinal)
-                .Replace("\"Holder\": null", $"\"Holder\": {stranger}", StringComparison.Ordinal);
+                .Replace("\"Holder\": null", $"\"Holder\": {unrelated}", StringComparison.Ordinal);
         }
 
         await File.WriteAllTextAsync(file, text, TestContext.Current.CancellationToken);
@@ -74,7 +74,7 @@ public sealed class DownTests
     }
 
     [Fact]
-    public async Task A_host_that_cannot_be_raised_takes_all_with_it_and_its_log_tells_why()
+    public async Task A_host_that_cannot_start_takes_the_lab_down_and_its_log_shows_why()
     {
         await using var lab = await LabCluster.PlanAsync();
         var ran = await lab.LabAsync("up", "2", "--daemon-arg=--log-level=loud");

@@ -73,8 +73,8 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
     {
         Assert.Equal("host2", (await In("host2", "orch", "info", "--format", "{{.Name}}")).Trim());
         var env = (await lab.LabAsync("env", "host3")).Succeeded().Output;
-        var said = await Shell.RunAsync("sh", ["-ec", $"{env}exec {lab.Command("env")[0]} info --format '{{{{.Name}}}}'"]);
-        Assert.Equal("host3", said.Succeeded().Output.Trim());
+        var printed = await Shell.RunAsync("sh", ["-ec", $"{env}exec {lab.Command("env")[0]} info --format '{{{{.Name}}}}'"]);
+        Assert.Equal("host3", printed.Succeeded().Output.Trim());
         var other = await Shell.RunAsync(
             lab.Command("exec")[0], lab.Command("exec", "host2", "--", "orch", "info", "--format", "{{.Name}}")[1..],
             environment: new Dictionary<string, string> { ["ORCH_HOST"] = $"unix://{lab.Socket("host1")}" });
@@ -108,17 +108,17 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
     [Fact]
     public async Task A_cut_host_reaches_nobody_and_is_reached_by_nobody_until_it_is_healed()
     {
-        Assert.Equal("1>2 1>3 2>1 2>3 3>1 3>2", await ReachAsync());
+        Assert.Equal("1>2 1>3 2>1 2>3 3>1 3>2", await ConnectivityAsync());
         await lab.CutAsync("host1");
-        Assert.Equal("2>3 3>2", await ReachAsync());
+        Assert.Equal("2>3 3>2", await ConnectivityAsync());
         Assert.Contains("host1 192.168.200.11 running all", await ListAsync(), StringComparison.Ordinal);
         (await lab.LabAsync("cut", "host2", "--from", "host3")).Succeeded();
-        Assert.Equal("", await ReachAsync());
+        Assert.Equal("", await ConnectivityAsync());
         await lab.HealAsync("host1");
-        Assert.Equal("1>2 1>3 2>1 3>1", await ReachAsync());
+        Assert.Equal("1>2 1>3 2>1 3>1", await ConnectivityAsync());
         Assert.Contains("host3 192.168.200.13 running host2", await ListAsync(), StringComparison.Ordinal);
         (await lab.LabAsync("heal")).Succeeded();
-        Assert.Equal("1>2 1>3 2>1 2>3 3>1 3>2", await ReachAsync());
+        Assert.Equal("1>2 1>3 2>1 2>3 3>1 3>2", await ConnectivityAsync());
         Assert.Equal(1, (await lab.LabAsync("cut", "host2", "--from", "host2")).ExitCode);
     }
 
@@ -128,7 +128,7 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
         await In("host2", "orch", "run", "-d", "--name", "work", "busybox", "sleep", "1000");
         await In("host2", "sh", "-c", "setsid sleep 1234567 >/dev/null 2>&1 & touch /run/gone");
         var inside = LabNamespaces.Inside(lab.State.Host("host2").Holder!.Namespaces.Select(n => ("host2", n)))
-            .Select(ProcessMark.Of).ToList();
+            .Select(ProcessIdentity.FromPid).ToList();
         Assert.True(inside.Count >= 4, "the first process, the daemon, the container and the sleeper are in the host");
         await lab.PowerOffAsync("host2");
         Assert.Contains("host2 192.168.200.12 stopped", await ListAsync(), StringComparison.Ordinal);
@@ -187,7 +187,7 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
             .Split('\n').Select(l => l.Trim()));
 
     /// <summary>The connectivity between all pairs of hosts.</summary>
-    private async Task<string> ReachAsync()
+    private async Task<string> ConnectivityAsync()
     {
         var pairs = from a in Enumerable.Range(1, 3) from b in Enumerable.Range(1, 3) where a != b select (a, b);
         var asked = await Task.WhenAll(pairs.Select(async p =>

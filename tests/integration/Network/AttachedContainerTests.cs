@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Integration.Network;
 public sealed class AttachedContainerTests
 {
     [Fact]
-    public async Task They_and_a_services_task_reach_each_other_by_name_and_address_on_all_hosts_and_come_back_after_crashes_without_a_manager()
+    public async Task Containers_and_tasks_reach_each_other_on_all_hosts_and_come_back_after_crashes_without_a_manager()
     {
         await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
         await DoAsync(lab, "host1", "network", "create", "-d", "overlay", "--attachable", "net");
@@ -48,7 +48,7 @@ public sealed class AttachedContainerTests
     }
 
     [Fact]
-    public async Task What_cannot_be_is_refused_with_its_reason_and_a_network_is_free_when_its_last_container_is_gone()
+    public async Task An_impossible_attachment_is_refused_with_its_reason_and_a_network_is_free_when_its_last_container_is_gone()
     {
         await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
         await DoAsync(lab, "host1", "network", "create", "-d", "overlay", "--attachable", "net");

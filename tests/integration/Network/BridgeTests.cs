@@ -16,13 +16,13 @@ public sealed class BridgeTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
         var b = await world.ContainerAsync("b", "web");
-        await using var outside = await Server.StartAsync(world.OutsideNs, 80, "outside");
-        await using var neighbour = await Server.StartAsync(b.NetnsPath, 80, "b");
+        await using var outside = await NamespaceServer.StartAsync(world.OutsideNs, 80, "outside");
+        await using var neighbour = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
 
         NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "10.77.0.1");
-        Assert.Equal($"b {a.Endpoints[0].Address}", await Wire.FetchAsync(a.NetnsPath, b.Endpoints[0].Address.ToString(), 80));
+        Assert.Equal($"b {a.Endpoints[0].Address}", await NamespaceClient.FetchAsync(a.NetnsPath, b.Endpoints[0].Address.ToString(), 80));
         // The outside has no route to 10.77.0.0/24: only a rewritten source address can be answered.
-        Assert.Equal("outside 198.51.100.1", await Wire.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
+        Assert.Equal("outside 198.51.100.1", await NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
     }
 
     [Fact]
@@ -33,9 +33,9 @@ public sealed class BridgeTests
         await world.NetworkAsync("other", "10.78.0.0/24", "10.78.0.1");
         var a = await world.ContainerAsync("a", "inner");
         var b = await world.ContainerAsync("b", "other");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
 
-        var error = await Assert.ThrowsAnyAsync<Exception>(() => Wire.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
         Assert.Contains("unreachable", error.Message, StringComparison.OrdinalIgnoreCase);
         Assert.ThrowsAny<Exception>(() => NetworkWorld.In(b.NetnsPath, "busybox", "ping", "-c1", "-W1", a.Endpoints[0].Address.ToString()));
     }
@@ -66,11 +66,11 @@ public sealed class BridgeTests
         await world.Networks.RecoverAsync(new HashSet<string>(), default);
         var a = await world.ContainerAsync("a", "made");
         var b = await world.ContainerAsync("b", "made");
-        await using var outside = await Server.StartAsync(world.OutsideNs, 80, "outside");
+        await using var outside = await NamespaceServer.StartAsync(world.OutsideNs, 80, "outside");
         Assert.Equal("lan0", a.Endpoints[0].InterfaceName);
         NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "10.77.0.1");
         Assert.ThrowsAny<Exception>(() => NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "-W1", b.Endpoints[0].Address.ToString()));
-        Assert.Equal($"outside {a.Endpoints[0].Address}", await Wire.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
+        Assert.Equal($"outside {a.Endpoints[0].Address}", await NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
 
         await world.Networks.RemoveAllAsync(default);
         var links = NetworkWorld.In(world.HostNs, "ip", "-o", "link");
@@ -104,28 +104,28 @@ public sealed class BridgeTests
     }
 
     [Fact]
-    public async Task An_ended_container_that_still_speaks_takes_nothing_from_the_next_owner_of_its_address()
+    public async Task An_ended_container_that_still_sends_takes_nothing_from_the_next_owner_of_its_address()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var request = At("first", "10.77.0.40");
         var sandbox = await world.Networks.AttachAsync(request, default);
-        await using var speaker = await Speaker.BeginAsync(sandbox.NetnsPath);
+        await using var speaker = await PingSender.BeginAsync(sandbox.NetnsPath);
         await world.Networks.DetachAsync("first", default);
         var second = await world.Networks.AttachAsync(request with { Id = "second", Hostname = "second" }, default);
-        await using var server = await Server.StartAsync(second.NetnsPath, 80, "second");
+        await using var server = await NamespaceServer.StartAsync(second.NetnsPath, 80, "second");
         for (var time = 0; time < 20; time++)
-            Assert.StartsWith("second ", await Wire.FetchAsync(world.HostNs, "10.77.0.40", 80), StringComparison.Ordinal);
+            Assert.StartsWith("second ", await NamespaceClient.FetchAsync(world.HostNs, "10.77.0.40", 80), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Nor_from_one_on_another_host()
+    public async Task An_ended_container_that_still_sends_takes_nothing_from_the_next_owner_on_another_host()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var asks = await world.ContainerAsync("asks", "web");
         var sandbox = await world.Networks.AttachAsync(At("first", "10.77.0.40"), default);
-        await using var speaker = await Speaker.BeginAsync(sandbox.NetnsPath);
+        await using var speaker = await PingSender.BeginAsync(sandbox.NetnsPath);
         await world.Networks.DetachAsync("first", default);
         await world.Networks.ApplyTunnelsAsync(new()
         {
@@ -145,16 +145,16 @@ public sealed class BridgeTests
         new() { Id = id, Hostname = id, Endpoints = [new EndpointRequest { NetworkId = "web", Address = IPAddress.Parse(address) }] };
 
     /// <summary>Keeps a container's namespace and sends from it, as a connection with unsent data does.</summary>
-    private sealed class Speaker(Process process) : IAsyncDisposable
+    private sealed class PingSender(Process process) : IAsyncDisposable
     {
-        internal static async Task<Speaker> BeginAsync(string netnsPath)
+        internal static async Task<PingSender> BeginAsync(string netnsPath)
         {
-            var speaker = new Speaker(Process.Start(new ProcessStartInfo(
+            var speaker = new PingSender(Process.Start(new ProcessStartInfo(
                 "nsenter", [$"--net={netnsPath}", "sh", "-c", "echo begins; exec busybox ping -q -i 0.02 10.77.0.1"])
                 {
                     RedirectStandardOutput = true, UseShellExecute = false,
                 })!);
-            Assert.Equal("begins", await speaker.Said(TestContext.Current.CancellationToken));
+            Assert.Equal("begins", await speaker.ReadLineAsync(TestContext.Current.CancellationToken));
             return speaker;
         }
 
@@ -167,7 +167,7 @@ public sealed class BridgeTests
             }
         }
 
-        private ValueTask<string?> Said(CancellationToken stop) => process.StandardOutput.ReadLineAsync(stop);
+        private ValueTask<string?> ReadLineAsync(CancellationToken stop) => process.StandardOutput.ReadLineAsync(stop);
     }
 
     [Fact]
@@ -205,11 +205,11 @@ public sealed class BridgeTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         await world.NetworkAsync("more", "10.78.0.0/24", "10.78.0.1");
         var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
-        await using var outside = await Server.StartAsync(world.OutsideNs, 80, "outside");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var outside = await NamespaceServer.StartAsync(world.OutsideNs, 80, "outside");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
 
-        Assert.StartsWith("outside ", await Wire.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("outside ", await NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
         // Added once, and in words that iptables understands.
         Assert.Equal(2, NetworkWorld.In(world.HostNs, "iptables-nft", "-S", "DOCKER-USER").Split('\n')
             .Count(line => line.Contains("-j ACCEPT", StringComparison.Ordinal)));
@@ -222,7 +222,7 @@ public sealed class BridgeTests
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/30", "10.77.0.1");
-        await using var taken = await Server.StartAsync(world.HostNs, 8080, "other");
+        await using var taken = await NamespaceServer.StartAsync(world.HostNs, 8080, "other");
         var links = Links();
         await Assert.ThrowsAsync<NetworkException>(
             () => world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80)));

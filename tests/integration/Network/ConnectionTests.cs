@@ -15,27 +15,27 @@ public sealed class ConnectionTests
         await world.NetworkAsync("back", "10.78.0.0/24", "10.78.0.1");
         var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8081, 80));
         var db = await world.ContainerAsync("db", "back");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
 
         var both = await world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "back", Aliases = ["api"] }, default);
         Assert.Equal(["eth0", "eth1"], both.Endpoints.Select(endpoint => endpoint.InterfaceName));
         Assert.Contains("via 10.78.0.1 dev eth1", DefaultRoute(a), StringComparison.Ordinal);
         Assert.Equal(["10.78.0.3"], await NamesTests.AskAsync(db.NetnsPath, "api"));
         Assert.Equal(["10.78.0.2"], await NamesTests.AskAsync(a.NetnsPath, "db"));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
 
         // The next daemon knows them as well, and the first interface may go as any other.
         await world.CrashAsync();
         Assert.Empty((await world.Networks.RecoverAsync(new HashSet<string> { "a", "db" }, default)).Failed);
         await world.Networks.DisconnectAsync("a", "web", default);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
         await world.Networks.RemoveNetworkAsync("web", default);
 
         await world.Networks.DisconnectAsync("a", "back", default);
         Assert.Equal("", DefaultRoute(a));
         Assert.Equal(
             0, (await world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "back" }, default)).Endpoints.Single().Index);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
     }
 
     [Fact]
@@ -60,9 +60,9 @@ public sealed class ConnectionTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.Networks.AttachAsync(
             new SandboxRequest { Id = "a", Hostname = "a", HostPorts = [new PortRequest(PortProtocol.Tcp, null, 8081, 80)] }, default);
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "web" }, default);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
     }
 
     [Fact]

@@ -24,10 +24,10 @@ public sealed class HostRulesTests
             NetworkWorld.In(world.OutsideNs, "ip", "route", "add", "203.0.113.0/24", "via", "198.51.100.1");
             await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
             var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
-            await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+            await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
 
             Ping(a.NetnsPath);
-            Assert.Equal("a 203.0.113.2", await Wire.FetchAsync($"/run/netns/{other}", "203.0.113.1", 8080));
+            Assert.Equal("a 203.0.113.2", await NamespaceClient.FetchAsync($"/run/netns/{other}", "203.0.113.1", 8080));
             Assert.ThrowsAny<Exception>(() => Ping(world.OutsideNs, "-W1"));
             Assert.Equal("0", NetworkWorld.In(world.HostNs, "cat", "/proc/sys/net/ipv4/ip_forward").Trim());
 
@@ -81,14 +81,14 @@ public sealed class HostRulesTests
     }
 
     [Fact]
-    public async Task After_a_firewall_was_loaded_anew_containers_get_through_and_its_own_rules_hold_for_them()
+    public async Task After_a_firewall_was_reloaded_containers_get_through_and_its_own_rules_hold_for_them()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
-        await using var open = await Server.StartAsync(world.OutsideNs, 80, "open");
-        await using var shut = await Server.StartAsync(world.OutsideNs, 81, "shut");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        await using var open = await NamespaceServer.StartAsync(world.OutsideNs, 80, "open");
+        await using var shut = await NamespaceServer.StartAsync(world.OutsideNs, 81, "shut");
         await world.Networks.FollowHostAsync();
         NetworkWorld.In(world.HostNs, "sh", "-ec", """
             nft -f - <<'END'
@@ -104,9 +104,9 @@ public sealed class HostRulesTests
             """);
         await world.Networks.FollowHostAsync();
 
-        Assert.Equal("open 198.51.100.1", await Wire.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080), StringComparison.Ordinal);
-        await Assert.ThrowsAnyAsync<Exception>(() => Wire.FetchAsync(a.NetnsPath, "198.51.100.2", 81));
+        Assert.Equal("open 198.51.100.1", await NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080), StringComparison.Ordinal);
+        await Assert.ThrowsAnyAsync<Exception>(() => NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 81));
         var rules = NetworkWorld.In(world.HostNs, "nft", "list", "table", "inet", "filter");
         await world.Networks.FollowHostAsync();
         Assert.Equal(rules, NetworkWorld.In(world.HostNs, "nft", "list", "table", "inet", "filter"));
@@ -114,6 +114,6 @@ public sealed class HostRulesTests
         Assert.DoesNotContain(world.Id, NetworkWorld.In(world.HostNs, "nft", "list", "ruleset"), StringComparison.Ordinal);
     }
 
-    private static void Ping(string ns, params string[] patience) =>
-        NetworkWorld.In(ns, ["busybox", "ping", "-c1", .. patience, OtherAddress]);
+    private static void Ping(string ns, params string[] timeout) =>
+        NetworkWorld.In(ns, ["busybox", "ping", "-c1", .. timeout, OtherAddress]);
 }

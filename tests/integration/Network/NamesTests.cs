@@ -23,7 +23,7 @@ public sealed class NamesTests
         await world.NetworkAsync("other", "10.78.0.0/24", "10.78.0.1");
         var a = await world.ContainerAsync("a", "web");
         var b = await world.ContainerAsync("b", "web");
-        var stranger = await world.ContainerAsync("c", "other");
+        var unrelated = await world.ContainerAsync("c", "other");
         ImmutableArray<IPAddress> addresses = [a.Endpoints[0].Address, b.Endpoints[0].Address];
         await world.Networks.ApplyServicesAsync(
             new ServiceTable { Version = 1, Names = [new("web", "api", addresses), new("web", "tasks.api", addresses)] }, default);
@@ -33,12 +33,12 @@ public sealed class NamesTests
         Assert.Equal(["10.77.0.3"], await AskAsync(a.NetnsPath, "b"));
         // Clients that take the first answer spread out.
         Assert.Equal(2, new[] { (await AskAsync(a.NetnsPath, "api"))[0], (await AskAsync(a.NetnsPath, "api"))[0] }.Distinct().Count());
-        var foreign = await Wire.AskAsync(stranger.NetnsPath, Resolver, 53, Query("api", 1));
+        var foreign = await NamespaceClient.AskAsync(unrelated.NetnsPath, Resolver, 53, Query("api", 1));
         Assert.Equal(2, foreign[3] & 0xf);
         // AAAA of a known name: no error, no records, so that the client does not give up the name.
-        var six = await Wire.AskAsync(a.NetnsPath, Resolver, 53, Query("api", 28));
+        var six = await NamespaceClient.AskAsync(a.NetnsPath, Resolver, 53, Query("api", 28));
         Assert.Equal((0, 0), (six[3] & 0xf, six[7]));
-        var pointer = await Wire.AskAsync(a.NetnsPath, Resolver, 53, Query("3.0.77.10.in-addr.arpa", 12));
+        var pointer = await NamespaceClient.AskAsync(a.NetnsPath, Resolver, 53, Query("3.0.77.10.in-addr.arpa", 12));
         Assert.Contains("\u0001b\u0003web\0", Encoding.Latin1.GetString(pointer), StringComparison.Ordinal);
     }
 
@@ -53,12 +53,12 @@ public sealed class NamesTests
         var inner = await world.ContainerAsync("i", "inner");
         using var sockets = new HostSockets(world.HostNs);
         using var upstream = await sockets.BindAsync(PortProtocol.Udp, IPAddress.Parse("127.0.0.53"), 53);
-        var answering = AnswerOnceAsync(upstream);
+        var responding = RespondOnceAsync(upstream);
 
         Assert.Equal(["192.0.2.99"], await AskAsync(a.NetnsPath, "example.org"));
-        await answering;
+        await responding;
         // An internal network does not reach the outside through DNS queries.
-        var refused = await Wire.AskAsync(inner.NetnsPath, Resolver, 53, Query("example.org", 1));
+        var refused = await NamespaceClient.AskAsync(inner.NetnsPath, Resolver, 53, Query("example.org", 1));
         Assert.Equal(2, refused[3] & 0xf);
     }
 
@@ -71,24 +71,24 @@ public sealed class NamesTests
         var many = Enumerable.Range(1, 100).Select(i => new IPAddress([10, 77, 1, (byte)i])).ToImmutableArray();
         await world.Networks.ApplyServicesAsync(new ServiceTable { Version = 1, Names = [new("web", "many", many)] }, default);
 
-        var datagram = await Wire.AskAsync(a.NetnsPath, Resolver, 53, Query("many", 1));
+        var datagram = await NamespaceClient.AskAsync(a.NetnsPath, Resolver, 53, Query("many", 1));
         Assert.True(datagram.Length <= 512 && (datagram[2] & 2) != 0);
         using var sockets = new HostSockets(a.NetnsPath);
         using var socket = await sockets.CreateAsync(AddressFamily.InterNetwork, SocketType.Stream);
-        using var deadline = new CancellationTokenSource(Wire.Deadline);
+        using var deadline = new CancellationTokenSource(NamespaceClient.Deadline);
         await socket.ConnectAsync(IPAddress.Parse(Resolver), 53, deadline.Token);
         var question = Query("many", 1);
         await socket.SendAsync((byte[])[0, (byte)question.Length, .. question], deadline.Token);
         await using var stream = new NetworkStream(socket);
         var length = new byte[2];
         await stream.ReadExactlyAsync(length, deadline.Token);
-        var answer = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
-        await stream.ReadExactlyAsync(answer, deadline.Token);
-        Assert.Equal(100, BinaryPrimitives.ReadUInt16BigEndian(answer.AsSpan(6)));
+        var response = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
+        await stream.ReadExactlyAsync(response, deadline.Token);
+        Assert.Equal(100, BinaryPrimitives.ReadUInt16BigEndian(response.AsSpan(6)));
     }
 
     [Fact]
-    public async Task A_new_shim_is_told_everything()
+    public async Task A_new_shim_gets_all_names()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
@@ -109,17 +109,17 @@ public sealed class NamesTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
-        await using var own = await Server.StartAsync(a.NetnsPath, 53, "own", PortProtocol.Udp);
+        await using var own = await NamespaceServer.StartAsync(a.NetnsPath, 53, "own", PortProtocol.Udp);
         Assert.Equal(["10.77.0.2"], await AskAsync(a.NetnsPath, "a"));
     }
 
     internal static async Task<List<string>> AskAsync(string ns, string name)
     {
-        var answer = await Wire.AskAsync(ns, Resolver, 53, Query(name, 1));
-        Assert.Equal(0, answer[3] & 0xf);
-        var count = BinaryPrimitives.ReadUInt16BigEndian(answer.AsSpan(6));
+        var response = await NamespaceClient.AskAsync(ns, Resolver, 53, Query(name, 1));
+        Assert.Equal(0, response[3] & 0xf);
+        var count = BinaryPrimitives.ReadUInt16BigEndian(response.AsSpan(6));
         var start = Query(name, 1).Length;
-        return [.. Enumerable.Range(0, count).Select(i => new IPAddress(answer.AsSpan(start + (i * 16) + 12, 4)).ToString())];
+        return [.. Enumerable.Range(0, count).Select(i => new IPAddress(response.AsSpan(start + (i * 16) + 12, 4)).ToString())];
     }
 
     private static byte[] Query(string name, ushort type) =>
@@ -129,14 +129,14 @@ public sealed class NamesTests
         0, (byte)(type >> 8), (byte)type, 0, 1,
     ];
 
-    private static async Task AnswerOnceAsync(Socket upstream)
+    private static async Task RespondOnceAsync(Socket upstream)
     {
-        using var deadline = new CancellationTokenSource(Wire.Deadline);
+        using var deadline = new CancellationTokenSource(NamespaceClient.Deadline);
         var buffer = new byte[512];
         var asked = await upstream.ReceiveFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0), deadline.Token);
         Assert.True(DnsCodec.TryReadQuery(buffer.AsSpan(0, asked.ReceivedBytes), out var query, out _));
-        var answer = new byte[512];
-        var length = DnsCodec.WriteAddresses(buffer.AsSpan(0, asked.ReceivedBytes), query, [IPAddress.Parse("192.0.2.99")], 512, answer);
-        await upstream.SendToAsync(answer.AsMemory(0, length), asked.RemoteEndPoint, deadline.Token);
+        var response = new byte[512];
+        var length = DnsCodec.WriteAddresses(buffer.AsSpan(0, asked.ReceivedBytes), query, [IPAddress.Parse("192.0.2.99")], 512, response);
+        await upstream.SendToAsync(response.AsMemory(0, length), asked.RemoteEndPoint, deadline.Token);
     }
 }

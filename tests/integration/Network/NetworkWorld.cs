@@ -36,7 +36,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
         this.ownsNamespaces = ownsNamespaces;
         Root = Directory.CreateTempSubdirectory($"orch-net-{id}-").FullName;
         Directory.CreateDirectory(PluginFolder);
-        plugins = new PluginHost(new PluginFolders(PluginFolder, []), TimeProvider.System, NullLogger.Instance);
+        plugins = new PluginHost(new PluginDiscovery(PluginFolder, []), TimeProvider.System, NullLogger.Instance);
         NewShim();
     }
 
@@ -238,12 +238,12 @@ internal sealed class InProcessShim : IShimCaller
     public async Task<ReadOnlyMemory<byte>> CallAsync(
         string service, string operation, ReadOnlyMemory<byte> request, CancellationToken stop)
     {
-        ReadOnlyMemory<byte> answer = default;
+        ReadOnlyMemory<byte> response = default;
         try
         {
             await Services[service].HandleAsync(operation, request, reply =>
             {
-                answer = reply.ToArray();
+                response = reply.ToArray();
                 return ValueTask.CompletedTask;
             }, stop);
         }
@@ -252,7 +252,7 @@ internal sealed class InProcessShim : IShimCaller
             throw new ShimException(error.Message, error);
         }
 
-        return answer;
+        return response;
     }
 
     public IAsyncEnumerable<ReadOnlyMemory<byte>> StreamAsync(

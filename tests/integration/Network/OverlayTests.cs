@@ -74,8 +74,8 @@ public sealed class OverlayTests
         (await lab.OrchAsync("host1", "stack", "deploy", "-c", file, "s")).Succeeded();
         File.Delete(file);
         async Task<string> AskAsync(string from, string address, int port) =>
-            (await lab.InsideAsync(from, "curl", "-sS", "-m5", $"http://{address}:{port}/")) is { ExitCode: 0 } answer
-                ? answer.Output.Trim()
+            (await lab.InsideAsync(from, "curl", "-sS", "-m5", $"http://{address}:{port}/")) is { ExitCode: 0 } response
+                ? response.Output.Trim()
                 : "-";
 
         foreach (var host in lab.Hosts)
@@ -98,12 +98,12 @@ public sealed class OverlayTests
     {
         await using var lab = await LabCluster.UpAsync(3);
         await DeployAsync(lab);
-        await using (var outsider = await Outsider.EnterAsync(lab))
+        await using (var external = await ExternalHost.EnterAsync(lab))
         {
             using var over = new CancellationTokenSource();
             var loops = lab.Hosts
                 .Select(
-                    h => RequestLoop.RunAsync($"http://{lab.Address(h)}:{Port}/cgi-bin/who", over.Token, outsider.To(lab.Address(h), 8080)))
+                    h => RequestLoop.RunAsync($"http://{lab.Address(h)}:{Port}/cgi-bin/who", over.Token, external.To(lab.Address(h), 8080)))
                 .ToList();
             await DeployAsync(lab, round: "2");
             (await lab.OrchAsync("host1", "node", "update", "--availability", "drain", "host2")).Succeeded();
@@ -124,7 +124,7 @@ public sealed class OverlayTests
     }
 
     [Fact]
-    public async Task Who_resolved_a_service_once_reaches_it_on_every_host_through_an_update_and_while_daemons_are_down()
+    public async Task A_client_that_resolved_a_service_once_reaches_it_on_every_host_through_an_update_and_while_daemons_are_down()
     {
         await using var lab = await LabCluster.UpAsync(2);
         await DeployAsync(lab);
@@ -143,11 +143,11 @@ public sealed class OverlayTests
         await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, TestContext.Current.CancellationToken);
         await lab.StartDaemonsAsync("host1");
         (await lab.InsideAsync("host2", "orch", "exec", asking, "touch", "/tmp/over")).Succeeded();
-        var answers = (await loop).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.DoesNotContain("failed", answers);
+        var responses = (await loop).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.DoesNotContain("failed", responses);
         // Tasks of both rounds, on both hosts.
-        Assert.True(answers.Select(a => a.Split(' ')[0]).Distinct().Count() >= 4, string.Join(", ", answers.Distinct()));
-        Assert.Single(answers.Select(a => a.Split(' ')[1]).Distinct()); // the client is seen by its own address
+        Assert.True(responses.Select(a => a.Split(' ')[0]).Distinct().Count() >= 4, string.Join(", ", responses.Distinct()));
+        Assert.Single(responses.Select(a => a.Split(' ')[1]).Distinct()); // the client is seen by its own address
     }
 
     [Fact]
@@ -170,9 +170,9 @@ public sealed class OverlayTests
         (await lab.OrchAsync("host1", "service", "update", "--constraint-rm", "node.hostname==host1", "--constraint-add",
             "node.hostname==host2", "web")).Succeeded();
         (await lab.InsideAsync("host1", "orch", "exec", asking, "touch", "/tmp/over")).Succeeded();
-        var answers = (await loop).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.DoesNotContain("failed", answers);
-        Assert.Equal(await ContainerAsync(lab, "host2", "web"), answers[^1]);
+        var responses = (await loop).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.DoesNotContain("failed", responses);
+        Assert.Equal(await ContainerAsync(lab, "host2", "web"), responses[^1]);
     }
 
     private static async Task DeployAsync(LabCluster lab, string round = "1")
@@ -189,23 +189,23 @@ public sealed class OverlayTests
     private static async Task<ImmutableArray<(string Container, string Client)>> EveryTaskAsync(
         LabCluster lab, string host, params string[] command)
     {
-        var answers = await AskAsync(lab, host, 3, command);
+        var responses = await AskAsync(lab, host, 3, command);
         Assert.True(
-            answers.Select(a => a.Container).Distinct().Count() == 3, $"{host}: {string.Join(' ', command)}: {string.Join(", ", answers)}");
-        return answers;
+            responses.Select(a => a.Container).Distinct().Count() == 3, $"{host}: {string.Join(' ', command)}: {string.Join(", ", responses)}");
+        return responses;
     }
 
     private static async Task<ImmutableArray<(string Container, string Client)>> AskAsync(
         LabCluster lab, string host, int times, params string[] command)
     {
-        var answers = ImmutableArray.CreateBuilder<(string, string)>();
+        var responses = ImmutableArray.CreateBuilder<(string, string)>();
         for (var i = 0; i < times; i++)
         {
             var words = (await lab.InsideAsync(host, command)).Succeeded().Output.Trim().Split(' ');
-            answers.Add((words[0], words[1].Replace("::ffff:", "", StringComparison.Ordinal).Trim('[', ']')));
+            responses.Add((words[0], words[1].Replace("::ffff:", "", StringComparison.Ordinal).Trim('[', ']')));
         }
 
-        return answers.ToImmutable();
+        return responses.ToImmutable();
     }
 
     private static async Task<string> TracesAsync(LabCluster lab, string host) => (await lab.InsideAsync(

@@ -24,8 +24,8 @@ public sealed class PluginNetworkTests
         var b = await world.ContainerAsync("b", "lan");
         Assert.Equal(["10.5.0.3"], await NamesTests.AskAsync(a.NetnsPath, "b"));
         Assert.Contains("via 10.5.0.1 dev pet0", NetworkWorld.In(a.NetnsPath, "ip", "route", "show", "default"), StringComparison.Ordinal);
-        await using (await Server.StartAsync(b.NetnsPath, 80, "b"))
-            Assert.StartsWith("b ", await Wire.FetchAsync(a.NetnsPath, "10.5.0.3", 80));
+        await using (await NamespaceServer.StartAsync(b.NetnsPath, 80, "b"))
+            Assert.StartsWith("b ", await NamespaceClient.FetchAsync(a.NetnsPath, "10.5.0.3", 80));
 
         await world.CrashAsync();
         Assert.Empty((await world.Networks.RecoverAsync(new HashSet<string> { "a" }, default)).Failed);
@@ -49,7 +49,7 @@ public sealed class PluginNetworkTests
     }
 
     [Fact]
-    public async Task A_container_whose_plugin_names_no_gateway_gets_a_way_out_until_another_network_has_one()
+    public async Task A_container_whose_plugin_names_no_gateway_gets_a_default_route_until_another_network_has_one()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await using var plugin = await StartAsync(world);
@@ -60,13 +60,13 @@ public sealed class PluginNetworkTests
         await world.Networks.EnsureNetworkAsync(
             new() { Id = "web", Name = "web", Plugins = new() { Ipam = new() { Driver = "pets" } } }, default);
         var a = await world.ContainerAsync("a", "lan", new PortRequest(PortProtocol.Tcp, null, 8081, 80));
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
         Assert.Equal("eth1 pet0", Links(a));
 
         var both = await world.Networks.ConnectAsync("a", new() { NetworkId = "web" }, default);
         Assert.Equal(("eth2 pet0", "10.6.0.2"), (Links(both), $"{both.Endpoints[^1].Address}"));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081));
         await world.Networks.DisconnectAsync("a", "lan", default);
         Assert.Equal("DeleteEndpoint", plugin.Done[^1].Split(' ')[0]);
         Assert.Equal("eth2", Links((await world.Networks.ListSandboxesAsync(default))["a"]));

@@ -21,19 +21,19 @@ public sealed class PublishedPortTests
         await world.NetworkAsync("other", "10.78.0.0/24", "10.78.0.1");
         var backend = await world.ContainerAsync("a", "web");
         var sibling = await world.ContainerAsync("b", "web");
-        var stranger = await world.ContainerAsync("c", "other");
-        await using var server = await Server.StartAsync(backend.NetnsPath, 80, "a");
+        var unrelated = await world.ContainerAsync("c", "other");
+        await using var server = await NamespaceServer.StartAsync(backend.NetnsPath, 80, "a");
         Assert.Empty((await world.PublishAsync(1, 8080, 80, backend)).Conflicts);
 
-        Assert.Equal("a 198.51.100.2", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "198.51.100.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "127.0.0.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "::1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "10.77.0.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(sibling.NetnsPath, "198.51.100.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(sibling.NetnsPath, "10.77.0.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(stranger.NetnsPath, "198.51.100.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(backend.NetnsPath, "198.51.100.1", 8080));
+        Assert.Equal("a 198.51.100.2", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "::1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "10.77.0.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(sibling.NetnsPath, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(sibling.NetnsPath, "10.77.0.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(unrelated.NetnsPath, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(backend.NetnsPath, "198.51.100.1", 8080));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class PublishedPortTests
         world.RemoveFirewall();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var container = await world.ContainerAsync("a", "web");
-        await using var secret = await Server.StartAsync(world.HostNs, 9000, "secret", address: "127.0.0.1");
+        await using var secret = await NamespaceServer.StartAsync(world.HostNs, 9000, "secret", address: "127.0.0.1");
         // The attacker routes 127.0.0.0/8 to the host instead of to itself.
         foreach (var (ns, via) in new[] { (container.NetnsPath, "10.77.0.1"), (world.OutsideNs, "198.51.100.1") })
         {
@@ -61,7 +61,7 @@ public sealed class PublishedPortTests
             using var socket = await sockets.CreateAsync(AddressFamily.InterNetwork, SocketType.Stream);
             using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(1));
             await socket.ConnectAsync(new System.Net.IPEndPoint(System.Net.IPAddress.Parse("127.0.0.9"), 9000), deadline.Token);
-            return await Wire.ReadToEndAsync(socket, deadline.Token);
+            return await NamespaceClient.ReadToEndAsync(socket, deadline.Token);
         }
     }
 
@@ -71,24 +71,24 @@ public sealed class PublishedPortTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var backend = await world.ContainerAsync("a", "web");
-        await using var server = await Server.StartAsync(backend.NetnsPath, 80, "a");
-        await using var own = await Server.StartAsync(world.HostNs, 8080, "own", address: "198.51.100.1");
+        await using var server = await NamespaceServer.StartAsync(backend.NetnsPath, 80, "a");
+        await using var own = await NamespaceServer.StartAsync(world.HostNs, 8080, "own", address: "198.51.100.1");
         ServiceTable Table(ulong version, params Sandbox[] backends) => NetworkWorld.Table(version, 8080, 80, PortProtocol.Tcp, backends);
 
         Assert.Empty((await world.Networks.ApplyServicesAsync(NetworkWorld.On(IPAddress.Loopback, Table(1, backend)), default)).Conflicts);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "127.0.0.1", 8080));
-        Assert.StartsWith("own ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080)); // the host's own program keeps its address
-        await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(world.HostNs, "::1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080));
+        Assert.StartsWith("own ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080)); // the host's own program keeps its address
+        await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(world.HostNs, "::1", 8080));
 
         await world.Networks.ApplyServicesAsync(NetworkWorld.On(IPAddress.Loopback, Table(2)), default);
         Assert.Equal(SocketError.ConnectionRefused,
-            (await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(world.HostNs, "127.0.0.1", 8080))).SocketErrorCode);
+            (await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080))).SocketErrorCode);
 
         var floating = IPAddress.Parse("198.51.100.77");
         Assert.Empty((await world.Networks.ApplyServicesAsync(NetworkWorld.On(floating, Table(3, backend)), default)).Conflicts);
         NetworkWorld.In(world.HostNs, "ip", "addr", "add", "198.51.100.77/32", "dev", "lo");
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "198.51.100.77", 8080));
-        Assert.StartsWith("own ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "198.51.100.77", 8080));
+        Assert.StartsWith("own ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
     }
 
     [Fact]
@@ -97,19 +97,19 @@ public sealed class PublishedPortTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var backends = new List<Sandbox>();
-        var servers = new List<Server>();
+        var servers = new List<NamespaceServer>();
         foreach (var name in (string[])["a", "b", "c"])
         {
             backends.Add(await world.ContainerAsync(name, "web"));
-            servers.Add(await Server.StartAsync(backends[^1].NetnsPath, 80, name));
+            servers.Add(await NamespaceServer.StartAsync(backends[^1].NetnsPath, 80, name));
         }
 
         await world.PublishAsync(1, 8080, 80, [.. backends]);
-        var answers = new List<string>();
+        var responses = new List<string>();
         for (var i = 0; i < 30; i++)
-            answers.Add((await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080))[..1]);
+            responses.Add((await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080))[..1]);
         Assert.Equal(["a:10", "b:10", "c:10"],
-            answers.GroupBy(name => name).OrderBy(group => group.Key).Select(group => $"{group.Key}:{group.Count()}"));
+            responses.GroupBy(name => name).OrderBy(group => group.Key).Select(group => $"{group.Key}:{group.Count()}"));
         foreach (var server in servers)
             await server.DisposeAsync();
     }
@@ -121,8 +121,8 @@ public sealed class PublishedPortTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
         var b = await world.ContainerAsync("b", "web");
-        await using var serverA = await Server.StartAsync(a.NetnsPath, 80, "a");
-        await using var serverB = await Server.StartAsync(b.NetnsPath, 80, "b");
+        await using var serverA = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        await using var serverB = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
         await world.PublishAsync(1, 8080, 80, a);
 
         using var sockets = new HostSockets(world.OutsideNs);
@@ -134,7 +134,7 @@ public sealed class PublishedPortTests
             var count = 0;
             while (!stop.IsCancellationRequested)
             {
-                await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080);
+                await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080);
                 count++;
             }
 
@@ -147,9 +147,9 @@ public sealed class PublishedPortTests
         Assert.True(await requests > 0);
 
         for (var i = 0; i < 5; i++)
-            Assert.StartsWith("b ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+            Assert.StartsWith("b ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
         await established.SendAsync(Encoding.UTF8.GetBytes("hello\n"));
-        Assert.StartsWith("a ", await Wire.ReadToEndAsync(established, new CancellationTokenSource(Wire.Deadline).Token));
+        Assert.StartsWith("a ", await NamespaceClient.ReadToEndAsync(established, new CancellationTokenSource(NamespaceClient.Deadline).Token));
     }
 
     [Fact]
@@ -162,15 +162,15 @@ public sealed class PublishedPortTests
         foreach (var (ns, address) in new[] { (world.OutsideNs, "198.51.100.1"), (world.HostNs, "127.0.0.1"),
             (a.NetnsPath, "198.51.100.1") })
         {
-            var error = await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(ns, address, 8080));
+            var error = await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(ns, address, 8080));
             Assert.Equal(SocketError.ConnectionRefused, error.SocketErrorCode);
         }
 
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await world.PublishAsync(2, 8080, 80, a);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
         await world.PublishAsync(3, 8080, 80);
-        await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
     }
 
     [Theory]
@@ -182,10 +182,10 @@ public sealed class PublishedPortTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
-        await using var server = await Server.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
         await world.Networks.ApplyServicesAsync(NetworkWorld.Table(1, 5353, 53, PortProtocol.Udp, a), default);
-        var answer = await Wire.AskAsync(fromHost ? world.HostNs : world.OutsideNs, address, 5353, "hi"u8.ToArray());
-        Assert.Equal("udp-a", Encoding.UTF8.GetString(answer));
+        var response = await NamespaceClient.AskAsync(fromHost ? world.HostNs : world.OutsideNs, address, 5353, "hi"u8.ToArray());
+        Assert.Equal("udp-a", Encoding.UTF8.GetString(response));
     }
 
     [Fact]
@@ -196,12 +196,12 @@ public sealed class PublishedPortTests
         var a = await world.ContainerAsync(
             "a", "web", new PortRequest(PortProtocol.Tcp, NetworkWorld.HostAddress, 8080, 80), new PortRequest(
                 PortProtocol.Tcp, null, 0, 80));
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.HostNs, "127.0.0.1", a.Ports[1].HostPort));
-        await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(world.HostNs, "127.0.0.1", 8080));
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", a.Ports[1].HostPort));
+        await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080));
         await world.Networks.DetachAsync("a", default);
-        await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public sealed class PublishedPortTests
         await using var neighbour = await world.NeighbourAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         await neighbour.NetworkAsync("web", "10.78.0.0/24", "10.78.0.1");
-        await using var process = await Server.StartAsync(world.HostNs, 9000, "other");
+        await using var process = await NamespaceServer.StartAsync(world.HostNs, 9000, "other");
         var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
 
         var mine = $"{Path.GetFileName(Environment.ProcessPath)![..15]} (pid {Environment.ProcessId})";
@@ -239,7 +239,7 @@ public sealed class PublishedPortTests
         var a = await world.ContainerAsync("a", "web");
         await world.PublishAsync(1, 9000, 80, a);
         await new PortShimClient(world.Shim).ReleaseAsync("services", ports: null, stop);
-        await using (await Server.StartAsync(world.HostNs, 9000, "other"))
+        await using (await NamespaceServer.StartAsync(world.HostNs, 9000, "other"))
         {
             await world.Networks.ResyncAsync(stop);
             for (ulong version = 2; version <= 3; version++)
@@ -259,22 +259,22 @@ public sealed class PublishedPortTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
         var b = await world.ContainerAsync("b", "web");
-        await using var serverA = await Server.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
-        await using var serverB = await Server.StartAsync(b.NetnsPath, 53, "udp-b", PortProtocol.Udp);
+        await using var serverA = await NamespaceServer.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
+        await using var serverB = await NamespaceServer.StartAsync(b.NetnsPath, 53, "udp-b", PortProtocol.Udp);
         using var sockets = new HostSockets(world.OutsideNs);
         using var client = await sockets.CreateAsync(AddressFamily.InterNetwork, SocketType.Dgram);
         await client.ConnectAsync(NetworkWorld.HostAddress, 5353);
-        var answers = new List<string>();
+        var responses = new List<string>();
         for (ulong version = 1; version <= 3; version++)
         {
             await world.Networks.ApplyServicesAsync(NetworkWorld.Table(version, 5353, 53, PortProtocol.Udp, version == 2 ? b : a), default);
-            using var deadline = new CancellationTokenSource(Wire.Deadline);
+            using var deadline = new CancellationTokenSource(NamespaceClient.Deadline);
             await client.SendAsync("hi"u8.ToArray(), deadline.Token);
             var buffer = new byte[100];
-            answers.Add(Encoding.UTF8.GetString(buffer, 0, await client.ReceiveAsync(buffer, deadline.Token)));
+            responses.Add(Encoding.UTF8.GetString(buffer, 0, await client.ReceiveAsync(buffer, deadline.Token)));
         }
 
-        Assert.Equal(["udp-a", "udp-b", "udp-a"], answers);
+        Assert.Equal(["udp-a", "udp-b", "udp-a"], responses);
     }
 
     [Fact]
@@ -283,7 +283,7 @@ public sealed class PublishedPortTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var living = await world.ContainerAsync("living", "web");
-        await using var server = await Server.StartAsync(living.NetnsPath, 80, "living");
+        await using var server = await NamespaceServer.StartAsync(living.NetnsPath, 80, "living");
         var table = NetworkWorld.Table(1, 8080, 80, PortProtocol.Tcp, living);
         var (lost, dead) = (IPAddress.Parse("10.77.0.99"), IPAddress.Parse("198.51.100.99"));
         await world.Networks.ApplyTunnelsAsync(
@@ -296,6 +296,6 @@ public sealed class PublishedPortTests
         await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, TestContext.Current.CancellationToken);
         Assert.False(connecting.IsCompleted);
         await world.Networks.ApplyServicesAsync(table with { Version = 2 }, default);
-        await connecting.WaitAsync(Wire.Deadline, TimeProvider.System, TestContext.Current.CancellationToken);
+        await connecting.WaitAsync(NamespaceClient.Deadline, TimeProvider.System, TestContext.Current.CancellationToken);
     }
 }

@@ -20,27 +20,27 @@ public sealed class RangeTests
         var old = await AttachAsync(world, "old", "10.77.0.2");
         // Its default route is elsewhere.
         await world.Networks.ConnectAsync("old", new EndpointRequest { NetworkId = "other", GatewayPriority = 1 }, default);
-        await using var first = await Server.StartAsync(old.NetnsPath, 80, "old");
+        await using var first = await NamespaceServer.StartAsync(old.NetnsPath, 80, "old");
 
         await WidenAsync(world, "10.77.0.0/29", "10.78.0.0/24");
         var late = await AttachAsync(world, "late", "10.78.0.2", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
         Assert.Equal(("10.78.0.1", 24), ($"{late.Endpoints[0].Gateway}", late.Endpoints[0].PrefixLength));
-        await using var second = await Server.StartAsync(late.NetnsPath, 80, "late");
-        await using var outside = await Server.StartAsync(world.OutsideNs, 80, "outside");
+        await using var second = await NamespaceServer.StartAsync(late.NetnsPath, 80, "late");
+        await using var outside = await NamespaceServer.StartAsync(world.OutsideNs, 80, "outside");
 
-        Assert.Equal("late 10.77.0.2", await Wire.FetchAsync(old.NetnsPath, "10.78.0.2", 80)); // by the link, not by the host
-        Assert.Equal("old 10.78.0.2", await Wire.FetchAsync(late.NetnsPath, "10.77.0.2", 80));
-        Assert.Equal("outside 198.51.100.1", await Wire.FetchAsync(late.NetnsPath, "198.51.100.2", 80));
-        Assert.StartsWith("late ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.Equal("late 10.77.0.2", await NamespaceClient.FetchAsync(old.NetnsPath, "10.78.0.2", 80)); // by the link, not by the host
+        Assert.Equal("old 10.78.0.2", await NamespaceClient.FetchAsync(late.NetnsPath, "10.77.0.2", 80));
+        Assert.Equal("outside 198.51.100.1", await NamespaceClient.FetchAsync(late.NetnsPath, "198.51.100.2", 80));
+        Assert.StartsWith("late ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
 
         await world.CrashAsync();
         Assert.Empty((await world.Networks.RecoverAsync(new HashSet<string> { "old", "late" }, default)).Failed);
         await WidenAsync(world, "10.77.0.0/29", "10.78.0.0/24", "10.80.0.0/23");
         var last = await AttachAsync(world, "last", "10.80.1.9");
-        await using var third = await Server.StartAsync(last.NetnsPath, 80, "last");
+        await using var third = await NamespaceServer.StartAsync(last.NetnsPath, 80, "last");
         foreach (var (from, address) in new[] { (old, "10.77.0.2"), (late, "10.78.0.2") })
-            Assert.Equal($"last {address}", await Wire.FetchAsync(from.NetnsPath, "10.80.1.9", 80));
-        Assert.StartsWith("late ", await Wire.FetchAsync(last.NetnsPath, "198.51.100.1", 8080));
+            Assert.Equal($"last {address}", await NamespaceClient.FetchAsync(from.NetnsPath, "10.80.1.9", 80));
+        Assert.StartsWith("late ", await NamespaceClient.FetchAsync(last.NetnsPath, "198.51.100.1", 8080));
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class RangeTests
     }
 
     [Fact]
-    public async Task Managers_are_told_of_routes_and_of_this_host_s_own_networks_and_not_of_the_cluster_s()
+    public async Task Routes_and_the_host_s_own_networks_are_reported_to_managers_and_the_cluster_s_are_not()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await WidenAsync(world, "10.77.0.0/29", "10.78.0.0/24");

@@ -6,13 +6,13 @@ namespace Orchestrator.Tests.Integration.Network;
 public sealed class RecoveryTests
 {
     [Fact]
-    public async Task After_a_crash_the_living_are_adopted_and_no_request_fails_meanwhile()
+    public async Task After_a_crash_running_containers_are_adopted_and_no_request_fails_meanwhile()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8081, 80));
         await world.ContainerAsync("dead", "web");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await world.PublishAsync(7, 8080, 80, a);
         using var stop = new CancellationTokenSource();
         var requests = Task.Run(async () =>
@@ -20,8 +20,8 @@ public sealed class RecoveryTests
             var count = 0;
             for (; !stop.IsCancellationRequested; count++)
             {
-                await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080);
-                await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8081);
+                await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080);
+                await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8081);
             }
 
             return count;
@@ -45,7 +45,7 @@ public sealed class RecoveryTests
         var next = await world.ContainerAsync("next", "web");
         Assert.NotEqual(a.Endpoints[0].Address, next.Endpoints[0].Address);
         Assert.Equal(7ul, (await world.PublishAsync(6, 8080, 80)).Version);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
     }
 
     [Fact]
@@ -54,19 +54,19 @@ public sealed class RecoveryTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await world.PublishAsync(1, 8080, 80, a);
         NetworkWorld.In(world.HostNs, "nft", "flush", "ruleset");
         await world.CrashAsync();
         await world.Networks.RecoverAsync(new HashSet<string> { "a" }, default);
-        Assert.StartsWith("a ", await Wire.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
     }
 
     [Fact]
     public async Task Removing_all_leaves_nothing()
     {
         await using var world = await NetworkWorld.CreateAsync();
-        var before = Look(world);
+        var before = DescribeKernel(world);
         await using (var neighbour = await world.NeighbourAsync())
         {
             await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
@@ -80,22 +80,22 @@ public sealed class RecoveryTests
             Assert.DoesNotContain($"orch-{world.Id}", NetworkWorld.In(world.HostNs, "nft", "list", "ruleset"), StringComparison.Ordinal);
         }
 
-        Assert.Equal(before, Look(world));
+        Assert.Equal(before, DescribeKernel(world));
     }
 
     [Fact]
     public async Task Removing_all_needs_no_recovery_before()
     {
         await using var world = await NetworkWorld.CreateAsync();
-        var before = Look(world);
+        var before = DescribeKernel(world);
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
         await world.CrashAsync();
         Assert.Empty((await world.Networks.RemoveAllAsync(default)).Failed);
-        Assert.Equal(before, Look(world));
+        Assert.Equal(before, DescribeKernel(world));
     }
 
-    private static string Look(NetworkWorld world)
+    private static string DescribeKernel(NetworkWorld world)
         => NetworkWorld.In(world.HostNs, "sh", "-c", "ip -o link | cut -d: -f2; ip -o addr | cut -d' ' -f2-7; ip route; nft list ruleset; ss -ltnuH; cat /proc/sys/net/ipv4/ip_forward")
             + string.Join('\n', File.ReadLines("/proc/self/mountinfo").Where(line => line.Contains(world.Root, StringComparison.Ordinal)));
 }

@@ -18,7 +18,7 @@ public sealed class TunnelGuardTests
         NetworkWorld.In(world.Far.HostNs, "ip", "address", "add", "198.51.100.9/24", "dev", "up0");
         using var inside = new HostSockets(world.FarContainer.NetnsPath);
         using var task = await inside.BindAsync(PortProtocol.Udp, IPAddress.Any, InnerPort);
-        var (near, far) = (await StrangerAsync(world.Near), await StrangerAsync(world.Far));
+        var (near, far) = (await AddForeignHostAsync(world.Near), await AddForeignHostAsync(world.Far));
 
         await SendAsync(near, from: null, NetworkWorld.OutsideAddress, "a container on another host");
         await SendAsync(near, from: null, IPAddress.Parse("198.51.100.9"), "the same, to another address of the host");
@@ -27,7 +27,7 @@ public sealed class TunnelGuardTests
         await SendAsync(far, NetworkWorld.HostAddress, NetworkWorld.OutsideAddress, "the same, with a member's address");
         await SendAsync(world.Near.HostNs, from: null, NetworkWorld.OutsideAddress, "a member");
 
-        using var timeout = new CancellationTokenSource(Wire.Deadline);
+        using var timeout = new CancellationTokenSource(NamespaceClient.Deadline);
         var buffer = new byte[100];
         Assert.Equal("a member", Encoding.ASCII.GetString(buffer, 0, await task.ReceiveAsync(buffer, timeout.Token)));
         Assert.Equal(0, task.Available);
@@ -48,7 +48,7 @@ public sealed class TunnelGuardTests
         Assert.Contains("1 packets received", NetworkWorld.In(world.ClientNs, "busybox", "ping", "-c1", "100.64.0.1"), StringComparison.Ordinal);
     }
 
-    private static async Task<string> StrangerAsync(NetworkWorld host)
+    private static async Task<string> AddForeignHostAsync(NetworkWorld host)
     {
         await host.NetworkAsync("local", "10.77.0.0/24", "10.77.0.1");
         return (await host.ContainerAsync("stranger", "local")).NetnsPath;

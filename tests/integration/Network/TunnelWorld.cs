@@ -68,8 +68,8 @@ internal sealed class TunnelWorld : IAsyncDisposable
     /// <summary>The far container answers its neighbour, and the client through the near host's published port.</summary>
     internal async Task AssertConnectedAsync()
     {
-        Assert.Equal($"web {NearAddress}", await Wire.FetchAsync(NearContainer.NetnsPath, $"{FarAddress}", 80));
-        Assert.Equal("web 203.0.113.2", await Wire.FetchAsync(ClientNs, "203.0.113.1", 8080));
+        Assert.Equal($"web {NearAddress}", await NamespaceClient.FetchAsync(NearContainer.NetnsPath, $"{FarAddress}", 80));
+        Assert.Equal("web 203.0.113.2", await NamespaceClient.FetchAsync(ClientNs, "203.0.113.1", 8080));
     }
 
     public async ValueTask DisposeAsync()
@@ -118,7 +118,7 @@ internal sealed class TunnelWorld : IAsyncDisposable
         NetworkWorld.In(Far.HostNs, "sh", "-ec", prepare);
         await MeetAsync(isEncrypted);
         (NearContainer, FarContainer) = (await JoinAsync(Near, NearAddress), await JoinAsync(Far, FarAddress));
-        cleanUp.Push((await Server.StartAsync(FarContainer.NetnsPath, 80, "web")).DisposeAsync);
+        cleanUp.Push((await NamespaceServer.StartAsync(FarContainer.NetnsPath, 80, "web")).DisposeAsync);
         await Near.Networks.FollowHostAsync();
         await Far.Networks.FollowHostAsync();
     }

@@ -17,22 +17,22 @@ public sealed class VirtualAddressTests
     private ulong version;
 
     [Fact]
-    public async Task Requests_go_to_the_tasks_in_turn_and_each_sees_who_asks()
+    public async Task Requests_go_to_the_tasks_in_turn_and_each_sees_the_client_address()
     {
         await using var world = await WorldAsync();
         var (a, b) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("b", "web"));
-        await using var first = await Server.StartAsync(a.NetnsPath, 80, "a");
-        await using var second = await Server.StartAsync(b.NetnsPath, 80, "b");
+        await using var first = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        await using var second = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
         await LeadAsync(world, a, b);
         var client = await world.ContainerAsync("client", "web"); // after the table: it begins with it
-        var answers = new List<string>();
+        var responses = new List<string>();
         for (var i = 0; i < 10; i++)
-            answers.Add(await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
-        Assert.Equal(5, answers.Count(answer => answer == $"a {client.Endpoints[0].Address}"));
-        Assert.Equal(5, answers.Count(answer => answer == $"b {client.Endpoints[0].Address}"));
+            responses.Add(await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        Assert.Equal(5, responses.Count(response => response == $"a {client.Endpoints[0].Address}"));
+        Assert.Equal(5, responses.Count(response => response == $"b {client.Endpoints[0].Address}"));
         // A service may ask for itself, and be answered by itself.
-        Assert.StartsWith("a", await Wire.FetchAsync(a.NetnsPath, $"{Service}", 80));
-        Assert.StartsWith("b", await Wire.FetchAsync(a.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("a", await NamespaceClient.FetchAsync(a.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("b", await NamespaceClient.FetchAsync(a.NetnsPath, $"{Service}", 80));
     }
 
     [Fact]
@@ -41,16 +41,16 @@ public sealed class VirtualAddressTests
         await using var world = await WorldAsync();
         var client = await world.ContainerAsync("client", "web");
         await LeadAsync(world);
-        var refused = await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        var refused = await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
-        await Assert.ThrowsAsync<SocketException>(() => Wire.AskAsync(client.NetnsPath, $"{Service}", 53, "hi"u8.ToArray()));
+        await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.AskAsync(client.NetnsPath, $"{Service}", 53, "hi"u8.ToArray()));
         // The first packet was answered.
         Assert.Matches(@"TcpExtTCPSynRetrans\s+0 ", NetworkWorld.In(client.NetnsPath, "nstat", "-asz", "TcpExtTCPSynRetrans"));
 
         var a = await world.ContainerAsync("a", "web");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await LeadAsync(world, a);
-        Assert.StartsWith("a", await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("a", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
         Assert.Contains(
             "1 packets received", NetworkWorld.In(client.NetnsPath, "busybox", "ping", "-c1", $"{Service}"), StringComparison.Ordinal);
     }
@@ -60,25 +60,25 @@ public sealed class VirtualAddressTests
     {
         await using var world = await WorldAsync();
         var (a, b) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("b", "web"));
-        await using var first = await Server.StartAsync(a.NetnsPath, 80, "a");
-        await using var second = await Server.StartAsync(b.NetnsPath, 80, "b");
-        await using var firstEcho = await Server.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
-        await using var secondEcho = await Server.StartAsync(b.NetnsPath, 53, "udp-b", PortProtocol.Udp);
+        await using var first = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        await using var second = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
+        await using var firstEcho = await NamespaceServer.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
+        await using var secondEcho = await NamespaceServer.StartAsync(b.NetnsPath, 53, "udp-b", PortProtocol.Udp);
         await LeadAsync(world, a);
         var client = await world.ContainerAsync("client", "web");
         using var sockets = new HostSockets(client.NetnsPath);
         using var stream = await sockets.CreateAsync(AddressFamily.InterNetwork, SocketType.Stream);
         using var datagrams = await sockets.CreateAsync(AddressFamily.InterNetwork, SocketType.Dgram);
-        using var deadline = new CancellationTokenSource(Wire.Deadline);
+        using var deadline = new CancellationTokenSource(NamespaceClient.Deadline);
         await stream.ConnectAsync(new IPEndPoint(Service, 80), deadline.Token);
         await datagrams.ConnectAsync(new IPEndPoint(Service, 53), deadline.Token);
         Assert.Equal("udp-a", await EchoAsync(datagrams, deadline.Token));
 
         await LeadAsync(world, b);
         Assert.Equal("udp-b", await EchoAsync(datagrams, deadline.Token));
-        Assert.StartsWith("b", await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("b", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
         await stream.SendAsync("hello\n"u8.ToArray(), deadline.Token);
-        Assert.StartsWith("a", await Wire.ReadToEndAsync(stream, deadline.Token));
+        Assert.StartsWith("a", await NamespaceClient.ReadToEndAsync(stream, deadline.Token));
 
         // A third that is added moves nobody.
         await LeadAsync(world, a, b);
@@ -90,15 +90,15 @@ public sealed class VirtualAddressTests
     {
         await using var world = await WorldAsync();
         var a = await world.ContainerAsync("a", "web");
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
-        await using var echo = await Server.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
+        await using var echo = await NamespaceServer.StartAsync(a.NetnsPath, 53, "udp-a", PortProtocol.Udp);
         await LeadAsync(world, a);
         var client = await world.ContainerAsync("client", "web");
         string Noted() => NetworkWorld.In(client.NetnsPath, "nft", "list", "set", "ip", "orch-services", "datagrams");
 
-        await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80);
+        await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80);
         Assert.DoesNotContain($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
-        await Wire.AskAsync(client.NetnsPath, $"{Service}", 53, "hello"u8.ToArray());
+        await NamespaceClient.AskAsync(client.NetnsPath, $"{Service}", 53, "hello"u8.ToArray());
         Assert.Contains($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
     }
 
@@ -107,7 +107,7 @@ public sealed class VirtualAddressTests
     {
         await using var world = await WorldAsync();
         var (a, client) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("client", "web"));
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         // Its neighbours know where it is, and there is nobody.
         NetworkWorld.In(client.NetnsPath, "ip", "neigh", "add", "10.77.0.99", "lladdr", "02:42:0a:4d:00:63", "dev", "eth0");
         await LeadToAsync(world, IPAddress.Parse("10.77.0.99"));
@@ -117,7 +117,7 @@ public sealed class VirtualAddressTests
         await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, TestContext.Current.CancellationToken);
         Assert.False(connecting.IsCompleted);
         await LeadAsync(world, a);
-        await connecting.WaitAsync(Wire.Deadline, TimeProvider.System, TestContext.Current.CancellationToken);
+        await connecting.WaitAsync(NamespaceClient.Deadline, TimeProvider.System, TestContext.Current.CancellationToken);
     }
 
     [Fact]
@@ -125,20 +125,20 @@ public sealed class VirtualAddressTests
     {
         await using var world = await WorldAsync();
         await world.NetworkAsync("other", "10.78.0.0/24", "10.78.0.1");
-        var (a, client, stranger) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("client", "web"),
+        var (a, client, unrelated) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("client", "web"),
             await world.ContainerAsync("stranger", "other"));
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await LeadAsync(world, a);
-        Assert.DoesNotContain(Table, NetworkWorld.In(stranger.NetnsPath, "nft", "list", "tables"), StringComparison.Ordinal);
+        Assert.DoesNotContain(Table, NetworkWorld.In(unrelated.NetnsPath, "nft", "list", "tables"), StringComparison.Ordinal);
         NetworkWorld.In(client.NetnsPath, "nft", "delete", "table", "ip", Table);
         await world.CrashAsync();
         Assert.Empty((await world.Networks.RecoverAsync(new HashSet<string> { "a", "client", "stranger" }, default)).Failed);
-        Assert.StartsWith("a", await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("a", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
 
         // Also if it happens while the daemon lives, from the next change on.
         NetworkWorld.In(client.NetnsPath, "nft", "flush", "ruleset");
         await LeadAsync(world);
-        await Assert.ThrowsAsync<SocketException>(() => Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
     }
 
     [Fact]
@@ -148,15 +148,15 @@ public sealed class VirtualAddressTests
         await using var world = await WorldAsync(clock);
         await world.NetworkAsync("other", "10.78.0.0/24", "10.78.0.1");
         var (a, client) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("client", "other"));
-        await using var server = await Server.StartAsync(a.NetnsPath, 80, "a");
+        await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
         await LeadAsync(world, a);
         await world.Networks.ConnectAsync("client", new EndpointRequest { NetworkId = "web" }, default);
         Assert.Equal([$"{Service}"], await NamesTests.AskAsync(client.NetnsPath, "api"));
-        Assert.StartsWith("a", await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("a", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
 
         await world.Networks.ApplyServicesAsync(
             new ServiceTable { Version = ++version, Names = [new("web", "api", [a.Endpoints[0].Address])] }, default);
-        Assert.StartsWith("a", await Wire.FetchAsync(client.NetnsPath, $"{Service}", 80));
+        Assert.StartsWith("a", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
         clock.Release();
         await UntilGoneAsync(client);
 
@@ -170,7 +170,7 @@ public sealed class VirtualAddressTests
         var began = Stopwatch.GetTimestamp();
         while (NetworkWorld.In(container.NetnsPath, "nft", "list", "tables").Contains(Table, StringComparison.Ordinal))
         {
-            Assert.True(Stopwatch.GetElapsedTime(began) < Wire.Deadline);
+            Assert.True(Stopwatch.GetElapsedTime(began) < NamespaceClient.Deadline);
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }
@@ -207,7 +207,7 @@ public sealed class VirtualAddressTests
         internal void Release() => released.SetResult();
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => base.CreateTimer(
-            dueTime == LostConnections.AnswerTime ? s => _ = released.Task.ContinueWith(_ => callback(s), TaskScheduler.Default) : callback,
+            dueTime == ConntrackFlusher.ResponseTimeout ? s => _ = released.Task.ContinueWith(_ => callback(s), TaskScheduler.Default) : callback,
             state, dueTime, period);
     }
 }

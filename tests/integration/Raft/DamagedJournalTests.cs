@@ -13,78 +13,78 @@ public sealed class DamagedJournalTests : IDisposable
 {
     private const string Database = "journal.db";
     private const string Log = "journal.db-wal";
-    private static readonly Membership Alone = Membership.Of([new(1)]);
+    private static readonly Membership Alone = Membership.FromVoters([new(1)]);
     private readonly TemporaryDirectory root = new();
-    private readonly Sentences sentences = new();
+    private readonly MessageRecorder messages = new();
     private int attempts;
 
     public void Dispose() => root.Dispose();
 
     [Fact]
-    public async Task A_flipped_byte_anywhere_in_the_database_changes_nothing_or_is_told()
+    public async Task A_flipped_byte_anywhere_in_the_database_changes_nothing_or_is_reported()
     {
-        var (files, whole) = await ClosedAsync();
+        var (files, intact) = await ClosedAsync();
         Assert.DoesNotContain(Log, files.Keys);
-        var (exact, told) = (0, 0);
+        var (exact, reported) = (0, 0);
         for (var at = 0; at < files[Database].Length; at += at < 100 ? 3 : 577)
-            Count(await OpenAsync(Flip(files, Database, at)), whole, $"byte {at} of {files[Database].Length}", ref exact, ref told);
-        Assert.True(exact > 20 && told > 100, $"{exact} exact, {told} told");
+            Count(await OpenAsync(Flip(files, Database, at)), intact, $"byte {at} of {files[Database].Length}", ref exact, ref reported);
+        Assert.True(exact > 20 && reported > 100, $"{exact} exact, {reported} told");
     }
 
     [Fact]
-    public async Task A_flipped_byte_in_the_keys_or_the_tip_changes_nothing_or_is_told()
+    public async Task A_flipped_byte_in_the_keys_or_the_high_water_mark_changes_nothing_or_is_reported()
     {
-        var (files, whole) = await ClosedAsync();
-        var (exact, told) = (0, 0);
-        foreach (var name in (string[])[JournalKeys.FileName, JournalTip.FileName])
+        var (files, intact) = await ClosedAsync();
+        var (exact, reported) = (0, 0);
+        foreach (var name in (string[])[JournalKeys.FileName, HighWaterMark.FileName])
         {
             for (var at = 0; at < files[name].Length; at++)
-                Count(await OpenAsync(Flip(files, name, at)), whole, $"byte {at} of {name}", ref exact, ref told);
+                Count(await OpenAsync(Flip(files, name, at)), intact, $"byte {at} of {name}", ref exact, ref reported);
         }
 
-        Assert.True(exact > 20 && told > 50, $"{exact} exact, {told} told");
+        Assert.True(exact > 20 && reported > 50, $"{exact} exact, {reported} told");
     }
 
     [Fact]
-    public async Task A_database_that_ends_anywhere_is_told()
+    public async Task A_database_truncated_anywhere_is_reported()
     {
-        var (files, whole) = await ClosedAsync();
-        var (exact, told) = (0, 0);
+        var (files, intact) = await ClosedAsync();
+        var (exact, reported) = (0, 0);
         for (var length = 0; length < files[Database].Length; length += 2048)
-            Count(await OpenAsync(Cut(files, Database, length)), whole, $"{length} bytes", ref exact, ref told);
-        Assert.True(exact == 0 && told > 20, $"{exact} exact, {told} told");
+            Count(await OpenAsync(Cut(files, Database, length)), intact, $"{length} bytes", ref exact, ref reported);
+        Assert.True(exact == 0 && reported > 20, $"{exact} exact, {reported} told");
     }
 
     [Fact]
-    public async Task A_flipped_byte_anywhere_in_the_write_ahead_log_changes_nothing_or_is_told()
+    public async Task A_flipped_byte_anywhere_in_the_write_ahead_log_changes_nothing_or_is_reported()
     {
-        var (files, whole) = await RunningAsync();
-        var (exact, told) = (0, 0);
+        var (files, intact) = await RunningAsync();
+        var (exact, reported) = (0, 0);
         for (var at = 0; at < files[Log].Length; at += at < 60 ? 3 : 877)
-            Count(await OpenAsync(Flip(files, Log, at)), whole, $"byte {at} of {files[Log].Length}", ref exact, ref told);
-        Assert.True(told > 100, $"{exact} exact, {told} told");
+            Count(await OpenAsync(Flip(files, Log, at)), intact, $"byte {at} of {files[Log].Length}", ref exact, ref reported);
+        Assert.True(reported > 100, $"{exact} exact, {reported} told");
     }
 
     [Fact]
-    public async Task A_write_ahead_log_that_ends_before_what_was_acknowledged_is_told()
+    public async Task A_write_ahead_log_that_ends_before_what_was_acknowledged_is_reported()
     {
-        var (files, whole) = await RunningAsync();
-        var (exact, told) = (0, 0);
+        var (files, intact) = await RunningAsync();
+        var (exact, reported) = (0, 0);
         for (var length = 0; length < files[Log].Length; length += 1031)
-            Count(await OpenAsync(Cut(files, Log, length)), whole, $"{length} bytes", ref exact, ref told);
-        Assert.True(exact == 0 && told > 50, $"{exact} exact, {told} told");
+            Count(await OpenAsync(Cut(files, Log, length)), intact, $"{length} bytes", ref exact, ref reported);
+        Assert.True(exact == 0 && reported > 50, $"{exact} exact, {reported} told");
     }
 
     [Fact]
-    public async Task Damage_before_the_last_write_is_told_even_when_nothing_but_the_log_knows_what_was_acknowledged()
+    public async Task Damage_before_the_last_write_is_reported_even_when_nothing_but_the_log_knows_what_was_acknowledged()
     {
-        var (files, whole) = await RunningAsync();
-        files.Remove(JournalTip.FileName); // a power failure may leave it behind
-        var (exact, told) = (0, 0);
+        var (files, intact) = await RunningAsync();
+        files.Remove(HighWaterMark.FileName); // a power failure may leave it behind
+        var (exact, reported) = (0, 0);
         var last = files[Log].Length - (3 * 4120); // the last write has fewer pages
         for (var at = 0; at < last; at += 877)
-            Count(await OpenAsync(Flip(files, Log, at)), whole, $"byte {at} of {files[Log].Length}", ref exact, ref told);
-        Assert.True(told > 100, $"{exact} exact, {told} told");
+            Count(await OpenAsync(Flip(files, Log, at)), intact, $"byte {at} of {files[Log].Length}", ref exact, ref reported);
+        Assert.True(reported > 100, $"{exact} exact, {reported} told");
     }
 
     [Fact]
@@ -94,10 +94,10 @@ public sealed class DamagedJournalTests : IDisposable
         var torn = 0;
         for (var length = before[Log].Length; length < after[Log].Length; length += 517)
         {
-            sentences.Clear();
+            messages.Clear();
             // The files of the moment before, and of the write that was under way what had reached the disk.
             Assert.Equal(contents, await OpenAsync(Cut(Mix(before, after), Log, length)));
-            torn += sentences.Count(
+            torn += messages.Count(
                 s => s.Contains("an unfinished write", StringComparison.Ordinal)
                     && s.Contains("ends at entry 20", StringComparison.Ordinal));
         }
@@ -124,16 +124,16 @@ public sealed class DamagedJournalTests : IDisposable
         Assert.True(dropped > 10, $"{dropped} dropped");
     }
 
-    private static void Count(string outcome, string whole, string where, ref int exact, ref int told)
+    private static void Count(string outcome, string intact, string where, ref int exact, ref int reported)
     {
-        if (outcome == whole)
+        if (outcome == intact)
         {
             exact++;
             return;
         }
 
-        Assert.True(outcome.StartsWith("told: ", StringComparison.Ordinal), $"{where}: opened as{outcome}\nand was{whole}");
-        told++;
+        Assert.True(outcome.StartsWith("told: ", StringComparison.Ordinal), $"{where}: opened as{outcome}\nand was{intact}");
+        reported++;
     }
 
     /// <summary>A journal that was closed: everything is in the database.</summary>
@@ -199,7 +199,7 @@ public sealed class DamagedJournalTests : IDisposable
     private static Dictionary<string, byte[]> Files(string directory)
     {
         Dictionary<string, byte[]> files = [];
-        foreach (var name in (string[])[Database, Log, JournalKeys.FileName, JournalTip.FileName])
+        foreach (var name in (string[])[Database, Log, JournalKeys.FileName, HighWaterMark.FileName])
         {
             if (!File.Exists(Path.Combine(directory, name)))
                 continue;
@@ -246,9 +246,9 @@ public sealed class DamagedJournalTests : IDisposable
     }
 
     private ISealedJournal Journal(string directory) =>
-        Journals.Open(new() { Directory = directory, PersistenceId = "raft", Log = sentences });
+        Journals.Open(new() { Directory = directory, PersistenceId = "raft", Log = messages });
 
-    private sealed class Sentences : List<string>, ILogger
+    private sealed class MessageRecorder : List<string>, ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;

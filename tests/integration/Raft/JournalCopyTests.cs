@@ -21,7 +21,7 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
         {
             await journal.OpenAsync(default);
             await journal.WriteAsync(new(new(2, new(7), 300), [.. Enumerable.Range(1, 300).Select(i => Entry((ulong)i))]));
-            await journal.SaveSnapshotAsync(new(290, 2, Membership.Of([new(7)])), state, compactThrough: 200);
+            await journal.SaveSnapshotAsync(new(290, 2, Membership.FromVoters([new(7)])), state, compactThrough: 200);
             await journal.ProtectKeysAsync(new byte[32]); // a locked journal is copied without its key
         }
 
@@ -48,7 +48,7 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
         await WriteAsync(maria.Uri, 2);
         Assert.Contains("is an outdated copy: it has 1 transactions, but this manager has written 2", Refusal(null, postgres.Uri),
             StringComparison.Ordinal);
-        File.Delete(Path.Combine(root["j"], JournalTip.FileName)); // nothing tells any more
+        File.Delete(Path.Combine(root["j"], HighWaterMark.FileName)); // nothing tells any more
         Assert.Contains("holds a newer journal of this manager: it has 2 transactions", Refusal(null, maria.Uri), StringComparison.Ordinal);
         Assert.Contains("holds no journal of", Refusal(postgres.Uri, null), StringComparison.Ordinal);
         Assert.Equal("source and target are the same journal", Refusal(null, null));

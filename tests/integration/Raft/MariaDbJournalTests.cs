@@ -1,4 +1,4 @@
 namespace Orchestrator.Tests.Integration.Raft;
 
 /// <summary>The journal on MariaDB.</summary>
-public sealed class MariaDbJournalTests(MariaDbServer server) : CompanionJournalClaims(server), IClassFixture<MariaDbServer>;
+public sealed class MariaDbJournalTests(MariaDbServer server) : SidecarJournalContract(server), IClassFixture<MariaDbServer>;

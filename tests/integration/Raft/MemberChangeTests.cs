@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Raft;
 
 public sealed class MemberChangeTests : IDisposable
 {
-    private readonly CancellationTokenSource giveUp = new(Shell.Patience);
+    private readonly CancellationTokenSource giveUp = new(Shell.Timeout);
     private readonly TemporaryDirectory root = new();
 
     public void Dispose()
@@ -64,7 +64,7 @@ public sealed class MemberChangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_lost_the_majority_begins_anew_with_everything_it_had()
+    public async Task A_voter_that_lost_the_majority_forces_a_new_cluster_with_all_its_state()
     {
         var ports = Voter.PortsOf(3);
         var voters = new List<Voter>();
@@ -84,7 +84,7 @@ public sealed class MemberChangeTests : IDisposable
         await Assert.ThrowsAsync<NotLeaderException>(() => survivor.Node.ReadIndexAsync(giveUp.Token));
         await survivor.DisposeAsync();
 
-        await using var alone = await Voter.StartAsync(survivor.Id, ports, root[$"{survivor.Id}"], anew: true);
+        await using var alone = await Voter.StartAsync(survivor.Id, ports, root[$"{survivor.Id}"], forceNewCluster: true);
         await Voter.LeaderAsync([alone], giveUp.Token);
         await alone.ProposeAsync("anew", giveUp.Token);
         Assert.Equal([.. Enumerable.Range(0, 25).Select(i => $"{i}"), "anew"], alone.Machine.Items);

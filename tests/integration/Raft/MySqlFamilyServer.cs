@@ -16,19 +16,19 @@ public abstract class MySqlFamilyServer : IDisposable
 
     /// <param name="program">The server.</param>
     /// <param name="settings">What only this kind of server knows.</param>
-    /// <param name="installer">Makes an empty data directory; <see cref="Places"/> are added.</param>
+    /// <param name="installer">Makes an empty data directory; <see cref="PathOptions"/> are added.</param>
     private protected MySqlFamilyServer(string program, string[] settings, string[] installer)
     {
         (this.program, this.settings) = (program, settings);
         using (var install = Process.Start(
-            new ProcessStartInfo("sh", ["-c", "exec \"$0\" \"$@\" 2>&1", installer[0], "--no-defaults", .. installer[1..], .. Places])
+            new ProcessStartInfo("sh", ["-c", "exec \"$0\" \"$@\" 2>&1", installer[0], "--no-defaults", .. installer[1..], .. PathOptions])
             {
                 RedirectStandardOutput = true, UseShellExecute = false,
             })!)
         {
-            var told = install.StandardOutput.ReadToEnd();
+            var printed = install.StandardOutput.ReadToEnd();
             install.WaitForExit();
-            Assert.True(install.ExitCode == 0, told);
+            Assert.True(install.ExitCode == 0, printed);
         }
 
         Start();
@@ -40,18 +40,18 @@ public abstract class MySqlFamilyServer : IDisposable
     internal string Uri => $"mysql://root@localhost/journal?socket={Socket}";
 
     /// <summary>A server that starts deletes all temporary tables in its <c>tmpdir</c>, also those of another server.</summary>
-    private string[] Places => [$"--datadir={root["data"]}", $"--tmpdir={root.Path}", "--user=root"];
+    private string[] PathOptions => [$"--datadir={root["data"]}", $"--tmpdir={root.Path}", "--user=root"];
 
     internal void Start(params string[] more)
     {
         server = Process.Start(new ProcessStartInfo(program, [
-            "--no-defaults", .. Places, $"--socket={Socket}", $"--pid-file={root["pid"]}", "--skip-networking",
+            "--no-defaults", .. PathOptions, $"--socket={Socket}", $"--pid-file={root["pid"]}", "--skip-networking",
             "--innodb-buffer-pool-size=64M", "--max-connections=30", "--table-open-cache=100",
             $"--log-error={root["log.err"]}", .. settings, .. more]))
             ?? throw new InvalidOperationException($"{program} cannot be started");
-        for (var began = Stopwatch.GetTimestamp(); !Answers();)
+        for (var began = Stopwatch.GetTimestamp(); !IsUp();)
         {
-            if (Stopwatch.GetElapsedTime(began) > Shell.Patience || server.HasExited)
+            if (Stopwatch.GetElapsedTime(began) > Shell.Timeout || server.HasExited)
                 throw new InvalidOperationException($"{program} does not start: " + File.ReadAllText(root["log.err"]));
             server.WaitForExit(100);
         }
@@ -94,7 +94,7 @@ public abstract class MySqlFamilyServer : IDisposable
         return connection;
     }
 
-    private bool Answers()
+    private bool IsUp()
     {
         try
         {

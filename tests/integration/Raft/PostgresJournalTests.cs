@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Integration.Raft;
 /// <summary>
 /// The journal contract on a real server, and the failures that a server adds: it can go away, and two daemons can reach it.
 /// </summary>
-public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServer>
+public sealed class PostgresJournalTests : RowJournalContract, IClassFixture<PostgresServer>
 {
     private readonly PostgresServer server;
 
@@ -39,7 +39,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     }
 
     [Fact]
-    public async Task A_manager_that_is_none_any_more_takes_its_rows_along_and_nobody_elses()
+    public async Task A_demoted_manager_deletes_its_own_rows_and_no_others()
     {
         await using (var other = Journals.Open(Options with { Directory = Root["other"], PersistenceId = "other" }))
         {
@@ -108,7 +108,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     }
 
     [Fact]
-    public async Task A_session_that_the_server_ends_is_made_anew()
+    public async Task A_session_that_the_server_ends_is_reopened()
     {
         await using var journal = Journal();
         await journal.OpenAsync(default);
@@ -120,7 +120,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     [Fact]
     public async Task An_outage_has_a_reason_until_the_server_is_back()
     {
-        var options = Options with { ServerPatience = Shell.Patience };
+        var options = Options with { ServerTimeout = Shell.Timeout };
         await using var journal = Journals.Open(options);
         await journal.OpenAsync(default);
         server.Crash();
@@ -140,14 +140,14 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     }
 
     [Fact]
-    public async Task A_server_that_stays_away_breaks_the_journal_with_a_sentence()
+    public async Task A_server_that_stays_away_breaks_the_journal_with_a_message()
     {
-        await using var journal = Journals.Open(Options with { ServerPatience = TimeSpan.FromMilliseconds(300) });
+        await using var journal = Journals.Open(Options with { ServerTimeout = TimeSpan.FromMilliseconds(300) });
         await journal.OpenAsync(default);
         server.Crash();
         try
         {
-            var refusal = await Assert.ThrowsAsync<JournalAwayException>(() => journal.WriteAsync(Write(Entry(1, 1))));
+            var refusal = await Assert.ThrowsAsync<JournalUnavailableException>(() => journal.WriteAsync(Write(Entry(1, 1))));
             Assert.Contains("could not be reached", refusal.Message, StringComparison.Ordinal);
             Assert.Contains("check its database server", refusal.Message, StringComparison.Ordinal);
         }
@@ -167,7 +167,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
         {
             var waiting = journal.WriteAsync(Write(Entry(1, 1)));
             await journal.DisposeAsync();
-            await Assert.ThrowsAsync<JournalAwayException>(() => waiting);
+            await Assert.ThrowsAsync<JournalUnavailableException>(() => waiting);
         }
         finally
         {
@@ -176,7 +176,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     }
 
     [Fact]
-    public async Task Who_was_taken_over_writes_nothing_any_more()
+    public async Task A_journal_that_was_taken_over_writes_nothing_any_more()
     {
         await using var journal = Journal();
         await journal.OpenAsync(default);
@@ -203,7 +203,7 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     }
 
     [Fact]
-    public async Task A_server_that_may_lose_what_it_acknowledged_is_refused_or_told_not_to()
+    public async Task A_server_that_may_lose_what_it_acknowledged_is_refused_or_configured_not_to()
     {
         server.Crash();
         server.Start("fsync=off");
@@ -234,18 +234,18 @@ public sealed class PostgresJournalTests : RowClaims, IClassFixture<PostgresServ
     [InlineData("postgres://host/db", "names no user")]
     [InlineData("postgres://u@h/db?sslmode=maybe&colour=red", "sslmode=maybe is not one of")]
     [InlineData("postgres://u@h/db?sslmode=maybe&colour=red", "the parameter colour is not known")]
-    public void An_address_that_is_not_understood_is_told_with_every_problem(string address, string told)
+    public void An_address_that_is_not_understood_is_reported_with_every_problem(string address, string expected)
     {
         var refusal = Assert.Throws<JournalException>(() => Journals.Open(Options with { Server = address }));
-        Assert.Contains(told, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task The_password_is_in_no_sentence()
+    public async Task The_password_is_in_no_message()
     {
-        var options = Options with { Server = "postgres://user:hunter2@localhost:1/db", ServerPatience = TimeSpan.FromMilliseconds(1) };
+        var options = Options with { Server = "postgres://user:hunter2@localhost:1/db", ServerTimeout = TimeSpan.FromMilliseconds(1) };
         await using var journal = Journals.Open(options);
-        var refusal = await Assert.ThrowsAsync<JournalAwayException>(() => journal.OpenAsync(default));
+        var refusal = await Assert.ThrowsAsync<JournalUnavailableException>(() => journal.OpenAsync(default));
         Assert.DoesNotContain("hunter2", refusal + options.ToString(), StringComparison.Ordinal);
         Assert.Contains("postgres://localhost:1/db", refusal.Message, StringComparison.Ordinal);
     }

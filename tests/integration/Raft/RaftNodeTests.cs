@@ -75,7 +75,7 @@ public sealed class RaftNodeTests : IDisposable
                 new(journal, network, Machine, TimeProvider.System, NullLogger.Instance), _ => 0);
         }
 
-        internal ListMachine Machine { get; } = new();
+        internal ListStateMachine Machine { get; } = new();
 
         internal RaftNode Node { get; }
 

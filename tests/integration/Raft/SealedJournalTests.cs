@@ -20,7 +20,7 @@ public sealed class SealedJournalTests : IDisposable
             await journal.OpenAsync(default);
             await journal.WriteAsync(new(new(1, new(1), 2), [Entry(1, "a " + Needle), Entry(2, "b")]));
             await journal.SaveSnapshotAsync(
-                new(2, 1, Membership.Of([new(1)])), Encoding.UTF8.GetBytes("state " + Needle), compactThrough: 1);
+                new(2, 1, Membership.FromVoters([new(1)])), Encoding.UTF8.GetBytes("state " + Needle), compactThrough: 1);
             Assert.Empty(FilesWith(Needle)); // the write-ahead log too
         }
 
@@ -43,7 +43,7 @@ public sealed class SealedJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task Lost_keys_are_never_made_anew()
+    public async Task Lost_keys_are_never_regenerated()
     {
         await WriteTwoAsync();
         File.Delete(Keys);

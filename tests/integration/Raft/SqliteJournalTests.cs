@@ -4,10 +4,10 @@ using Orchestrator.Manager.Raft.Storage;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
-public sealed class SqliteJournalTests : RowClaims
+public sealed class SqliteJournalTests : RowJournalContract
 {
     [Fact]
-    public async Task Bytes_that_are_no_database_and_a_foreign_one_are_told_apart()
+    public async Task Bytes_that_are_no_database_and_a_foreign_one_are_distinguished()
     {
         Directory.CreateDirectory(Root["j"]);
         await File.WriteAllTextAsync(Root["j/journal.db"], new string('x', 5000));
@@ -19,7 +19,7 @@ public sealed class SqliteJournalTests : RowClaims
     }
 
     [Fact]
-    public async Task A_removed_file_is_not_begun_anew()
+    public async Task A_removed_file_is_not_recreated()
     {
         await WriteThreeAsync();
         File.Delete(Root["j/journal.db"]);
@@ -75,7 +75,7 @@ public sealed class SqliteJournalTests : RowClaims
             INSERT INTO snapshots VALUES ('raft', 2, 1, '1', 'state', CAST('old state' AS BLOB), 0);
             PRAGMA user_version=1;
             """);
-        File.Delete(Root["j/" + JournalTip.FileName]);
+        File.Delete(Root["j/" + HighWaterMark.FileName]);
         await using (var journal = Journal())
         {
             var contents = await journal.OpenAsync(default);
@@ -88,7 +88,7 @@ public sealed class SqliteJournalTests : RowClaims
         await using (var journal = Journal())
         {
             Assert.Equal(4, (await journal.OpenAsync(default)).Entries.Count);
-            await journal.SaveSnapshotAsync(new(3, 1, Membership.Of([new(1)])), "new state"u8.ToArray(), compactThrough: 3);
+            await journal.SaveSnapshotAsync(new(3, 1, Membership.FromVoters([new(1)])), "new state"u8.ToArray(), compactThrough: 3);
         }
 
         Assert.Equal(3ul, (await ReopenAsync()).Snapshot.Index);

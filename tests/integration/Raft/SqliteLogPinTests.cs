@@ -10,7 +10,7 @@ public sealed class SqliteLogPinTests : IDisposable
     public void Dispose() => root.Dispose();
 
     [Fact]
-    public void A_log_that_is_in_the_database_is_begun_anew_by_the_next_commit_only_without_a_pin()
+    public void A_checkpointed_log_is_reset_by_the_next_commit_only_without_a_pin()
     {
         SqliteLibrary.Use();
         using var writer = Connect();

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Raft;
 
 public sealed class ThreeVotersTests : IDisposable
 {
-    private static readonly TimeSpan Generous = Shell.Patience;
+    private static readonly TimeSpan Generous = Shell.Timeout;
     private readonly TemporaryDirectory root = new();
 
     public void Dispose() => root.Dispose();

@@ -44,7 +44,7 @@ internal sealed class Voter : IAsyncDisposable
     /// <summary>The addresses that its callers announced.</summary>
     internal ConcurrentDictionary<PeerId, string?> Spoke { get; } = [];
 
-    internal ListMachine Machine { get; } = new();
+    internal ListStateMachine Machine { get; } = new();
 
     internal RaftNode Node { get; }
 
@@ -52,13 +52,13 @@ internal sealed class Voter : IAsyncDisposable
 
     /// <param name="voters">The initial voters; null for every node with a port.</param>
     internal static async Task<Voter> StartAsync(
-        PeerId id, ImmutableSortedDictionary<PeerId, int> ports, string directory, ImmutableArray<PeerId>? voters = null, bool anew = false)
+        PeerId id, ImmutableSortedDictionary<PeerId, int> ports, string directory, ImmutableArray<PeerId>? voters = null, bool forceNewCluster = false)
     {
         // Elections wait for seconds, so that none begins because the machine is busy.
         var voter = new Voter(id, ports, directory, new()
         {
             Self = id, Voters = voters ?? [.. ports.Keys], Tick = TimeSpan.FromMilliseconds(160), SnapshotEntries = 20, KeepEntries = 5,
-            BeginAnew = anew, Raft = new() { PieceBytes = 50, ElectionTicks = 25 },
+            ForceNewCluster = forceNewCluster, Raft = new() { ChunkBytes = 50, ElectionTicks = 25 },
         });
         var server = new RpcServer(TimeProvider.System, NullLogger.Instance)
         {

@@ -29,7 +29,7 @@ public sealed class InputTests
                     root], ExecRoot = root, CgroupPath = $"/{instance}/shim",
             },
             NullLogger.Instance);
-        var keep = new Safekeeping(root, NullLogger.Instance);
+        var keep = new FdStore(root, NullLogger.Instance);
         daemon.Inputs = keep.Inputs;
         await using (var host = new RuntimeHost(_ => new ShimRuntime(daemon, keep)))
         {
@@ -38,8 +38,8 @@ public sealed class InputTests
             var terminal = await host.StartAsync(
                 shell with { Spec = shell.Spec with { Process = shell.Spec.Process with { Terminal = true } }, OpenStdin = true });
             await Shell.EventuallyAsync("both held", () => Task.FromResult(Held(keep)), count => count == 2);
-            await SayAsync(host, "stdin", "one");
-            await SayAsync(host, "terminal", "one");
+            await WriteLineAsync(host, "stdin", "one");
+            await WriteLineAsync(host, "terminal", "one");
 
             await HostWorld.KillAsync((await IdentityAsync(root)).Pid);
 
@@ -47,20 +47,20 @@ public sealed class InputTests
             Assert.Equal([stdin.Pid, terminal.Pid], listed.OrderBy(c => c.Id).Select(c => c.Pid));
             Assert.All(listed, c => Assert.Null(c.Exit));
             await Shell.EventuallyAsync("both held again", () => Task.FromResult(Held(keep)), count => count == 2);
-            await SayAsync(host, "stdin", "two");
-            await SayAsync(host, "terminal", "two");
+            await WriteLineAsync(host, "stdin", "two");
+            await WriteLineAsync(host, "terminal", "two");
             var shim = await IdentityAsync(root);
 
             await daemon.UpgradeAsync(CancellationToken.None);
 
             Assert.Equal(shim.Pid, (await IdentityAsync(root)).Pid);
-            await SayAsync(host, "terminal", "three");
+            await WriteLineAsync(host, "terminal", "three");
             await using (var exec = await host.Runtime.ExecAsync(
                 "terminal",
                 new ExecLaunch { ExecId = "exec", Process = new OciProcess { Args = ["sh", "-c", "exit 5"], Env = ["PATH=/bin"] } },
                 CancellationToken.None))
                 Assert.Equal(5, (await exec.Ended.WaitAsync(TimeSpan.FromMinutes(2))).ExitCode);
-            await SayAsync(host, "stdin", "three");
+            await WriteLineAsync(host, "stdin", "three");
             await host.Runtime.SignalAsync("stdin", 9, CancellationToken.None);
             Assert.Equal(137, (await host.ExitAsync("stdin")).ExitCode);
             Assert.Equal(["got one", "got two", "got three"], host.Output("stdin"));
@@ -73,7 +73,7 @@ public sealed class InputTests
         Directory.Delete(root, recursive: true);
     }
 
-    private static async Task SayAsync(RuntimeHost host, string id, string word)
+    private static async Task WriteLineAsync(RuntimeHost host, string id, string word)
     {
         await using var session = await host.Runtime.AttachAsync(id, CancellationToken.None);
         await session.Input!.WriteAsync(Encoding.UTF8.GetBytes(word + "\n"));
@@ -81,7 +81,7 @@ public sealed class InputTests
             $"an answer to {word}", () => Task.FromResult(host.Output(id)), o => o.Any(l => l.TrimEnd('\r') == $"got {word}"));
     }
 
-    private static int Held(Safekeeping keep)
+    private static int Held(FdStore keep)
     {
         var held = keep.Inputs();
         foreach (var (_, file) in held)

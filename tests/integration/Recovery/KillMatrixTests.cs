@@ -36,25 +36,25 @@ public sealed class KillMatrixTests
     public async Task A_daemon_killed_at_any_step_loses_nothing_acknowledged_and_leaves_nothing()
     {
         await using var world = await HostWorld.StartAsync();
-        var before = await MatrixWorld.BelongingsAsync(world);
+        var before = await MatrixWorld.ListResourcesAsync(world);
         var rows = new List<(string, string, string, TimeSpan)>();
         foreach (var (step, point, occurrence) in Steps)
         {
             var began = TimeProvider.System.GetTimestamp();
             await world.StopDaemonAsync();
             var gate = new StepGate(point, StepGate.FreezeAsync, occurrence);
-            await world.StartDaemonAsync(services => SteppedServices.Of(services, gate));
-            var told = new Told();
-            var living = MatrixWorld.LiveAsync(world, gate, told);
+            await world.StartDaemonAsync(services => SteppedServices.Wrap(services, gate));
+            var acknowledged = new AcknowledgedState();
+            var living = MatrixWorld.RunLifecycleAsync(world, gate, acknowledged);
             if (await Task.WhenAny(gate.Reached, living) == living)
                 await living; // says why the step was not reached
             Assert.True(gate.Reached.IsCompleted, $"'{step}' was never reached");
 
             await world.AbandonDaemonAsync(gate.Reached);
-            var soFar = new Told { Id = told.Id, Pid = told.Pid, State = told.State };
+            var soFar = new AcknowledgedState { Id = acknowledged.Id, Pid = acknowledged.Pid, State = acknowledged.State };
             await world.StartDaemonAsync();
             var lost = await MatrixWorld.LossesAsync(world, soFar);
-            var left = await MatrixWorld.LeftAsync(world, before);
+            var left = await MatrixWorld.LeftoversAsync(world, before);
             rows.Add((step, string.Join("; ", lost), string.Join("; ", left), TimeProvider.System.GetElapsedTime(began)));
         }
 
@@ -66,7 +66,7 @@ public sealed class KillMatrixTests
     public async Task A_shim_killed_at_any_step_loses_nothing_acknowledged_and_leaves_nothing()
     {
         await using var world = await HostWorld.StartAsync();
-        var before = await MatrixWorld.BelongingsAsync(world);
+        var before = await MatrixWorld.ListResourcesAsync(world);
         var rows = new List<(string, string, string, TimeSpan)>();
         // A launch takes the shim some milliseconds: those are tried too.
         var steps = Steps.Concat(Enumerable.Range(1, 5).Select(ms => ($"start: launch asked for {ms} ms ago", "launch asked", -ms)));
@@ -80,26 +80,26 @@ public sealed class KillMatrixTests
                 if (occurrence < 0)
                     await Task.Delay(TimeSpan.FromMilliseconds(-occurrence), TimeProvider.System, stop);
                 shim.Kill(); // no program between: a launch takes milliseconds
-                await Shell.EventuallyAsync("the shim's end", () => Task.FromResult(HostWorld.Lives(shim.Id)), lives => !lives);
+                await Shell.EventuallyAsync("the shim's end", () => Task.FromResult(HostWorld.IsAlive(shim.Id)), alive => !alive);
             }, Math.Max(occurrence, 1));
-            await world.StartDaemonAsync(services => SteppedServices.Of(services, gate));
-            var told = new Told();
+            await world.StartDaemonAsync(services => SteppedServices.Wrap(services, gate));
+            var acknowledged = new AcknowledgedState();
             var lost = new List<string>();
             try
             {
-                await MatrixWorld.LiveAsync(world, gate, told);
+                await MatrixWorld.RunLifecycleAsync(world, gate, acknowledged);
             }
             catch (Exception refused) when (refused is not OutOfMemoryException)
             {
                 // A daemon lives: everything asked of it is done, whatever happens to its shim.
-                lost.Add($"told to be {told.State}, and then: {refused.Message}");
+                lost.Add($"told to be {acknowledged.State}, and then: {refused.Message}");
             }
-            Assert.True(gate.Reached.IsCompleted, $"'{step}' was never reached: {string.Join(' ', lost)} {world.Said}");
+            Assert.True(gate.Reached.IsCompleted, $"'{step}' was never reached: {string.Join(' ', lost)} {world.Output}");
             await Shell.EventuallyAsync(
                 "a shim again", () => world.Host.Networks.ResyncAsync(HostWorld.Soon)
                     .ContinueWith(t => t.IsCompletedSuccessfully, TaskScheduler.Default), ok => ok);
-            lost.AddRange(await MatrixWorld.LossesAsync(world, told));
-            var left = await MatrixWorld.LeftAsync(world, before);
+            lost.AddRange(await MatrixWorld.LossesAsync(world, acknowledged));
+            var left = await MatrixWorld.LeftoversAsync(world, before);
             rows.Add((step, string.Join("; ", lost), string.Join("; ", left), TimeProvider.System.GetElapsedTime(began)));
         }
 

@@ -9,7 +9,7 @@ using Orchestrator.Worker.Containers;
 namespace Orchestrator.Tests.Integration.Recovery;
 
 /// <summary>The acknowledged state of a container: none of it may be lost.</summary>
-internal sealed class Told
+internal sealed class AcknowledgedState
 {
     internal string? Id { get; set; }
 
@@ -35,51 +35,51 @@ internal static class MatrixWorld
         });
 
     /// <summary>Create, start, stop, remove; the gate is passed between them too.</summary>
-    internal static async Task LiveAsync(HostWorld world, StepGate gate, Told told)
+    internal static async Task RunLifecycleAsync(HostWorld world, StepGate gate, AcknowledgedState acknowledged)
     {
-        told.Id = (await world.Containers.CreateAsync(Request, null, HostWorld.Soon)).Id;
-        told.State = "created";
+        acknowledged.Id = (await world.Containers.CreateAsync(Request, null, HostWorld.Soon)).Id;
+        acknowledged.State = "created";
         await gate.AtAsync("created");
-        await world.Containers.StartAsync(told.Id, HostWorld.Soon);
-        told.Pid = world.Containers.Inspect(told.Id).State.Pid;
-        told.State = "running";
+        await world.Containers.StartAsync(acknowledged.Id, HostWorld.Soon);
+        acknowledged.Pid = world.Containers.Inspect(acknowledged.Id).State.Pid;
+        acknowledged.State = "running";
         await gate.AtAsync("running");
-        await EndAsync(world, told);
-        await world.Containers.RemoveAsync(told.Id, new(), HostWorld.Soon);
-        told.State = "removed";
+        await EndAsync(world, acknowledged);
+        await world.Containers.RemoveAsync(acknowledged.Id, new(), HostWorld.Soon);
+        acknowledged.State = "removed";
         await gate.AtAsync("removed");
     }
 
     /// <summary>Stops a running one; it ends with its own code, given the time.</summary>
-    internal static async Task EndAsync(HostWorld world, Told told)
+    internal static async Task EndAsync(HostWorld world, AcknowledgedState acknowledged)
     {
-        await world.UntilOutputAsync(told.Id!, "up");
-        var stopping = world.Containers.StopAsync(told.Id!, NoGrace, null, HostWorld.Soon);
+        await world.UntilOutputAsync(acknowledged.Id!, "up");
+        var stopping = world.Containers.StopAsync(acknowledged.Id!, NoGrace, null, HostWorld.Soon);
         try
         {
-            await File.WriteAllTextAsync($"/proc/{told.Pid}/root/go", "");
+            await File.WriteAllTextAsync($"/proc/{acknowledged.Pid}/root/go", "");
         }
         catch (DirectoryNotFoundException)
         {
             // It was let go before the daemon was killed, and goes: a process has no root any more a while before it has ended.
             await Shell.EventuallyAsync(
-                $"the end of process {told.Pid}", () => Task.FromResult(HostWorld.Lives(told.Pid)), lives => !lives);
+                $"the end of process {acknowledged.Pid}", () => Task.FromResult(HostWorld.IsAlive(acknowledged.Pid)), alive => !alive);
         }
         await stopping;
-        told.State = "exited";
+        acknowledged.State = "exited";
     }
 
     /// <summary>Returns a message for each loss of acknowledged state, and removes the container.</summary>
-    internal static async Task<List<string>> LossesAsync(HostWorld world, Told told)
+    internal static async Task<List<string>> LossesAsync(HostWorld world, AcknowledgedState acknowledged)
     {
         var lost = new List<string>();
-        var found = told.Id is { } id ? world.Containers.TryFind(id) : world.Containers.Snapshots() is [var stranger, ..] ? stranger : null;
-        if (told.State == "nothing" && found is not null)
+        var found = acknowledged.Id is { } id ? world.Containers.TryFind(id) : world.Containers.Snapshots() is [var unacknowledged, ..] ? unacknowledged : null;
+        if (acknowledged.State == "nothing" && found is not null)
             lost.Add("a container that nobody was told of is there");
-        if (told.State == "removed" && found is not null)
+        if (acknowledged.State == "removed" && found is not null)
             lost.Add("what was removed is there again");
-        if (told.State is "created" or "running" or "exited" && found is null)
-            lost.Add($"the container, told to be {told.State}, is gone");
+        if (acknowledged.State is "created" or "running" or "exited" && found is null)
+            lost.Add($"the container, told to be {acknowledged.State}, is gone");
         if (found is null || lost.Count > 0)
             return lost;
         if (found.State.Status is ContainerStatus.Removing)
@@ -88,19 +88,19 @@ internal static class MatrixWorld
             return lost;
         }
 
-        if (told.State == "running" && HostWorld.Lives(told.Pid) && (!found.IsRunning || found.State.Pid != told.Pid))
-            lost.Add($"it ran as {told.Pid} and is told to be {found.State.Status} {found.State.Pid}");
-        if (told.State == "running" && !HostWorld.Lives(told.Pid) && !File.Exists($"{world.DataRoot}/containers/{found.Id}/upper/go"))
+        if (acknowledged.State == "running" && HostWorld.IsAlive(acknowledged.Pid) && (!found.IsRunning || found.State.Pid != acknowledged.Pid))
+            lost.Add($"it ran as {acknowledged.Pid} and is told to be {found.State.Status} {found.State.Pid}");
+        if (acknowledged.State == "running" && !HostWorld.IsAlive(acknowledged.Pid) && !File.Exists($"{world.DataRoot}/containers/{found.Id}/upper/go"))
             lost.Add("its process is gone");
-        if (told.State == "created")
+        if (acknowledged.State == "created")
         {
             // Whether an unacknowledged start has happened or not: the container can be used.
             await world.Containers.StartAsync(found.Id, HostWorld.Soon);
-            told.Pid = world.Containers.Inspect(found.Id).State.Pid;
+            acknowledged.Pid = world.Containers.Inspect(found.Id).State.Pid;
         }
 
-        if (told.State != "exited" && world.Containers.Inspect(found.Id).State.Running && HostWorld.Lives(told.Pid))
-            await EndAsync(world, told);
+        if (acknowledged.State != "exited" && world.Containers.Inspect(found.Id).State.Running && HostWorld.IsAlive(acknowledged.Pid))
+            await EndAsync(world, acknowledged);
         var ended = await world.EndAsync(found.Id);
         if (ended.ExitCode != Code || ended.Error.Length > 0)
             lost.Add($"it ended with {ended.ExitCode} '{ended.Error}' instead of {Code}");
@@ -112,7 +112,7 @@ internal static class MatrixWorld
     }
 
     /// <summary>Lists the host's resources for containers: links, rules, mounts, cgroups, processes, names, files, layers held.</summary>
-    internal static async Task<ImmutableSortedSet<string>> BelongingsAsync(HostWorld world)
+    internal static async Task<ImmutableSortedSet<string>> ListResourcesAsync(HostWorld world)
     {
         var all = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         foreach (var link in (await world.InsideAsync("ip", "-o", "link")).Split('\n', StringSplitOptions.RemoveEmptyEntries))
@@ -128,10 +128,10 @@ internal static class MatrixWorld
             all.Add($"group {group}");
         foreach (var process in world.Groups().SelectMany(Processes).Where(p => !Command(p).Contains("shim", StringComparison.Ordinal)))
             all.Add($"process {process}");
-        foreach (var place in (string[])[$"{world.DataRoot}/containers", $"{world.ExecRoot}/containers", $"{world.ExecRoot}/netns"])
+        foreach (var directory in (string[])[$"{world.DataRoot}/containers", $"{world.ExecRoot}/containers", $"{world.ExecRoot}/netns"])
         {
-            if (Directory.Exists(place))
-                all.UnionWith(Directory.EnumerateFileSystemEntries(place).Select(e => $"file {e}"));
+            if (Directory.Exists(directory))
+                all.UnionWith(Directory.EnumerateFileSystemEntries(directory).Select(e => $"file {e}"));
         }
 
         var image = await world.Host.Images.InspectAsync(HostWorld.Image, HostWorld.Soon);
@@ -140,13 +140,13 @@ internal static class MatrixWorld
     }
 
     /// <summary>The resources that were not there before, after those that go by themselves have gone.</summary>
-    internal static async Task<IReadOnlyList<string>> LeftAsync(HostWorld world, ImmutableSortedSet<string> before)
+    internal static async Task<IReadOnlyList<string>> LeftoversAsync(HostWorld world, ImmutableSortedSet<string> before)
     {
         var left = ImmutableSortedSet<string>.Empty;
         var began = TimeProvider.System.GetTimestamp();
         do
         {
-            left = (await BelongingsAsync(world)).Except(before);
+            left = (await ListResourcesAsync(world)).Except(before);
             if (!left.IsEmpty)
                 await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
         }

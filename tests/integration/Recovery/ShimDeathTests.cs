@@ -34,7 +34,7 @@ public sealed class ShimDeathTests
         Assert.Equal(before.Select(s => (s.Pid, s.StartedAt)), after.Select(c => (c.State.Pid, c.State.StartedAt)));
         Assert.All(after, c => Assert.Equal((true, 0), (c.State.Running, c.RestartCount)));
         Assert.Equal("page\n", await world.FetchAsync(18080));
-        Assert.True(await world.Containers.StopAsync(plain, Shell.Patience, null, HostWorld.Soon));
+        Assert.True(await world.Containers.StopAsync(plain, Shell.Timeout, null, HostWorld.Soon));
         var ended = world.Containers.Inspect(plain).State;
         Assert.Equal((ContainerRunState.Exited, 7, ""), (ended.Status, ended.ExitCode, ended.Error));
         Assert.Equal("half whole\nbye\n", await world.OutputAsync(plain));
@@ -45,7 +45,7 @@ public sealed class ShimDeathTests
     }
 
     [Fact]
-    public async Task What_ends_while_no_shim_is_there_is_known_by_its_code_and_its_last_words()
+    public async Task A_container_that_ends_while_no_shim_runs_keeps_its_exit_code_and_last_output()
     {
         await using var world = await HostWorld.StartAsync();
         var ends = await world.RunAsync(HostWorld.Script("trap 'echo last; exit 9' TERM; echo first; while :; do sleep 0.05; done"));
@@ -84,17 +84,17 @@ public sealed class ShimDeathTests
 
         await world.StartDaemonAsync();
 
-        Assert.True(HostWorld.Lives(before[0]));
+        Assert.True(HostWorld.IsAlive(before[0]));
         var still = world.Containers.Inspect(runs).State;
         Assert.Equal((true, before[0]), (still.Running, still.Pid));
         var ended = await world.EndAsync(plain);
         Assert.Equal((ContainerRunState.Exited, 255), (ended.Status, ended.ExitCode));
         Assert.Contains("unknown", ended.Error, StringComparison.Ordinal);
-        await world.UntilAsync(again, "another start", c => c.State.Running && c.State.Pid != before[2] && HostWorld.Lives(c.State.Pid));
+        await world.UntilAsync(again, "another start", c => c.State.Running && c.State.Pid != before[2] && HostWorld.IsAlive(c.State.Pid));
     }
 
     [Fact]
-    public async Task Want_of_memory_is_told_apart_by_a_shim_that_did_not_start_the_container()
+    public async Task An_OOM_kill_is_recognised_by_a_shim_that_did_not_start_the_container()
     {
         await using var world = await HostWorld.StartAsync();
         var hog = await world.RunAsync(HostWorld.Script(

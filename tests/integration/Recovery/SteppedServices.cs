@@ -12,7 +12,7 @@ namespace Orchestrator.Tests.Integration.Recovery;
 /// <summary>The services that containers depend on, with a gate before and after each step.</summary>
 internal static class SteppedServices
 {
-    internal static ContainerServices Of(ContainerServices real, StepGate gate) => real with
+    internal static ContainerServices Wrap(ContainerServices real, StepGate gate) => real with
     {
         Runtime = new SteppedRuntime(real.Runtime, gate),
         Networks = new SteppedNetworks(real.Networks, gate),
@@ -106,10 +106,10 @@ internal sealed class SteppedNetworks(INetworks real, StepGate gate) : INetworks
 
     public Task<IReadOnlyDictionary<string, Sandbox>> ListSandboxesAsync(CancellationToken stop) => real.ListSandboxesAsync(stop);
 
-    public Task<ImmutableHashSet<ContainerPort>> ListListenedAsync(string sandboxId, CancellationToken stop) =>
-        real.ListListenedAsync(sandboxId, stop);
+    public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
+        real.ListListeningPortsAsync(sandboxId, stop);
 
-    public Task<ServedClients> ReadClientsAsync(string sandboxId, CancellationToken stop) => real.ReadClientsAsync(sandboxId, stop);
+    public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) => real.ReadClientsAsync(sandboxId, stop);
 
     public Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop) => real.ApplyServicesAsync(table, stop);
 

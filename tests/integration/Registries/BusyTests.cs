@@ -23,11 +23,11 @@ public sealed class BusyTests
         await using var registry = Busy(retryAfter);
         var time = new NotedTime();
         using var session = Session(registry, time);
-        using var answer = await session.SendAsync(HttpMethod.Get, "v2/", null, TestContext.Current.CancellationToken);
+        using var response = await session.SendAsync(HttpMethod.Get, "v2/", null, TestContext.Current.CancellationToken);
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "closed"),
-            (answer.StatusCode, await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)));
+            (response.StatusCode, await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)));
         Assert.Equal((asked, waits),
-            (registry.Asked.Count, string.Join(' ', time.Waits.Select(w => w.TotalSeconds.ToString(CultureInfo.InvariantCulture)))));
+            (registry.Requests.Count, string.Join(' ', time.Waits.Select(w => w.TotalSeconds.ToString(CultureInfo.InvariantCulture)))));
     }
 
     [Theory]
@@ -40,12 +40,12 @@ public sealed class BusyTests
         var waits = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var session = Session(registry, new NotedTime { Endless = waits });
         var call = session.SendAsync(HttpMethod.Get, "v2/", null, leaving.Token);
-        await waits.Task.WaitAsync(Shell.Patience, TestContext.Current.CancellationToken);
+        await waits.Task.WaitAsync(Shell.Timeout, TestContext.Current.CancellationToken);
         Assert.False(call.IsCompleted);
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => call.WaitAsync(Shell.Patience, TestContext.Current.CancellationToken));
-        Assert.Single(registry.Asked);
+            () => call.WaitAsync(Shell.Timeout, TestContext.Current.CancellationToken));
+        Assert.Single(registry.Requests);
     }
 
     private static FaultyRegistry Busy(string retryAfter) => new()
@@ -63,7 +63,7 @@ public sealed class BusyTests
 
     private static RegistrySession Session(FaultyRegistry registry, TimeProvider time) => new(
         new RegistryEndpoint(registry.Address, new Uri($"http://{registry.Address}/"), Verified: false), ImmutableArray<string>.Empty,
-        RegistryAuth.Anonymous, new RegistryHost { Time = time });
+        RegistryAuth.Anonymous, new RegistryClientSettings { Time = time });
 
     /// <summary>Notes each wait and ends it at once.</summary>
     private sealed class NotedTime : TimeProvider

@@ -12,7 +12,7 @@ namespace Orchestrator.Tests.Integration.Registries;
 /// <summary>Pulls when the registry or the network fails: a pull goes on where it can, and leaves nothing where it cannot.</summary>
 public sealed class FaultTests
 {
-    private static readonly RegistryHost Quick = new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };
+    private static readonly RegistryClientSettings Quick = new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };
 
     [Fact]
     public async Task A_connection_that_breaks_within_a_layer_is_taken_up_where_it_broke()
@@ -27,9 +27,9 @@ public sealed class FaultTests
         };
         using var store = await StoreFixture.StartAsync(Quick);
         await PullAsync(store, registry.Image);
-        Assert.Equal(2, registry.AskedForLayer);
+        Assert.Equal(2, registry.LayerRequests);
         Assert.Contains(
-            registry.Asked, a => a.Contains("bytes=", StringComparison.Ordinal) && !a.Contains("bytes=0-", StringComparison.Ordinal));
+            registry.Requests, a => a.Contains("bytes=", StringComparison.Ordinal) && !a.Contains("bytes=0-", StringComparison.Ordinal));
         Assert.Equal(registry.Image, Assert.Single(await store.Store.ListAsync(default)).RepoTags.Single());
     }
 
@@ -67,15 +67,15 @@ public sealed class FaultTests
         {
             if (!call.Request.Url!.AbsolutePath.EndsWith(registry.Layer, StringComparison.Ordinal))
                 return false;
-            var whole = registry.Blob(registry.Layer);
+            var complete = registry.Blob(registry.Layer);
             switch (how)
             {
                 case "changed":
-                    byte[] changed = [.. whole[..^1], (byte)~whole[^1]];
+                    byte[] changed = [.. complete[..^1], (byte)~complete[^1]];
                     await call.Response.OutputStream.WriteAsync(changed);
                     break;
                 case "cut short" when call.Request.Headers["Range"] is null:
-                    await call.Response.OutputStream.WriteAsync(whole.AsMemory(0, 1000));
+                    await call.Response.OutputStream.WriteAsync(complete.AsMemory(0, 1000));
                     break;
                 case "cut short":
                     call.Response.StatusCode = 416;
@@ -84,7 +84,7 @@ public sealed class FaultTests
                     call.Response.StatusCode = 404;
                     break;
                 default:
-                    await FaultyRegistry.CutAsync(call, whole, 0);
+                    await FaultyRegistry.CutAsync(call, complete, 0);
                     return true;
             }
             call.Response.Close();
@@ -121,9 +121,9 @@ public sealed class FaultTests
             return Task.FromResult(true);
         };
         using var store = await StoreFixture.StartAsync(
-            Quick with { Backoff = new Backoff { First = TimeSpan.FromHours(1), Most = TimeSpan.FromHours(1) } });
+            Quick with { Backoff = new Backoff { First = TimeSpan.FromHours(1), Max = TimeSpan.FromHours(1) } });
         await PullAsync(store, registry.Image);
-        Assert.Equal(3, registry.AskedForLayer);
+        Assert.Equal(3, registry.LayerRequests);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class FaultTests
             return true;
         };
         using var store = await StoreFixture.StartAsync(
-            Quick with { Attempts = 2, Silence = TimeSpan.FromSeconds(1), ToStore = TimeSpan.FromSeconds(1) });
+            Quick with { Attempts = 2, IdleTimeout = TimeSpan.FromSeconds(1), StoreTimeout = TimeSpan.FromSeconds(1) });
         await store.LoadAsync(TestImages.Busybox());
         await store.Store.TagAsync("busybox", $"{stalled.Address}/some/noise:1", default);
         var refused = await Assert.ThrowsAsync<ImageException>(
@@ -181,12 +181,12 @@ public sealed class FaultTests
         await using var registry = new FaultyRegistry();
         using var store = await StoreFixture.StartAsync(Quick);
         await Task.WhenAll(PullAsync(store, registry.Image), PullAsync(store, registry.Image), PullAsync(store, registry.Image));
-        Assert.Equal(1, registry.AskedForLayer);
+        Assert.Equal(1, registry.LayerRequests);
         Assert.Single(await store.Store.ListAsync(default));
     }
 
     [Fact]
-    public async Task Who_waited_for_a_pull_that_was_given_up_takes_it_over()
+    public async Task A_waiter_takes_over_a_pull_that_was_cancelled()
     {
         await using var registry = new FaultyRegistry();
         var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -215,7 +215,7 @@ public sealed class FaultTests
     [Fact]
     public async Task A_silent_mirror_and_one_that_lacks_the_image_are_passed_over()
     {
-        await using var mirror = new FaultyRegistry { Fault = (call, _) => Answer(call, 404) };
+        await using var mirror = new FaultyRegistry { Fault = (call, _) => Respond(call, 404) };
         await using var second = new FaultyRegistry();
         var gone = FreePorts.Next();
         using var store = await StoreFixture.StartAsync(
@@ -225,7 +225,7 @@ public sealed class FaultTests
             });
         await PullAsync(store, "some/noise:1");
         Assert.Equal("some/noise:1", Assert.Single(await store.Store.ListAsync(default)).RepoTags.Single());
-        Assert.Equal(1, second.AskedForLayer);
+        Assert.Equal(1, second.LayerRequests);
     }
 
     [Fact]
@@ -238,9 +238,9 @@ public sealed class FaultTests
         {
             if (!call.Request.Url!.AbsolutePath.EndsWith(registry.Layer, StringComparison.Ordinal) || time > 1)
                 return false;
-            var whole = registry.Blob(registry.Layer);
-            call.Response.ContentLength64 = whole.Length;
-            await call.Response.OutputStream.WriteAsync(whole.AsMemory(0, 1_000_000));
+            var complete = registry.Blob(registry.Layer);
+            call.Response.ContentLength64 = complete.Length;
+            await call.Response.OutputStream.WriteAsync(complete.AsMemory(0, 1_000_000));
             await call.Response.OutputStream.FlushAsync();
             halfway.SetResult();
             await end.Task;
@@ -264,7 +264,7 @@ public sealed class FaultTests
         Assert.Equal("", (await daemon.DockerAsync("images", "-qf", "dangling=true")).Out);
     }
 
-    private static Task<bool> Answer(HttpListenerContext call, int status)
+    private static Task<bool> Respond(HttpListenerContext call, int status)
     {
         call.Response.StatusCode = status;
         call.Response.Close();

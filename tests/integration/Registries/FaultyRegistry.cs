@@ -32,7 +32,7 @@ internal sealed class FaultyRegistry : IAsyncDisposable
         Layer = Put(layer.ToArray());
         var document = new ImageDocument
         {
-            Architecture = HostPlatform.Architecture, Os = HostPlatform.Os, Rootfs = new() { DiffIds = [Digests.Of(SHA256.HashData(tar))] },
+            Architecture = HostPlatform.Architecture, Os = HostPlatform.Os, Rootfs = new() { DiffIds = [Digests.Compute(SHA256.HashData(tar))] },
         };
         var config = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
         Manifest = JsonSerializer.SerializeToUtf8Bytes(
@@ -60,11 +60,11 @@ internal sealed class FaultyRegistry : IAsyncDisposable
     internal byte[] Manifest { get; set; }
 
     /// <summary>Paths asked for, with the range where there was one.</summary>
-    internal ConcurrentQueue<string> Asked { get; } = new();
+    internal ConcurrentQueue<string> Requests { get; } = new();
 
     internal byte[] Blob(string digest) => blobs[digest];
 
-    internal int AskedForLayer => Asked.Count(a => a.Contains(Layer, StringComparison.Ordinal));
+    internal int LayerRequests => Requests.Count(a => a.Contains(Layer, StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
     {
@@ -73,10 +73,10 @@ internal sealed class FaultyRegistry : IAsyncDisposable
     }
 
     /// <summary>Sends the beginning of what was announced, then breaks the connection.</summary>
-    internal static async Task CutAsync(HttpListenerContext call, byte[] whole, int after)
+    internal static async Task CutAsync(HttpListenerContext call, byte[] complete, int after)
     {
-        call.Response.ContentLength64 = whole.Length;
-        await call.Response.OutputStream.WriteAsync(whole.AsMemory(0, after));
+        call.Response.ContentLength64 = complete.Length;
+        await call.Response.OutputStream.WriteAsync(complete.AsMemory(0, after));
         await call.Response.OutputStream.FlushAsync();
         call.Response.Abort();
     }
@@ -95,36 +95,36 @@ internal sealed class FaultyRegistry : IAsyncDisposable
     /// <summary>Adds a blob and returns its digest.</summary>
     internal string Put(byte[] content)
     {
-        var digest = Digests.Of(SHA256.HashData(content));
+        var digest = Digests.Compute(SHA256.HashData(content));
         blobs[digest] = content;
         return digest;
     }
 
     private async Task ServeAsync()
     {
-        var answers = new List<Task>();
+        var handlers = new List<Task>();
         while (listener.IsListening)
         {
             try
             {
-                answers.Add(AnswerAsync(await listener.GetContextAsync()));
+                handlers.Add(RespondAsync(await listener.GetContextAsync()));
             }
             catch (Exception e) when (e is HttpListenerException or ObjectDisposedException)
             {
                 break;
             }
         }
-        await Task.WhenAll(answers);
+        await Task.WhenAll(handlers);
     }
 
-    private async Task AnswerAsync(HttpListenerContext call)
+    private async Task RespondAsync(HttpListenerContext call)
     {
         var path = call.Request.Url!.AbsolutePath;
         var range = call.Request.Headers["Range"];
-        Asked.Enqueue(range is null ? path : $"{path} {range}");
+        Requests.Enqueue(range is null ? path : $"{path} {range}");
         try
         {
-            if (await Fault(call, Asked.Count(a => a.StartsWith(path, StringComparison.Ordinal))))
+            if (await Fault(call, Requests.Count(a => a.StartsWith(path, StringComparison.Ordinal))))
                 return;
             var found = path.Contains("/manifests/", StringComparison.Ordinal) ? Manifest : blobs.GetValueOrDefault(path.Split('/')[^1]);
             if (found is null)

@@ -49,9 +49,9 @@ public sealed class MemberTests
         (await world[0].OrchAsync("service", "create", "-d", "--name", "many", "--constraint", "node.role==worker", "many:1")).Succeeded();
         await world.SpreadEventuallyAsync("many", "0 1");
 
-        var stranger = await Shell.RunAsync(
+        var unauthorized = await Shell.RunAsync(
             "curl", ["-sk", "--max-time", "60", $"https://{world[0].Address}:2377/v2/built/manifests/1?ns=127.0.0.1:1"]);
-        Assert.DoesNotContain("layers", stranger.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("layers", unauthorized.Output, StringComparison.Ordinal);
         (await world[0]
             .OrchAsync("service", "create", "-d", "--name", "lost", "--constraint", "node.role==worker", "127.0.0.1:1/nowhere:1"))
             .Succeeded();

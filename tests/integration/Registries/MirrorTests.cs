@@ -32,7 +32,7 @@ public sealed class MirrorTests
         // Docker's daemon has no credentials for a mirror. It gets a token for mirrored images alone.
         (await world[1].InsideAsync(StockNetwork.Allow("tcp", 5000))).Succeeded();
         var registry = $"https://{world[1].Address}:5000/v2";
-        Task<Ran> AskAsync(params string[] call) => world[0].InsideAsync(["curl", "-sk", "--max-time", "30", .. call]);
+        Task<ShellResult> AskAsync(params string[] call) => world[0].InsideAsync(["curl", "-sk", "--max-time", "30", .. call]);
         Assert.Contains($"Bearer realm=\"{registry}/token\"", (await AskAsync("-i", $"{registry}/")).Output, StringComparison.Ordinal);
         Assert.Contains("guest", (await AskAsync($"{registry}/token")).Output, StringComparison.Ordinal);
         Assert.Contains("UNAUTHORIZED", (await AskAsync("-u", "ann:wrong", $"{registry}/token")).Output, StringComparison.Ordinal);

@@ -35,14 +35,14 @@ public sealed class OversizeTests
         registry.Manifest = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(registry.Manifest)
             .Replace($"\"size\":{registry.Blob(registry.Layer).Length}", $"\"size\":{TenTerabytes}", StringComparison.Ordinal));
         Assert.Contains("exceeds the limit of 100 GB", await registry.RefusalAsync(), StringComparison.Ordinal);
-        Assert.Equal(0, registry.AskedForLayer);
+        Assert.Equal(0, registry.LayerRequests);
     }
 
     /// <summary>The file would fit on the small disk, but only with the reserve.</summary>
     [Theory]
     [InlineData("layers")]
     [InlineData("content/ingest")]
-    public async Task An_archive_leaves_room_on_the_disk(string small)
+    public async Task An_archive_leaves_free_space_on_the_disk(string small)
     {
         await using var host = await OrchHost.StartAsync();
         var disk = $"{host.Root}/data/{small}";

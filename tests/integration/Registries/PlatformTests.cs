@@ -47,7 +47,7 @@ public sealed class PlatformTests
         Assert.Equal(id, await other.LoadAsync(saved.ToArray()));
         await other.Store.RemoveAsync(name, new(), default);
         Assert.Empty(other.Files("content/blobs/sha256"));
-        Assert.Equal(id, await other.Store.Registries.PullAsync(name, RegistryAuth.Anonymous, other, default, new() { IsWhole = true }));
+        Assert.Equal(id, await other.Store.Registries.PullAsync(name, RegistryAuth.Anonymous, other, default, new() { AllPlatforms = true }));
         Assert.Equal($"linux/{HostPlatform.Architecture}\n", await other.InOverlayAsync(name, "cat $M/made"));
         await Assert.ThrowsAsync<ImageException>(
             () => other.Store.Registries.PullAsync(

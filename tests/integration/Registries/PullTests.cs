@@ -31,11 +31,11 @@ public sealed class PullTests
         var byDigest = Assert.Single(image.RepoDigests);
         Assert.Equal([$"{registry.Address}/box:1"], image.RepoTags);
         Assert.Equal("hello\n", await store.InOverlayAsync(id, "chroot $M /bin/busybox echo hello"));
-        Assert.Contains(store.Said, m => m.Status == $"Status: Downloaded newer image for {registry.Address}/box:1");
+        Assert.Contains(store.Progress, m => m.Status == $"Status: Downloaded newer image for {registry.Address}/box:1");
 
-        store.Said.Clear();
+        store.Progress.Clear();
         await PullAsync(store, $"{registry.Address}/box:1");
-        Assert.Contains(store.Said, m => m.Status == $"Status: Image is up to date for {registry.Address}/box:1");
+        Assert.Contains(store.Progress, m => m.Status == $"Status: Image is up to date for {registry.Address}/box:1");
         await store.Store.RemoveAsync(id, new() { Force = true }, default);
         Assert.Empty(store.Files("content/blobs/sha256"));
         Assert.Equal(id, await PullAsync(store, byDigest));
@@ -51,15 +51,15 @@ public sealed class PullTests
         await PushAsync(store, $"{registry.Address}/team/box", "1");
         var pushed = Assert.Single((await store.Store.InspectAsync(id, default)).RepoDigests);
 
-        store.Said.Clear();
+        store.Progress.Clear();
         await PushAsync(store, $"{registry.Address}/team/box", "1");
-        Assert.Contains(store.Said, m => m.Status == "Layer already exists");
-        Assert.DoesNotContain(store.Said, m => m.Status == "Pushed");
+        Assert.Contains(store.Progress, m => m.Status == "Layer already exists");
+        Assert.DoesNotContain(store.Progress, m => m.Status == "Pushed");
 
         await store.Store.TagAsync(id, $"{registry.Address}/other/box:2", default);
-        store.Said.Clear();
+        store.Progress.Clear();
         await PushAsync(store, $"{registry.Address}/other/box", null);
-        Assert.Contains(store.Said, m => m.Status == "Mounted from team/box");
+        Assert.Contains(store.Progress, m => m.Status == "Mounted from team/box");
 
         await store.Store.RemoveAsync(id, new() { Force = true }, default);
         Assert.Equal(id, await PullAsync(store, pushed));
@@ -122,26 +122,26 @@ public sealed class PullTests
     public async Task A_registrys_certificate_is_believed_by_the_ca_of_its_folder()
     {
         using var folder = new ScratchFolder();
-        var certificates = new ApiCertificates().Give(folder.At("tls"), "registry", ["127.0.0.1"]);
+        var certificates = new ApiCertificates().Issue(folder.At("tls"), "registry", ["127.0.0.1"]);
         await using var registry = await RegistryServer.StartAsync(certificates: certificates);
-        var host = new RegistryHost { Options = new() { CertificateRoots = [folder.At("certs.d")] } };
+        var host = new RegistryClientSettings { Options = new() { CertificateRoots = [folder.At("certs.d")] } };
         var endpoint = new RegistryEndpoint(registry.Address, new($"https://{registry.Address}/"), Verified: true);
-        using (var stranger = new RegistrySession(endpoint, [], RegistryAuth.Anonymous, host))
+        using (var untrusting = new RegistrySession(endpoint, [], RegistryAuth.Anonymous, host))
         {
-            var refused = await Assert.ThrowsAsync<ImageException>(() => stranger.ReachAsync(default));
+            var refused = await Assert.ThrowsAsync<ImageException>(() => untrusting.PingAsync(default));
             Assert.Contains($"{folder.At("certs.d")}/{registry.Address}/ca.crt", refused.Message, StringComparison.Ordinal);
         }
         Directory.CreateDirectory(folder.At($"certs.d/{registry.Address}"));
         File.Copy($"{certificates}/ca.pem", folder.At($"certs.d/{registry.Address}/ca.crt"));
         using var known = new RegistrySession(endpoint, [], RegistryAuth.Anonymous, host);
-        await known.ReachAsync(default);
+        await known.PingAsync(default);
     }
 
     [Fact]
     public async Task A_push_whose_connection_breaks_goes_on_and_arrives_whole()
     {
         await using var registry = await RegistryServer.StartAsync();
-        await using var way = new BreakingWay(registry.Address, after: 1_000_000);
+        await using var way = new DisconnectingProxy(registry.Address, after: 1_000_000);
         using var store = await StoreFixture.StartAsync(new() { Backoff = new() { First = TimeSpan.FromMilliseconds(10) } });
         var noise = TestImages.BinaryFile("noise", System.Security.Cryptography.RandomNumberGenerator.GetBytes(3_000_000));
         var id = await store.LoadAsync(TestImages.Archive($"{way.Address}/noise:1", new(), [noise]));

@@ -61,7 +61,7 @@ internal sealed class RegistryServer : IAsyncDisposable
         return server;
     }
 
-    private static Task<Ran> Ask(string[] command) => Shell.RunAsync(command[0], command[1..]);
+    private static Task<ShellResult> Ask(string[] command) => Shell.RunAsync(command[0], command[1..]);
 
     public async ValueTask DisposeAsync()
     {

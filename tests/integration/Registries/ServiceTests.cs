@@ -119,7 +119,7 @@ public sealed class ServiceTests : IAsyncLifetime
             r => r.Output.Contains("Running ", StringComparison.Ordinal));
 
     /// <summary>With a configuration of the test's own: this machine's user keeps his.</summary>
-    private Task<Ran> RunAsync(string client, string? input, params string[] arguments) => Shell.RunAsync(
+    private Task<ShellResult> RunAsync(string client, string? input, params string[] arguments) => Shell.RunAsync(
         host.Client(client)[0], [.. host.Client(client)[1..], .. arguments], input,
         new Dictionary<string, string> { ["DOCKER_CONFIG"] = Path.Combine(host.Root, "config") });
 }

@@ -12,7 +12,7 @@ public sealed class SharingTests
     private const int Megabytes = 24;
 
     [Fact]
-    public async Task Members_that_pull_at_the_same_time_relieve_the_manager()
+    public async Task Members_that_pull_at_the_same_time_take_load_off_the_manager()
     {
         // Alone it would send three times the image in every round. On a busy machine, late chunks are sent twice in some.
         var sent = long.MaxValue;
@@ -55,7 +55,7 @@ public sealed class SharingTests
     }
 
     [Fact]
-    public async Task The_manager_sends_what_a_member_does_not_that_dies()
+    public async Task The_manager_sends_the_chunks_of_a_member_that_dies()
     {
         await using var world = await StartAsync(members: 3);
         await world.PullAsync(1, "big:1");

@@ -38,7 +38,7 @@ internal sealed class SharingWorld : IAsyncDisposable
     {
         var manager = Members[0];
         return Members[member].Store.Store.Registries.PullForTaskAsync(
-            image, [RegistryEndpoint.Of(manager.Address, Connect(Members[member].Id, manager.Address))], new(),
+            image, [RegistryEndpoint.ForManager(manager.Address, Connect(Members[member].Id, manager.Address))], new(),
             TestContext.Current.CancellationToken);
     }
 
@@ -57,7 +57,7 @@ internal sealed class SharingWorld : IAsyncDisposable
     private async Task AddAsync(string id)
     {
         var store = await StoreFixture.StartAsync(
-            new() { Members = (_, address) => Connect(id, address), ToConnectMember = Shell.Patience });
+            new() { Members = (_, address) => Connect(id, address), MemberConnectTimeout = Shell.Timeout });
         var member = new Member(id, $"127.0.0.1:{FreePorts.Next()}", store);
         var images = new SharedImages(store.Store);
         Members.Add(member);
@@ -69,7 +69,7 @@ internal sealed class SharingWorld : IAsyncDisposable
                 http.Response.Body = counted;
                 if (member.Fault is { } fault && await fault(http))
                     return;
-                if (SharedLayers.IsAsked(http.Request))
+                if (SharedLayers.Handles(http.Request))
                     await images.Layers.HandleAsync(http, callers[http.Connection.RemotePort], member == Members[0] ? AddressOf : null);
                 else
                     await images.HandleAsync(http);

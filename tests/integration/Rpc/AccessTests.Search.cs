@@ -18,7 +18,7 @@ public sealed partial class AccessTests
             Managers = [new() { Address = "former:2377" }, new() { Address = "leader:2377" }],
             Dial = peer => new(peer.Address == "former:2377" ? DispatcherRpc.Client(channel) : new Leader(), null),
             Jitter = () => turn++ * 0.1, // in the order of the list
-            Hedge = TimeSpan.FromHours(1),
+            HedgeDelay = TimeSpan.FromHours(1),
         });
         await foreach (var message in dispatcher.SessionAsync(new() { NodeId = new("w1"), Description = new() }, Stop))
             Assert.Equal("with the leader", message.SessionId);

@@ -11,10 +11,10 @@ namespace Orchestrator.Tests.Integration.Rpc;
 /// <summary>Access control over mutual TLS, and the errors that refused callers get.</summary>
 public sealed partial class AccessTests
 {
-    private static readonly RpcMethod<Note, Note> Public = Method("Public");
-    private static readonly RpcMethod<Note, Note> Members = Method("Members");
-    private static readonly RpcMethod<Note, Note> Managers = Method("Managers");
-    private static readonly RpcMethod<Note, Note> Stream = Method("Stream") with { Kind = RpcKind.Duplex };
+    private static readonly RpcMethod<EchoMessage, EchoMessage> Public = Method("Public");
+    private static readonly RpcMethod<EchoMessage, EchoMessage> Members = Method("Members");
+    private static readonly RpcMethod<EchoMessage, EchoMessage> Managers = Method("Managers");
+    private static readonly RpcMethod<EchoMessage, EchoMessage> Stream = Method("Stream") with { Kind = RpcKind.Duplex };
 
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
     private readonly CertificateAuthority authority = CertificateAuthority.Create(Now.AddDays(-200));
@@ -23,7 +23,7 @@ public sealed partial class AccessTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Members_call_as_who_their_certificate_says_they_are()
+    public async Task A_caller_has_the_identity_of_its_certificate()
     {
         await using var host = await StartAsync();
         using var manager = host.Channel(Node("m2", NodeRole.Manager));
@@ -35,19 +35,19 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task Without_a_certificate_only_what_is_for_anyone_is_answered()
+    public async Task Without_a_certificate_only_public_methods_are_served()
     {
         await using var host = await StartAsync();
-        using var stranger = new RpcChannel(new() { Connect = MutualTls.Unverified(host.Transport) });
+        using var anonymous = new RpcChannel(new() { Connect = MutualTls.Unverified(host.Transport) });
 
-        Assert.Equal("nobody", await CallAsync(stranger, Public));
-        await RefusedAsync(stranger, Members, RpcStatus.Unauthenticated,
+        Assert.Equal("nobody", await CallAsync(anonymous, Public));
+        await RefusedAsync(anonymous, Members, RpcStatus.Unauthenticated,
             "/test.Access/Members is only for nodes of this cluster, but the caller has no certificate: join the cluster first");
-        await RefusedAsync(stranger, Managers, RpcStatus.Unauthenticated, "the caller has no certificate");
+        await RefusedAsync(anonymous, Managers, RpcStatus.Unauthenticated, "the caller has no certificate");
     }
 
     [Fact]
-    public async Task A_worker_does_not_call_what_is_for_managers()
+    public async Task A_worker_cannot_call_methods_for_managers()
     {
         await using var host = await StartAsync();
         using var worker = host.Channel(Node("w1", NodeRole.Worker));
@@ -57,11 +57,11 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task A_certificate_of_another_cluster_is_told_so_in_every_call()
+    public async Task A_certificate_of_another_cluster_is_refused_with_that_reason_in_every_call()
     {
         await using var host = await StartAsync();
         var foreign = CertificateAuthority.Create(Now.AddDays(-200));
-        using var other = host.Careless(Credentials(foreign, "x1", NodeRole.Manager, "elsewhere"));
+        using var other = host.InsecureChannel(Credentials(foreign, "x1", NodeRole.Manager, "elsewhere"));
 
         foreach (var method in new[] { Public, Members, Managers })
             await RefusedAsync(other, method, RpcStatus.Unauthenticated,
@@ -73,14 +73,14 @@ public sealed partial class AccessTests
     {
         await using var host = await StartAsync();
         var forged = CertificateAuthority.Create(Now.AddDays(-200));
-        using var forger = host.Careless(Credentials(forged, "m1", NodeRole.Manager, "cluster"));
+        using var forger = host.InsecureChannel(Credentials(forged, "m1", NodeRole.Manager, "cluster"));
 
         await RefusedAsync(forger, Managers, RpcStatus.Unauthenticated,
             "the certificate of node m1 names this cluster, but was not issued by a CA that the cluster trusts");
     }
 
     [Fact]
-    public async Task A_forged_manager_is_refused_by_who_calls_it()
+    public async Task A_forged_manager_is_refused_by_its_caller()
     {
         var forged = CertificateAuthority.Create(Now.AddDays(-200));
         await using var host = await StartAsync(Credentials(forged, "m1", NodeRole.Manager, "cluster"));
@@ -105,7 +105,7 @@ public sealed partial class AccessTests
     }
 
     [Fact]
-    public async Task An_expired_certificate_is_told_when_it_expired()
+    public async Task An_expired_certificate_is_refused_with_its_expiry_time()
     {
         await using var host = await StartAsync();
         using var late = host.Channel(Node("w1", NodeRole.Worker, Now.AddDays(-100)));
@@ -120,16 +120,16 @@ public sealed partial class AccessTests
         await using var host = await StartAsync();
         using var worker = host.Channel(Node("w1", NodeRole.Worker));
         var turn = new SemaphoreSlim(0);
-        var answers = worker.DuplexAsync(Stream, Notes(turn), stop: Stop).GetAsyncEnumerator(Stop);
+        var responses = worker.DuplexAsync(Stream, Messages(turn), stop: Stop).GetAsyncEnumerator(Stop);
         turn.Release();
-        Assert.True(await answers.MoveNextAsync());
+        Assert.True(await responses.MoveNextAsync());
 
         removed.Add("w1");
         turn.Release();
 
-        var ended = await Assert.ThrowsAsync<RpcException>(async () => await answers.MoveNextAsync());
+        var ended = await Assert.ThrowsAsync<RpcException>(async () => await responses.MoveNextAsync());
         Assert.Equal((RpcStatus.PermissionDenied, "node w1 was removed"), (ended.Status, ended.Detail));
-        await answers.DisposeAsync();
+        await responses.DisposeAsync();
         await RefusedAsync(worker, Members, RpcStatus.PermissionDenied, "node w1 was removed");
         Assert.Equal("w1 Worker cluster", await CallAsync(worker, Public));
     }
@@ -169,10 +169,10 @@ public sealed partial class AccessTests
         Assert.Equal("w3 Worker cluster", await CallAsync(early, Members));
     }
 
-    private static RpcMethod<Note, Note> Method(string name) =>
-        new(RpcKind.Unary, "test.Access", name, new JsonCodec<Note>(NoteJson.Default.Note), new JsonCodec<Note>(NoteJson.Default.Note));
+    private static RpcMethod<EchoMessage, EchoMessage> Method(string name) =>
+        new(RpcKind.Unary, "test.Access", name, new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage), new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage));
 
-    private static async IAsyncEnumerable<Note> Notes(SemaphoreSlim turn, [EnumeratorCancellation] CancellationToken stop = default)
+    private static async IAsyncEnumerable<EchoMessage> Messages(SemaphoreSlim turn, [EnumeratorCancellation] CancellationToken stop = default)
     {
         for (var i = 0; i < 2; i++)
         {
@@ -183,10 +183,10 @@ public sealed partial class AccessTests
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
     }
 
-    private static async Task<string> CallAsync(RpcChannel channel, RpcMethod<Note, Note> method) =>
-        (await channel.CallAsync(method, new Note("", 0), stop: Stop)).Text;
+    private static async Task<string> CallAsync(RpcChannel channel, RpcMethod<EchoMessage, EchoMessage> method) =>
+        (await channel.CallAsync(method, new EchoMessage("", 0), stop: Stop)).Text;
 
-    private static async Task RefusedAsync(RpcChannel channel, RpcMethod<Note, Note> method, RpcStatus status, string sentence)
+    private static async Task RefusedAsync(RpcChannel channel, RpcMethod<EchoMessage, EchoMessage> method, RpcStatus status, string sentence)
     {
         var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, method));
         Assert.Contains(sentence, refusal.Detail, StringComparison.Ordinal);
@@ -203,7 +203,7 @@ public sealed partial class AccessTests
             certificate.ExportCertificatePem() + "\n" + between, rootsPem ?? issuer.CertificatePem, request.Key, at ?? Now);
     }
 
-    private static string Tell(PeerIdentity? peer) => peer is null ? "nobody" : $"{peer.NodeId} {peer.Role} {peer.ClusterId}";
+    private static string Describe(PeerIdentity? peer) => peer is null ? "nobody" : $"{peer.NodeId} {peer.Role} {peer.ClusterId}";
 
     private NodeCredentials Node(string name, NodeRole role, DateTimeOffset? at = null) =>
         Credentials(authority, name, role, "cluster", at);
@@ -215,10 +215,10 @@ public sealed partial class AccessTests
             Gate = (peer, _) => removed.Contains(peer.NodeId.Value) ? $"node {peer.NodeId} was removed" : null,
         };
         server
-            .MapUnary(Public, RpcAccess.Anyone, (_, call) => Task.FromResult(new Note(Tell(call.Peer), 0)))
-            .MapUnary(Members, RpcAccess.Member, (_, call) => Task.FromResult(new Note(Tell(call.Peer), 0)))
-            .MapUnary(Managers, RpcAccess.Manager, (_, call) => Task.FromResult(new Note(Tell(call.Peer), 0)))
-            .MapDuplex(Stream, RpcAccess.Member, (notes, _) => notes);
-        return SecureHost.StartAsync(new CredentialBox(own ?? Node("m1", NodeRole.Manager)), server);
+            .MapUnary(Public, RpcAccess.Anyone, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
+            .MapUnary(Members, RpcAccess.Member, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
+            .MapUnary(Managers, RpcAccess.Manager, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
+            .MapDuplex(Stream, RpcAccess.Member, (messages, _) => messages);
+        return SecureHost.StartAsync(new CredentialHolder(own ?? Node("m1", NodeRole.Manager)), server);
     }
 }

@@ -4,29 +4,29 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 
-internal sealed record Note(string Text, int Count);
+internal sealed record EchoMessage(string Text, int Count);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(Note))]
-internal sealed partial class NoteJson : JsonSerializerContext;
+[JsonSerializable(typeof(EchoMessage))]
+internal sealed partial class EchoJson : JsonSerializerContext;
 
 /// <summary>A service that echoes, counts, waits or refuses, as the request asks.</summary>
 internal static class EchoService
 {
-    private static readonly JsonCodec<Note> Json = new(NoteJson.Default.Note);
+    private static readonly JsonCodec<EchoMessage> Json = new(EchoJson.Default.EchoMessage);
 
-    internal static readonly RpcMethod<Note, Note> Unary = new(RpcKind.Unary, "test.Echo", "Unary", Json, Json)
+    internal static readonly RpcMethod<EchoMessage, EchoMessage> Unary = new(RpcKind.Unary, "test.Echo", "Unary", Json, Json)
     {
         MaxMessageBytes = 8 << 20,
     };
-    internal static readonly RpcMethod<Note, Note> Count = new(RpcKind.ServerStreaming, "test.Echo", "Count", Json, Json);
-    internal static readonly RpcMethod<Note, Note> Sum = new(RpcKind.ClientStreaming, "test.Echo", "Sum", Json, Json);
-    internal static readonly RpcMethod<Note, Note> Talk = new(RpcKind.Duplex, "test.Echo", "Talk", Json, Json);
+    internal static readonly RpcMethod<EchoMessage, EchoMessage> Count = new(RpcKind.ServerStreaming, "test.Echo", "Count", Json, Json);
+    internal static readonly RpcMethod<EchoMessage, EchoMessage> Sum = new(RpcKind.ClientStreaming, "test.Echo", "Sum", Json, Json);
+    internal static readonly RpcMethod<EchoMessage, EchoMessage> Talk = new(RpcKind.Duplex, "test.Echo", "Talk", Json, Json);
 
     internal static RpcServer Server(Action? cancelled = null) => new RpcServer(TimeProvider.System, NullLogger.Instance)
-        .MapUnary(Unary, RpcAccess.Anyone, async (note, call) =>
+        .MapUnary(Unary, RpcAccess.Anyone, async (message, call) =>
         {
-            switch (note.Text)
+            switch (message.Text)
             {
                 case "refuse":
                     throw new RpcException(RpcStatus.NotFound, "kein Dienst «web» — 100%")
@@ -50,36 +50,36 @@ internal static class EchoService
                     break;
             }
 
-            return new(call.Metadata["user"] is { } user ? $"{note.Text}, {user}" : note.Text, note.Count + 1);
+            return new(call.Metadata["user"] is { } user ? $"{message.Text}, {user}" : message.Text, message.Count + 1);
         })
         .MapServerStreaming(Count, RpcAccess.Anyone, CountAsync)
-        .MapClientStreaming(Sum, RpcAccess.Anyone, async (notes, _) =>
+        .MapClientStreaming(Sum, RpcAccess.Anyone, async (messages, _) =>
         {
             var sum = 0;
-            await foreach (var note in notes)
-                sum += note.Count;
+            await foreach (var message in messages)
+                sum += message.Count;
             return new("sum", sum);
         })
         .MapDuplex(Talk, RpcAccess.Anyone, TalkAsync);
 
-    private static async IAsyncEnumerable<Note> CountAsync(Note note, RpcServerCall call)
+    private static async IAsyncEnumerable<EchoMessage> CountAsync(EchoMessage message, RpcServerCall call)
     {
-        for (var i = 1; i <= note.Count; i++)
+        for (var i = 1; i <= message.Count; i++)
         {
             await Task.Yield();
-            yield return new(note.Text, i);
+            yield return new(message.Text, i);
         }
 
-        if (note.Text == "refuse")
+        if (message.Text == "refuse")
             throw new RpcException(RpcStatus.Aborted, "after all of them");
     }
 
-    private static async IAsyncEnumerable<Note> TalkAsync(IAsyncEnumerable<Note> notes, RpcServerCall call)
+    private static async IAsyncEnumerable<EchoMessage> TalkAsync(IAsyncEnumerable<EchoMessage> messages, RpcServerCall call)
     {
-        await foreach (var note in notes)
+        await foreach (var message in messages)
         {
-            yield return note with { Count = note.Count * 2 };
-            if (note.Text == "last")
+            yield return message with { Count = message.Count * 2 };
+            if (message.Text == "last")
                 yield break;
         }
     }

@@ -21,14 +21,14 @@ public sealed class EveryMethodTests
     private readonly CertificateAuthority authority = CertificateAuthority.Create(Now);
 
     [Fact]
-    public async Task Each_method_is_answered_to_whom_it_is_for_and_to_nobody_else()
+    public async Task Each_method_serves_its_allowed_roles_and_no_others()
     {
         var server = new RpcServer(TimeProvider.System, NullLogger.Instance);
         DispatcherRpc.Map(server, () => null);
         CertificatesRpc.Map(server, () => null);
         ControlRpc.Map(server, _ => null);
         RpcPeerNetwork.Map(server, () => null);
-        PresenceCalls.Map(server, () => null);
+        GossipCalls.Map(server, () => null);
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
         new MemberHealth().Map(server);
         await using var host = await SecureHost.StartAsync(new(Node("m1", NodeRole.Manager)), server);
@@ -71,7 +71,7 @@ public sealed class EveryMethodTests
     }
 
     private static RpcConnect Client(SecureHost host, NodeCredentials own) =>
-        MutualTls.Client(host.Transport, new CredentialBox(own), TimeProvider.System, PeerExpectation.AnyManager);
+        MutualTls.Client(host.Transport, new CredentialHolder(own), TimeProvider.System, PeerExpectation.AnyManager);
 
     private static HttpMessageInvoker Caller(RpcConnect connect) =>
         new(new SocketsHttpHandler { ConnectCallback = (_, stop) => connect(stop), UseProxy = false });

@@ -25,10 +25,10 @@ public sealed class FormerNodeTests
         using var http = new HttpMessageInvoker(
             new SocketsHttpHandler { ConnectCallback = (_, stop) => host.Client.Connect(stop), UseProxy = false });
 
-        using var answer = await CallAsync(http, "Unary", Frame(Message));
-        var heard = await answer.Content.ReadAsByteArrayAsync(Stop);
+        using var response = await CallAsync(http, "Unary", Frame(Message));
+        var heard = await response.Content.ReadAsByteArrayAsync(Stop);
         Assert.Equal(Frame("""{"text":"hello, eve","count":42}"""), heard);
-        Assert.Equal("0", answer.TrailingHeaders.GetValues("grpc-status").Single());
+        Assert.Equal("0", response.TrailingHeaders.GetValues("grpc-status").Single());
 
         using var stream = await CallAsync(http, "Talk", [.. Frame(Message), .. Frame("""{"text":"last","count":1}""")]);
         heard = await stream.Content.ReadAsByteArrayAsync(Stop);
@@ -48,15 +48,15 @@ public sealed class FormerNodeTests
         await using var host = await StartAsync();
         using var channel = new RpcChannel(new() { Connect = RpcConnects.Tcp(host.Address) });
 
-        Assert.Equal(new Note("hello", 41),
+        Assert.Equal(new EchoMessage("hello", 41),
             await channel.CallAsync(EchoService.Unary, new("hello", 41), new() { Timeout = TimeSpan.FromMinutes(5) }, Stop));
         var refusal = await Assert.ThrowsAsync<RpcException>(
             () => channel.CallAsync(EchoService.Unary with { Name = "Refuse" }, new("hello", 41), stop: Stop));
         Assert.Equal((RpcStatus.Unavailable, "kein Dienst «web» — 100%"), (refusal.Status, refusal.Detail));
         Assert.Equal("10.0.0.1:2377", refusal.Trailers["orch-leader"]);
 
-        var notes = new[] { new Note("a", 1), new Note("b", 2) };
-        Assert.Equal(notes, await channel.DuplexAsync(EchoService.Talk, notes.ToAsyncEnumerable(), stop: Stop).ToListAsync(Stop));
+        var messages = new[] { new EchoMessage("a", 1), new EchoMessage("b", 2) };
+        Assert.Equal(messages, await channel.DuplexAsync(EchoService.Talk, messages.ToAsyncEnumerable(), stop: Stop).ToListAsync(Stop));
     }
 
     private static async Task<HttpResponseMessage> CallAsync(HttpMessageInvoker http, string method, byte[] body)

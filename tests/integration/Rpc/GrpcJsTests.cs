@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Integration.Rpc;
 /// <summary>The npm client @grpc/grpc-js, which shares no code with ours, as the judge of the protocol.</summary>
 public sealed class GrpcJsTests
 {
-    private static readonly TimeSpan Generous = Shell.Patience;
+    private static readonly TimeSpan Generous = Shell.Timeout;
 
     [Fact]
     public async Task The_stock_client_gets_messages_streams_deadlines_and_statuses_as_it_expects()

@@ -16,7 +16,7 @@ public sealed class MemberHealthTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_member_says_that_it_answers_and_tells_when_it_becomes_a_manager()
+    public async Task A_member_reports_that_it_serves_and_when_it_becomes_a_manager()
     {
         var health = new MemberHealth();
         await using var host = await StartAsync(health, new(new("w1"), NodeRole.Worker, "cluster"));
@@ -27,13 +27,13 @@ public sealed class MemberHealthTests
         using var watch = client.Watch(new() { Service = MemberHealth.Manager }, cancellationToken: Stop);
         Assert.True(await watch.ResponseStream.MoveNext(Stop));
         Assert.Equal(Serving.NotServing, watch.ResponseStream.Current.Status);
-        health.TellManager(serves: true);
+        health.SetManagerStatus(serves: true);
         Assert.True(await watch.ResponseStream.MoveNext(Stop));
         Assert.Equal(Serving.Serving, watch.ResponseStream.Current.Status);
     }
 
     [Fact]
-    public async Task Who_is_no_member_is_told_nothing()
+    public async Task A_non_member_gets_no_health_status()
     {
         await using var host = await StartAsync(new(), caller: null);
         using var channel = GrpcChannel.ForAddress($"http://{host.Address}");

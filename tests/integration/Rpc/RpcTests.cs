@@ -6,16 +6,16 @@ namespace Orchestrator.Tests.Integration.Rpc;
 
 public sealed class RpcTests
 {
-    private static readonly TimeSpan Generous = Shell.Patience;
+    private static readonly TimeSpan Generous = Shell.Timeout;
 
     [Fact]
     public async Task A_unary_call_brings_its_message_and_metadata_there_and_back()
     {
         await using var host = await RpcHost.StartAsync(EchoService.Server());
         using var channel = new RpcChannel(host.Client);
-        var answer = await channel.CallAsync(
+        var response = await channel.CallAsync(
             EchoService.Unary, new("Grüße", 41), new() { Metadata = RpcMetadata.Empty.With("user", "eve") });
-        Assert.Equal(new Note("Grüße, eve", 42), answer);
+        Assert.Equal(new EchoMessage("Grüße, eve", 42), response);
     }
 
     [Fact]
@@ -38,8 +38,8 @@ public sealed class RpcTests
         List<int> got = [];
         var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
         {
-            await foreach (var note in channel.ServerStreamAsync(EchoService.Count, new("refuse", 500)))
-                got.Add(note.Count);
+            await foreach (var message in channel.ServerStreamAsync(EchoService.Count, new("refuse", 500)))
+                got.Add(message.Count);
         });
         Assert.Equal(Enumerable.Range(1, 500), got);
         Assert.Equal(RpcStatus.Aborted, refusal.Status);
@@ -50,16 +50,16 @@ public sealed class RpcTests
     {
         await using var host = await RpcHost.StartAsync(EchoService.Server());
         using var channel = new RpcChannel(host.Client);
-        var notes = Enumerable.Range(1, 100).Select(i => new Note("n", i)).ToAsyncEnumerable();
-        Assert.Equal(5050, (await channel.ClientStreamAsync(EchoService.Sum, notes)).Count);
+        var messages = Enumerable.Range(1, 100).Select(i => new EchoMessage("n", i)).ToAsyncEnumerable();
+        Assert.Equal(5050, (await channel.ClientStreamAsync(EchoService.Sum, messages)).Count);
 
-        var said = Channel.CreateUnbounded<Note>();
-        await said.Writer.WriteAsync(new("first", 1));
+        var outgoing = Channel.CreateUnbounded<EchoMessage>();
+        await outgoing.Writer.WriteAsync(new("first", 1));
         List<int> heard = [];
-        await foreach (var note in channel.DuplexAsync(EchoService.Talk, said.Reader.ReadAllAsync()))
+        await foreach (var message in channel.DuplexAsync(EchoService.Talk, outgoing.Reader.ReadAllAsync()))
         {
-            heard.Add(note.Count); // each answer comes before the next question is asked
-            await said.Writer.WriteAsync(new(note.Count < 8 ? "more" : "last", note.Count));
+            heard.Add(message.Count); // each answer comes before the next question is asked
+            await outgoing.Writer.WriteAsync(new(message.Count < 8 ? "more" : "last", message.Count));
         }
 
         Assert.Equal([2, 4, 8, 16], heard);
@@ -88,9 +88,9 @@ public sealed class RpcTests
         var cancelled = new TaskCompletionSource();
         await using var host = await RpcHost.StartAsync(EchoService.Server(() => cancelled.TrySetResult()));
         using var channel = new RpcChannel(host.Client);
-        for (var patience = TimeSpan.FromMilliseconds(100); !cancelled.Task.IsCompleted && patience < Generous; patience *= 2)
+        for (var timeout = TimeSpan.FromMilliseconds(100); !cancelled.Task.IsCompleted && timeout < Generous; timeout *= 2)
         {
-            using var stop = new CancellationTokenSource(patience);
+            using var stop = new CancellationTokenSource(timeout);
             await Assert.ThrowsAnyAsync<OperationCanceledException>(
                 () => channel.CallAsync(EchoService.Unary, new("wait", 0), stop: stop.Token));
         }

@@ -17,7 +17,7 @@ internal sealed class SecureHost : IAsyncDisposable
 
     internal IPEndPoint Address { get; }
 
-    internal static async Task<SecureHost> StartAsync(CredentialBox box, RpcServer server, TimeProvider? time = null)
+    internal static async Task<SecureHost> StartAsync(CredentialHolder box, RpcServer server, TimeProvider? time = null)
     {
         var port = FreePorts.Next();
         var listening = await HttpHost.StartAsync(
@@ -43,13 +43,13 @@ internal sealed class SecureHost : IAsyncDisposable
     internal RpcConnect Transport => RpcConnects.Tcp(Address);
 
     /// <summary>A channel of a node with these credentials.</summary>
-    internal RpcChannel Channel(NodeCredentials own, PeerExpectation? expected = null) => Channel(new CredentialBox(own), expected);
+    internal RpcChannel Channel(NodeCredentials own, PeerExpectation? expected = null) => Channel(new CredentialHolder(own), expected);
 
-    internal RpcChannel Channel(CredentialBox box, PeerExpectation? expected = null, TimeProvider? time = null) =>
+    internal RpcChannel Channel(CredentialHolder box, PeerExpectation? expected = null, TimeProvider? time = null) =>
         new(new() { Connect = MutualTls.Client(Transport, box, time ?? TimeProvider.System, expected ?? PeerExpectation.AnyManager) });
 
     /// <summary>A channel that presents this certificate and does not verify the server.</summary>
-    internal RpcChannel Careless(NodeCredentials own) => new(new()
+    internal RpcChannel InsecureChannel(NodeCredentials own) => new(new()
     {
         Connect = async stop =>
         {

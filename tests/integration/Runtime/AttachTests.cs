@@ -36,9 +36,9 @@ public sealed class AttachTests
         var watching = await host.Runtime.AttachAsync("c", CancellationToken.None);
         await watching.DisposeAsync(); // it never asked for the input
         await using var session = await host.Runtime.AttachAsync("c", CancellationToken.None);
-        await session.Input.SayAsync("one\n");
+        await session.Input.WriteTextAsync("one\n");
         Assert.Equal("one\n", await session.Output.ReadUntilAsync("one\n"));
-        await session.Input.SayAsync("two\n");
+        await session.Input.WriteTextAsync("two\n");
         await session.CloseInputAsync();
         Assert.Equal("two\nend\n", await ReadAsync(session.Output).WaitAsync(Deadline));
         Assert.Equal(6, (await host.ExitAsync("c")).ExitCode);
@@ -53,12 +53,12 @@ public sealed class AttachTests
             host.Shell("c", "while read x; do echo got $x; [ $x = two ] && exit 8; done; exit 9") with { OpenStdin = true });
         await using (var first = await host.Runtime.AttachAsync("c", CancellationToken.None))
         {
-            await first.Input.SayAsync("one\n");
+            await first.Input.WriteTextAsync("one\n");
             await first.CloseInputAsync();
             await first.Output.ReadUntilAsync("got one\n");
         }
         await using var second = await host.Runtime.AttachAsync("c", CancellationToken.None);
-        await second.Input.SayAsync("two\n");
+        await second.Input.WriteTextAsync("two\n");
         Assert.Equal("got two\n", await ReadAsync(second.Output).WaitAsync(Deadline));
         Assert.Equal(8, (await host.ExitAsync("c")).ExitCode);
     }
@@ -81,9 +81,9 @@ public sealed class AttachTests
         await host.StartAsync(request with { Console = new ConsoleSize(20, 90) });
         await session.Output.ReadUntilAsync("/dev/pts/0\r\n88:0\r\n20 90\r\nwrong\r\n");
         await session.ResizeAsync(21, 91);
-        await session.Input.SayAsync("word\n");
+        await session.Input.WriteTextAsync("word\n");
         await session.Output.ReadUntilAsync("got word\r\n");
-        await session.Input.SayAsync("\x3");
+        await session.Input.WriteTextAsync("\x3");
         Assert.Equal(5, (await host.ExitAsync("c")).ExitCode);
         Assert.Equal("", await ReadAsync(session.Error).WaitAsync(Deadline));
         Assert.Equal(["/dev/pts/0\r", "88:0\r", "20 90\r", "wrong\r", "word\r", "21 91\r", "got word\r"], host.Output("c")[..7]);
@@ -105,7 +105,7 @@ public sealed class AttachTests
                 Spec = request.Spec with { Process = request.Spec.Process with { User = new OciUser { Uid = 1000, Gid = 1000 } } },
             });
         Assert.Contains("1000:5\r\n", await session.Output.ReadUntilAsync("ready\r\n"));
-        await session.Input.SayAsync("\x3");
+        await session.Input.WriteTextAsync("\x3");
         Assert.Equal(5, (await host.ExitAsync("c")).ExitCode);
     }
 
@@ -132,13 +132,13 @@ public sealed class AttachTests
         await host.StartAsync(host.Shell("c", "read x; echo $x; sleep 1000") with { OpenStdin = true });
         await host.IdleAsync("other");
         await using var session = await host.Runtime.AttachAsync("c", CancellationToken.None);
-        await session.Input.SayAsync("word\n");
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(2));
+        await session.Input.WriteTextAsync("word\n");
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
         {
             var zeros = new byte[64 * 1024];
             while (true)
-                await session.Input!.WriteAsync(zeros, patience.Token);
+                await session.Input!.WriteAsync(zeros, timeout.Token);
         });
         await session.Output.ReadUntilAsync("word\n");
         Assert.Equal(0, (await host.Runtime.RunExecAsync("other", Exec("true"))).Code);

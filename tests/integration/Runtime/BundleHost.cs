@@ -39,11 +39,11 @@ internal sealed class BundleHost : IAsyncDisposable
     internal void Write(OciSpec spec) =>
         File.WriteAllText(folder.At("config.json"), JsonSerializer.Serialize(spec, OciJson.Default.OciSpec));
 
-    internal Task<Ran> OrchAsync(params string[] words) =>
+    internal Task<ShellResult> OrchAsync(params string[] words) =>
         Shell.RunAsync(OrchBinary.Path, ["runtime", "--root", folder.At("state"), .. words]);
 
     /// <summary>Creates the container <c>c</c>. Its output goes to a file, because it outlives the command.</summary>
-    internal Task<Ran> CreateAsync(OciSpec spec)
+    internal Task<ShellResult> CreateAsync(OciSpec spec)
     {
         Write(spec);
         return Shell.RunAsync("/bin/sh", ["-c", "exec \"$@\" </dev/null >>\"$0\" 2>\"$0.err\"", folder.At("output"), OrchBinary.Path,

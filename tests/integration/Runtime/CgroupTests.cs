@@ -134,7 +134,7 @@ public sealed class CgroupTests
     public async Task Huge_pages_are_limited_by_size()
     {
         await using var host = new RuntimeHost();
-        Assert.SkipUnless(Layout.Holds("hugetlb") && Directory.Exists("/sys/kernel/mm/hugepages/hugepages-2048kB"),
+        Assert.SkipUnless(Layout.HasController("hugetlb") && Directory.Exists("/sys/kernel/mm/hugepages/hugepages-2048kB"),
             "this host has no hugetlb controller or no huge pages");
         await host.StartAsync(
             Limited(host, "huge", new OciResources { HugepageLimits = [new OciHugepageLimit { PageSize = "2MB", Limit = 4 << 20 }] }));
@@ -226,7 +226,7 @@ public sealed class CgroupTests
         await host.Runtime.PauseAsync("burn", CancellationToken.None);
         await host.Runtime.ResumeAsync("burn", CancellationToken.None);
         Assert.False((await host.Runtime.ListAsync(CancellationToken.None)).Single(c => c.Id == "burn").Paused);
-        using var deadline = new CancellationTokenSource(Shell.Patience);
+        using var deadline = new CancellationTokenSource(Shell.Timeout);
         while (await CpuAsync(host, "burn") <= stood)
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, deadline.Token);
         await host.Runtime.PauseAsync("burn", CancellationToken.None);
@@ -290,7 +290,7 @@ public sealed class CgroupTests
         Assert.True(usage.Cpu!.Total > 1_000_000, $"{usage.Cpu}");
         Assert.True(usage.Memory is { Limit: 64 * Mebi, Usage: > 8 * Mebi and < 64 * Mebi }, $"{usage.Memory}");
         Assert.True(usage.Memory.Stat.GetValueOrDefault("shmem") + usage.Memory.Stat.GetValueOrDefault("total_shmem") >= 8 * Mebi);
-        Assert.Equal(new ProcessCount(2, 20), usage.Processes);
+        Assert.Equal(new PidsCounters(2, 20), usage.Processes);
         Assert.Empty(usage.Interfaces); // it has a network of its own with nothing in it but the loopback
         Assert.Equal(2, (await host.Runtime.ListProcessesAsync("uses", CancellationToken.None)).Count);
     }

@@ -20,7 +20,7 @@ public sealed class ContainerTests
     [InlineData("exit 3", 3, null)]
     [InlineData("kill -9 $$", 0, null)]
     [InlineData("sh -c 'kill -11 $$'; exit $?", 139, null)]
-    public async Task Exit_codes_are_told(string script, int code, int? signal)
+    public async Task Exit_codes_are_reported(string script, int code, int? signal)
     {
         await using var host = new RuntimeHost();
         var (exit, _) = await host.RunAsync(host.Shell("code", script));
@@ -80,7 +80,7 @@ public sealed class ContainerTests
     [Theory]
     [InlineData("", "stderr: sh: can't create /sys/x: Read-only file system")]
     [InlineData("firmware", "firmware", "stderr: sh: can't create /sys/x: Read-only file system")]
-    public async Task What_the_user_mounts_on_sys_is_hidden_where_it_has_a_masked_path_and_needs_none(string inside, params string[] seen)
+    public async Task A_user_mount_on_sys_is_masked_where_it_has_a_masked_path_and_need_not_have_one(string inside, params string[] seen)
     {
         await using var host = new RuntimeHost();
         var folder = Directory.CreateDirectory(Path.Combine(host.Root, "mine")).FullName;
@@ -102,7 +102,7 @@ public sealed class ContainerTests
     [Theory]
     [InlineData("folder", "/etc/text", "{0} is a folder of the host, and /etc/text is a file in the container.")]
     [InlineData("file", "/etc", "{0} is a file of the host, and /etc is a folder in the container.")]
-    public async Task A_folder_on_a_file_and_a_file_on_a_folder_are_told_apart(string source, string target, string reason)
+    public async Task A_folder_on_a_file_and_a_file_on_a_folder_are_distinguished(string source, string target, string reason)
     {
         await using var host = new RuntimeHost();
         var path = Path.Combine(host.Root, source);

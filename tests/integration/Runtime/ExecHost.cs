@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Integration.Runtime;
 /// <summary>Common steps of tests of execs and sessions.</summary>
 internal static class ExecHost
 {
-    internal static readonly TimeSpan Deadline = Shell.Patience;
+    internal static readonly TimeSpan Deadline = Shell.Timeout;
 
     private static int counter;
 
@@ -64,7 +64,7 @@ internal static class ExecHost
         return seen.ToString();
     }
 
-    internal static async Task SayAsync(this Stream? stream, string text) =>
+    internal static async Task WriteTextAsync(this Stream? stream, string text) =>
         await stream!.WriteAsync(Encoding.UTF8.GetBytes(text)).AsTask().WaitAsync(Deadline);
 
     internal static async Task UntilAsync(Func<bool> condition, string what)

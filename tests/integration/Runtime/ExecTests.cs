@@ -9,7 +9,7 @@ public sealed class ExecTests
     public ExecTests() => RuntimeHost.NeedRoot();
 
     [Fact]
-    public async Task An_exec_tells_its_output_and_how_it_ended()
+    public async Task An_exec_reports_its_output_and_how_it_ended()
     {
         await using var host = new RuntimeHost();
         await host.IdleAsync("c");
@@ -19,7 +19,7 @@ public sealed class ExecTests
     }
 
     [Fact]
-    public async Task An_exec_is_where_the_container_is_and_may_what_it_was_given()
+    public async Task An_exec_has_the_containers_namespaces_and_the_privileges_it_was_given()
     {
         await using var host = new RuntimeHost();
         var container = await host.IdleAsync("c");
@@ -102,9 +102,9 @@ public sealed class ExecTests
         await host.IdleAsync("c");
         await using var session = await host.Runtime.ExecAsync(
             "c", ExecShell("cat; echo end; exit 4") with { Stdin = true }, CancellationToken.None);
-        await session.Input.SayAsync("one\n");
+        await session.Input.WriteTextAsync("one\n");
         Assert.Equal("one\n", await session.Output!.ReadUntilAsync("one\n"));
-        await session.Input.SayAsync("two\n");
+        await session.Input.WriteTextAsync("two\n");
         await session.CloseInputAsync();
         Assert.Equal("two\nend\n", await ReadAsync(session.Output).WaitAsync(Deadline));
         Assert.Equal(4, (await session.Ended.WaitAsync(Deadline)).ExitCode);

@@ -13,7 +13,7 @@ namespace Orchestrator.Tests.Integration.Runtime;
 internal sealed class RuntimeHost : IAsyncDisposable
 {
     internal const string Busybox = "/bin/busybox";
-    private static readonly TimeSpan Deadline = Fixtures.Shell.Patience;
+    private static readonly TimeSpan Deadline = Fixtures.Shell.Timeout;
     private static int counter;
 
     private readonly string instance = $"orch-test-{Environment.ProcessId}-{Interlocked.Increment(ref counter)}";

@@ -28,7 +28,7 @@ public sealed class ShimSessionTests
             "c", TerminalTests.OnTerminal(ExecShell("read x; stty size")), CancellationToken.None))
         {
             await terminal.ResizeAsync(31, 77);
-            await terminal.Input.SayAsync("\n");
+            await terminal.Input.WriteTextAsync("\n");
             await terminal.Output!.ReadUntilAsync("31 77\r\n");
         }
         await using (var waits = await host.Runtime.ExecAsync("c", Exec("sleep", "1000"), CancellationToken.None))
@@ -38,7 +38,7 @@ public sealed class ShimSessionTests
         }
         await using (var session = await host.Runtime.AttachAsync("c", CancellationToken.None))
         {
-            await session.Input.SayAsync("echoed\n");
+            await session.Input.WriteTextAsync("echoed\n");
             Assert.Equal("echoed\n", await session.Output.ReadUntilAsync("echoed\n"));
         }
         await Parallel.ForEachAsync(Enumerable.Range(0, 60), new ParallelOptions { MaxDegreeOfParallelism = 12 }, async (n, _) =>
@@ -46,7 +46,7 @@ public sealed class ShimSessionTests
     }
 
     [Fact]
-    public async Task A_daemon_that_goes_ends_what_its_execs_wait_for_and_the_next_one_execs_in_the_same_container()
+    public async Task A_daemon_that_exits_closes_its_execs_streams_and_the_next_one_execs_in_the_same_container()
     {
         await using var shim = await OwnShim.StartAsync();
         await using var host = new RuntimeHost(_ => shim.Connect());
@@ -85,17 +85,17 @@ public sealed class ShimSessionTests
         var session = await first.AttachAsync("c", CancellationToken.None);
         var request = host.Shell("c", "read x; echo one $x; read x; echo two $x; exit 4") with { Console = new ConsoleSize(25, 80) };
         await host.StartAsync(request with { Spec = request.Spec with { Process = request.Spec.Process with { Terminal = true } } });
-        await session.Input.SayAsync("a\n");
+        await session.Input.WriteTextAsync("a\n");
         await session.Output.ReadUntilAsync("one a\r\n");
         await first.DisposeAsync();
         await using var again = await host.Runtime.AttachAsync("c", CancellationToken.None);
-        await again.Input.SayAsync("b\n");
+        await again.Input.WriteTextAsync("b\n");
         await again.Output.ReadUntilAsync("two b\r\n");
         Assert.Equal(4, (await host.ExitAsync("c")).ExitCode);
     }
 
     [Fact]
-    public async Task What_keeps_a_container_alive_without_its_shim_can_be_held_until_its_input_ends()
+    public async Task The_descriptors_that_keep_a_container_alive_without_its_shim_can_be_held_until_its_input_ends()
     {
         await using var shim = await OwnShim.StartAsync();
         await using var host = new RuntimeHost(_ => shim.Connect());

@@ -19,7 +19,7 @@ public sealed class ShimTests
         NullLogger.Instance);
 
     [Fact]
-    public async Task A_container_outlives_the_daemon_and_its_exit_is_told_to_the_next_one()
+    public async Task A_container_outlives_the_daemon_and_its_exit_is_reported_to_the_next_one()
     {
         var instance = $"orch-shim-{Environment.ProcessId}";
         var execRoot = $"/tmp/{instance}-run";
@@ -51,7 +51,7 @@ public sealed class ShimTests
             foreach (var container in listed)
                 await host.Runtime.DeleteAsync(container.Id, CancellationToken.None);
             await second.ShutdownAsync(CancellationToken.None);
-            Assert.False(File.Exists(ShimPlace.SocketPath(execRoot)));
+            Assert.False(File.Exists(ShimPaths.SocketPath(execRoot)));
             Assert.DoesNotContain(Directory.EnumerateDirectories("/sys/fs/cgroup"), h => Directory.Exists($"{h}/{instance}"));
         }
         Directory.Delete(execRoot, recursive: true);

@@ -19,7 +19,7 @@ public sealed class TerminalTests
         Assert.Null(session.Error);
         Assert.Matches("^/dev/pts/[0-9]+\r\n33 101\r\n$", await session.Output!.ReadUntilAsync("33 101\r\n"));
         await session.ResizeAsync(44, 132);
-        await session.Input.SayAsync("word\n");
+        await session.Input.WriteTextAsync("word\n");
         Assert.Contains("44 132\r\ngot word\r\n", await ReadAsync(session.Output).WaitAsync(Deadline));
         Assert.Equal(0, (await session.Ended.WaitAsync(Deadline)).ExitCode);
         await session.ResizeAsync(1, 1);
@@ -34,13 +34,13 @@ public sealed class TerminalTests
         await using var session = await host.Runtime.ExecAsync(
             "c", launch with { Process = launch.Process with { User = new OciUser { Uid = 1000, Gid = 1000 } } }, CancellationToken.None);
         await session.Output!.ReadUntilAsync("1000:5\r\n");
-        await session.Input.SayAsync("\x3");
+        await session.Input.WriteTextAsync("\x3");
         await session.Output!.ReadUntilAsync("interrupted");
         Assert.Equal(5, (await session.Ended.WaitAsync(Deadline)).ExitCode);
     }
 
     [Fact]
-    public async Task Whoever_lets_go_of_the_terminal_hangs_its_session_up()
+    public async Task Closing_the_terminal_hangs_up_its_session()
     {
         await using var host = new RuntimeHost();
         await host.IdleAsync("c");

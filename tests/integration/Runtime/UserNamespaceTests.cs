@@ -100,7 +100,7 @@ public sealed class UserNamespaceTests
     }
 
     [Fact]
-    public async Task A_failure_inside_the_second_process_is_told_and_leaves_nothing()
+    public async Task A_failure_inside_the_second_process_is_reported_and_leaves_nothing()
     {
         await using var host = new RuntimeHost();
         var failure = await Assert.ThrowsAsync<RuntimeException>(

@@ -120,7 +120,7 @@ public sealed class BuiltImageTests : IAsyncLifetime
                 .Select(t => t.GetProperty("ID").GetString()!).Order()];
     }
 
-    private Task<Ran> DeployAsync(string client, string file) =>
+    private Task<ShellResult> DeployAsync(string client, string file) =>
         host.ClientAsync(client, null, ["stack", "deploy", .. client == "docker" ? new[] { "--detach=true" } : [], "-c", file, "s"]);
 
     private async Task<string> PageAsync()

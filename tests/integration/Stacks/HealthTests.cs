@@ -211,7 +211,7 @@ public sealed class HealthTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_plain_containers_health_is_told_by_ps_events_and_inspect()
+    public async Task A_plain_containers_health_is_reported_by_ps_events_and_inspect()
     {
         var since = TimeProvider.System.GetUtcNow().AddSeconds(-1).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
         var context = Directory.CreateDirectory(Path.Combine(host.Root, "context")).FullName;
@@ -245,7 +245,7 @@ public sealed class HealthTests : IAsyncLifetime
 
     private async Task DeployAsync(string name, string text, bool detach = false) => (await StackAsync(name, text, detach)).Succeeded();
 
-    private async Task<Ran> StackAsync(string name, string text, bool detach = false)
+    private async Task<ShellResult> StackAsync(string name, string text, bool detach = false)
     {
         var file = Path.Combine(host.Root, "stack.yml");
         await File.WriteAllTextAsync(file, text);

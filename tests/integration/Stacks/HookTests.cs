@@ -115,7 +115,7 @@ public sealed class HookTests : IAsyncLifetime
         Assert.Equal(1, (await Shell.RunAsync("pgrep", ["-xf", "sleep 98764"])).ExitCode);
     }
 
-    private async Task<Ran> StackAsync(string name, string text, params string[] flags)
+    private async Task<ShellResult> StackAsync(string name, string text, params string[] flags)
     {
         var file = Path.Combine(host.Root, "stack.yml");
         await File.WriteAllTextAsync(file, text);

@@ -145,7 +145,7 @@ public sealed class OneHostTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_resolved_a_service_once_reaches_it_through_updates_crashes_and_a_change_of_mode()
+    public async Task A_client_that_resolved_a_service_once_reaches_it_through_updates_crashes_and_a_change_of_mode()
     {
         string Stack(int round, string mode) =>
             Web(replicas: 3, port: 8083).Replace("    ports: [\"8083:80\"]\n", "", StringComparison.Ordinal).Replace(
@@ -279,7 +279,7 @@ public sealed class OneHostTests : IAsyncLifetime
 
     private async Task DeployAsync(string name, string text, bool detach = false) => (await StackAsync(name, text, detach)).Succeeded();
 
-    private async Task<Ran> StackAsync(string name, string text, bool detach = false)
+    private async Task<ShellResult> StackAsync(string name, string text, bool detach = false)
     {
         var file = Path.Combine(host.Root, "stack.yml");
         await File.WriteAllTextAsync(file, text);

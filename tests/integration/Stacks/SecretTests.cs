@@ -158,7 +158,7 @@ public sealed class SecretTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_template_that_cannot_be_filled_in_rejects_the_task_with_its_sentence()
+    public async Task A_template_that_cannot_be_filled_in_rejects_the_task_with_its_message()
     {
         (await host.OrchAsync("config", "create", "--template-driver", "golang", "bad", await WriteAsync("bad", "{{ vault \"x\" }}")))
             .Succeeded();
@@ -173,7 +173,7 @@ public sealed class SecretTests : IAsyncLifetime
 
     private async Task DeployAsync(string key) => (await StackAsync(key)).Succeeded();
 
-    private async Task<Ran> StackAsync(string key, string more = "labels: {}", params string[] flags)
+    private async Task<ShellResult> StackAsync(string key, string more = "labels: {}", params string[] flags)
     {
         await WriteAsync("key.txt", key);
         var file = await WriteAsync("stack.yml", $$$"""

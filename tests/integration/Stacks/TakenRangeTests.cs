@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Stacks;
 public sealed class TakenRangeTests
 {
     [Fact]
-    public async Task Networks_keep_clear_of_the_host_s_routes_and_what_cannot_waits_until_they_are_gone()
+    public async Task Networks_avoid_the_host_s_routes_or_wait_until_the_routes_are_gone()
     {
         await using var host = await OrchHost.StartAsync();
         await RouteAsync(host, "lan", "10.0.0.1/16");
@@ -67,7 +67,7 @@ public sealed class TakenRangeTests
     private static async Task<string?> SubnetAsync(OrchHost host, string network) =>
         (await host.GetAsync($"/networks/{network}")).GetProperty("IPAM").GetProperty("Config")[0].GetProperty("Subnet").GetString();
 
-    private static async Task<Ran> DeployAsync(OrchHost host, string name, string network)
+    private static async Task<ShellResult> DeployAsync(OrchHost host, string name, string network)
     {
         var file = Path.Combine(host.Root, $"{name}.yml");
         await File.WriteAllTextAsync(file, $$"""

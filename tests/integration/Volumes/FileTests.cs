@@ -85,7 +85,7 @@ public sealed class FileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_takes_no_writes_or_does_not_fit_is_refused_in_dockers_words()
+    public async Task A_read_only_or_mismatched_target_is_refused_in_dockers_words()
     {
         (await host.DockerAsync("create", "--name", "cc", "--read-only", "-v", "data:/data:ro", "busybox", "true")).Succeeded();
         await File.WriteAllTextAsync(scratch.At("f"), "x");

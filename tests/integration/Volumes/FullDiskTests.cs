@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Volumes;
 /// <summary>A data root with no space left.</summary>
 public sealed class FullDiskTests : IAsyncLifetime
 {
-    private const string NoRoom = "No space left on device";
+    private const string NoSpace = "No space left on device";
     private OrchHost host = null!;
 
     public async ValueTask InitializeAsync()
@@ -26,7 +26,7 @@ public sealed class FullDiskTests : IAsyncLifetime
     public ValueTask DisposeAsync() => host?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     [Fact]
-    public async Task It_fails_the_one_operation_with_its_sentence_and_loses_nothing_acknowledged()
+    public async Task It_fails_the_one_operation_with_its_message_and_loses_nothing_acknowledged()
     {
         (await host.DockerAsync(
             "run", "-d", "--init", "--name", "talker", "busybox", "sh", "-c", "i=0; while true; do i=$((i+1)); echo $i; sleep 1; done"))
@@ -41,14 +41,14 @@ public sealed class FullDiskTests : IAsyncLifetime
         await FillAsync(leave: 512 * 1024);
         var filling = await host.DockerAsync("create", "--name", "filler", "-v", "fresh:/bin", "busybox", "true");
         Assert.Contains("fill volume fresh: ", filling.Error, StringComparison.Ordinal);
-        Assert.Contains(NoRoom, filling.Error, StringComparison.Ordinal);
+        Assert.Contains(NoSpace, filling.Error, StringComparison.Ordinal);
         await File.WriteAllBytesAsync($"{host.Root}/other.tar",
             TestImages.Archive("other:1", new() { Cmd = ["sh"] }, [TestImages.BinaryFile("big", new byte[2 << 20])]));
-        Assert.Contains(NoRoom, (await host.OrchAsync("image", "load", "-i", $"{host.Root}/other.tar")).Error, StringComparison.Ordinal);
+        Assert.Contains(NoSpace, (await host.OrchAsync("image", "load", "-i", $"{host.Root}/other.tar")).Error, StringComparison.Ordinal);
 
         await FillAsync(leave: 0);
         var written = await LastLineAsync();
-        Assert.Contains(NoRoom, (await host.DockerAsync("create", "--name", "late", "busybox", "true")).Error, StringComparison.Ordinal);
+        Assert.Contains(NoSpace, (await host.DockerAsync("create", "--name", "late", "busybox", "true")).Error, StringComparison.Ordinal);
         var kept = new List<string>();
         var failed = 0;
         for (var i = 0; i < 20 && failed == 0; i++)
@@ -61,7 +61,7 @@ public sealed class FullDiskTests : IAsyncLifetime
             }
             else
             {
-                Assert.Contains(NoRoom, ran.Error, StringComparison.Ordinal);
+                Assert.Contains(NoSpace, ran.Error, StringComparison.Ordinal);
                 failed++;
             }
         }

@@ -16,7 +16,7 @@ public sealed class PluginTests
         {
             Directory.CreateDirectory(Path.Combine(root, "shares"));
             await using var plugin = await FakeVolumePlugin.StartAsync(Path.Combine(root, "nas.sock"), Path.Combine(root, "shares"));
-            await using var world = await HostWorld.StartAsync(options => options with { Plugins = new PluginFolders(root, []) });
+            await using var world = await HostWorld.StartAsync(options => options with { Plugins = new PluginDiscovery(root, []) });
             var id = await world.RunAsync(HostWorld.Script("echo hi > /d/f; until [ -e /d/end ]; do sleep 0.05; done", new HostConfig
             {
                 Mounts = [new Mount

@@ -24,8 +24,8 @@ public sealed class VolumeTests : IAsyncLifetime
     {
         await LoadAsync();
         Assert.Equal("", (await RunAsync("-v", "data:/srv", "seeded", "true")).Output);
-        const string look = "stat -c '%n %u:%g %a' /srv /srv/www /srv/www/page /srv/www/link; cat /srv/www/page; readlink /srv/www/link";
-        var seen = (await RunAsync("-v", "data:/srv", "seeded", "sh", "-c", look)).Output;
+        const string inspect = "stat -c '%n %u:%g %a' /srv /srv/www /srv/www/page /srv/www/link; cat /srv/www/page; readlink /srv/www/link";
+        var seen = (await RunAsync("-v", "data:/srv", "seeded", "sh", "-c", inspect)).Output;
         Assert.Equal("/srv 33:33 750\n/srv/www 0:0 755\n/srv/www/page 33:33 640\n/srv/www/link 0:0 777\nhello\npage\n", seen);
         (await RunAsync("-v", "data:/srv", "seeded", "sh", "-c", "echo mine > /srv/www/page; rm /srv/www/link")).Succeeded();
         Assert.Equal("mine\n", (await RunAsync("-v", "data:/other", "busybox", "cat", "/other/www/page")).Output);
@@ -111,7 +111,7 @@ public sealed class VolumeTests : IAsyncLifetime
         (await RunAsync(
             "-v", "data:/d", "busybox", "sh", "-c", "mkdir -p /d/a/b; echo in > /d/a/b/f; ln -s /etc /d/out; ln -s /a/b /d/to-b"))
             .Succeeded();
-        Task<Ran> ThroughAsync(string subpath) =>
+        Task<ShellResult> ThroughAsync(string subpath) =>
             RunAsync("--mount", $"type=volume,source=data,target=/x,volume-subpath={subpath}", "busybox", "cat", "/x/f");
         Assert.Equal("in\n", (await ThroughAsync("a/b")).Output);
         Assert.Equal("in\n", (await ThroughAsync("to-b")).Output);
@@ -169,7 +169,7 @@ public sealed class VolumeTests : IAsyncLifetime
     }
 
     /// <summary>Runs a container to its end with the stock client, without attaching, and gives its log.</summary>
-    private async Task<Ran> RunAsync(params string[] arguments)
+    private async Task<ShellResult> RunAsync(params string[] arguments)
     {
         var created = await host.DockerAsync(["create", .. arguments]);
         if (created.ExitCode != 0)
@@ -195,7 +195,7 @@ public sealed class VolumeTests : IAsyncLifetime
             TestImages.Symlink("srv/www/link", "page"),
         };
         await LoadAsync(TestImages.Archive("seeded:latest", new() { Cmd = ["sh"] }, TestImages.BusyboxLayer, www));
-        var volumes = System.Collections.Immutable.ImmutableSortedDictionary<string, Orchestrator.Worker.Images.EmptyObject>.Empty.Add(
+        var volumes = System.Collections.Immutable.ImmutableSortedDictionary<string, Orchestrator.Worker.Images.EmptyJsonObject>.Empty.Add(
             "/data", new());
         await LoadAsync(
             TestImages.Archive("declared:latest", new() { Cmd = ["sh"], Volumes = volumes }, TestImages.BusyboxLayer,

@@ -3,7 +3,7 @@ namespace Orchestrator.Tests.Simulation.Control;
 [Trait("Seeded", "true")]
 public sealed class ControlPlaneTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     public static TheoryData<ulong[]> Batches => [.. Seeds.Take(200).Chunk(20)];
 
@@ -12,15 +12,15 @@ public sealed class ControlPlaneTests
     public void Whatever_happens_the_cluster_becomes_what_was_asked_for(ulong[] seeds)
     {
         foreach (var seed in seeds)
-            Live(seed);
+            Simulate(seed);
     }
 
     [Theory]
     [InlineData(7)]
     [InlineData(4711)]
-    public void The_same_seed_gives_the_same_state(ulong seed) => Assert.Equal(Live(seed), Live(seed));
+    public void The_same_seed_gives_the_same_state(ulong seed) => Assert.Equal(Simulate(seed), Simulate(seed));
 
-    private static string Live(ulong seed)
+    private static string Simulate(ulong seed)
     {
         try
         {
@@ -29,7 +29,7 @@ public sealed class ControlPlaneTests
                 plane.Act();
             plane.Heal();
             Assert.True(
-                plane.RunUntil(s => Convergence.Missing(s, plane.Agents) is null, Patience),
+                plane.RunUntil(s => Convergence.Missing(s, plane.Agents) is null, Timeout),
                 Convergence.Missing(plane.State, plane.Agents));
             return plane.Digest;
         }

@@ -29,9 +29,9 @@ internal static class Convergence
             var live = state.Tasks.Values
                 .Where(t => t.ServiceId == service.Id && t.DesiredState == TaskState.Running && t.Status.State == TaskState.Running)
                 .ToList();
-            var want = service.Spec.Mode.Global is not null ? state.Nodes.Count : (int)service.Spec.Mode.Replicated!.Replicas!.Value;
-            if (live.Count != want)
-                return $"service {service.Spec.Name} has {live.Count} of {want} tasks: "
+            var desired = service.Spec.Mode.Global is not null ? state.Nodes.Count : (int)service.Spec.Mode.Replicated!.Replicas!.Value;
+            if (live.Count != desired)
+                return $"service {service.Spec.Name} has {live.Count} of {desired} tasks: "
                     + string.Join(", ", state.Tasks.Values.Where(t => t.ServiceId == service.Id)
                         .Select(t => $"{t.Slot}/{t.NodeId}/{t.Status.State}/{t.DesiredState}/{t.Status.Err}"));
             if (live.Any(t => !ReferenceEquals(t.Spec, service.Spec.TaskTemplate)))

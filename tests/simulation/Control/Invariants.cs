@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Simulation.Control;
 /// <summary>The invariants of the cluster state, which hold under every fault.</summary>
 internal sealed class Invariants
 {
-    private readonly Dictionary<ServiceId, ulong> most = [];
+    private readonly Dictionary<ServiceId, ulong> max = [];
     private readonly HashSet<ServiceId> everRan = [];
     private readonly HashSet<(NodeId Node, string Payload)> needed = [];
     private readonly HashSet<string> removedSecrets = new(StringComparer.Ordinal);
@@ -96,7 +96,7 @@ internal sealed class Invariants
         foreach (var port in now.Services.Values.Where(s => !s.PendingDelete).SelectMany(s => s.Endpoint.Ports)
             .Where(p => p.PublishMode == "ingress"))
         {
-            if (seen.Exists(port.Meets))
+            if (seen.Exists(port.ConflictsWith))
                 throw new InvalidOperationException($"port {port.PublishedPort} is published twice");
             seen.Add(port);
         }
@@ -132,7 +132,7 @@ internal sealed class Invariants
         foreach (var service in now.Services.Values)
         {
             // The replacement of a task on a drained node exists beside it until it runs.
-            var live = now.Tasks.Values.Where(t => t.ServiceId == service.Id && t.DesiredState <= TaskState.Running && t.Relief is null)
+            var live = now.Tasks.Values.Where(t => t.ServiceId == service.Id && t.DesiredState <= TaskState.Running && t.Replaces is null)
                 .GroupBy(t => (t.Slot, Node: service.Spec.Mode.Global is null ? default : t.NodeId)).ToList();
             var perSlot = service.Spec.UpdateConfig?.Order == "start-first" || service.PreviousSpec?.UpdateConfig?.Order == "start-first"
                 ? 3
@@ -143,8 +143,8 @@ internal sealed class Invariants
                 continue;
 
             // A lowered number is obeyed in the turn after it, so the most ever asked for is the bound of every moment.
-            most[service.Id] = Math.Max(replicas, most.GetValueOrDefault(service.Id));
-            if ((ulong)live.Count > most[service.Id])
+            max[service.Id] = Math.Max(replicas, max.GetValueOrDefault(service.Id));
+            if ((ulong)live.Count > max[service.Id])
                 throw new InvalidOperationException($"service {service.Spec.Name} has {live.Count} slots for {replicas} replicas");
         }
     }

@@ -14,7 +14,7 @@ internal sealed class Disk
 }
 
 /// <summary>A journal whose writes take a while; after the crash of its manager nothing is written or answered any more.</summary>
-internal sealed class MemoryJournal(Disk disk, VirtualTime time, Dice dice) : IJournal
+internal sealed class MemoryJournal(Disk disk, VirtualTime time, SeededRandom random) : IJournal
 {
     private bool crashed;
     private Task last = Task.CompletedTask;
@@ -58,7 +58,7 @@ internal sealed class MemoryJournal(Disk disk, VirtualTime time, Dice dice) : IJ
     private async Task AfterAsync(Task before, Action write)
     {
         await before;
-        await Task.Delay(TimeSpan.FromMicroseconds(100 + dice.Below(3000)), time, CancellationToken.None);
+        await Task.Delay(TimeSpan.FromMicroseconds(100 + random.Below(3000)), time, CancellationToken.None);
         if (crashed)
             await new TaskCompletionSource().Task; // nobody is there to be answered
         write();

@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Simulation.Control;
 /// <summary>
 /// A node's agent over a fake executor: containers start and stop after a while, fail at random, and vanish with the node.
 /// </summary>
-internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher, TimeProvider time, Dice dice, Faults faults)
+internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher, TimeProvider time, SeededRandom random, Faults faults)
 {
     private readonly Dictionary<TaskId, Container> containers = [];
     private readonly List<TaskStatusUpdate> unsent = [];
@@ -19,7 +19,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
     private CancellationToken talk;
     private string? session;
     private bool sending;
-    private Task life = Task.CompletedTask;
+    private Task mainLoop = Task.CompletedTask;
 
     internal NodeId Node { get; } = node;
 
@@ -38,7 +38,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
     {
         IsUp = true;
         power = new();
-        life = LiveAsync(power.Token);
+        mainLoop = RunAsync(power.Token);
     }
 
     /// <summary>Power fails: containers and unsent reports are gone.</summary>
@@ -53,14 +53,14 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
         sending = false;
     }
 
-    private async Task LiveAsync(CancellationToken stop)
+    private async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
             if (dispatcher() is { } manager)
                 await ServeAsync(manager, stop);
             if (!stop.IsCancellationRequested)
-                await Pause(50 + dice.Below(400), stop);
+                await Pause(50 + random.Below(400), stop);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
                 {
                     session = message.SessionId;
                     payloads.Clear();
-                    _ = BeatAsync(manager, message.SessionId, ending);
+                    _ = SendHeartbeatsAsync(manager, message.SessionId, ending);
                 }
 
                 Take(message, stop);
@@ -104,7 +104,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
         session = null;
     }
 
-    private async Task BeatAsync(IDispatcher manager, string id, CancellationTokenSource ending)
+    private async Task SendHeartbeatsAsync(IDispatcher manager, string id, CancellationTokenSource ending)
     {
         try
         {
@@ -170,52 +170,52 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
         {
             if (container.Task.Status.State >= TaskState.Starting)
             {
-                Say(container, TaskState.Failed, "the container is gone");
+                Report(container, TaskState.Failed, "the container is gone");
                 return;
             }
 
             if (await WaitAsync(container, TaskState.Ready, stop))
             {
-                Say(container, TaskState.Preparing);
-                await Pause(1 + dice.Below(300), stop);
-                if (faults.Active && dice.Chance(5))
+                Report(container, TaskState.Preparing);
+                await Pause(1 + random.Below(300), stop);
+                if (faults.Active && random.Chance(5))
                 {
-                    Say(container, TaskState.Rejected, "No such image");
+                    Report(container, TaskState.Rejected, "No such image");
                     return;
                 }
 
-                Say(container, TaskState.Ready);
+                Report(container, TaskState.Ready);
             }
 
             if (!await WaitAsync(container, TaskState.Running, stop))
             {
-                Say(container, TaskState.Shutdown);
+                Report(container, TaskState.Shutdown);
                 return;
             }
 
-            Say(container, TaskState.Starting);
+            Report(container, TaskState.Starting);
             container.Alive = true;
-            await Pause(1 + dice.Below(500), stop);
-            if (dice.Chance(30) && !await BecomeHealthyAsync(container, stop))
+            await Pause(1 + random.Below(500), stop);
+            if (random.Chance(30) && !await BecomeHealthyAsync(container, stop))
                 return;
-            var fails = faults.Active && dice.Chance(25);
-            Say(container, TaskState.Running);
+            var fails = faults.Active && random.Chance(25);
+            Report(container, TaskState.Running);
             if (fails)
             {
-                await Pause(100 + dice.Below(8000), stop);
+                await Pause(100 + random.Below(8000), stop);
                 if (faults.Active && container.Task.DesiredState == TaskState.Running)
                 {
                     container.Alive = false;
-                    Say(container, dice.Chance(30) ? TaskState.Complete : TaskState.Failed, "task: non-zero exit (1)");
+                    Report(container, random.Chance(30) ? TaskState.Complete : TaskState.Failed, "task: non-zero exit (1)");
                     return;
                 }
             }
 
             while (container.Task.DesiredState <= TaskState.Running)
-                await container.Told().WaitAsync(stop);
-            await Pause(1 + dice.Below(3000), stop);
+                await container.WhenChanged().WaitAsync(stop);
+            await Pause(1 + random.Below(3000), stop);
             container.Alive = false;
-            Say(container, TaskState.Shutdown);
+            Report(container, TaskState.Shutdown);
         }
         catch (OperationCanceledException)
         {
@@ -226,16 +226,16 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
     /// <summary>Its health check fails a while; then it succeeds, or the task fails. True when it is healthy or has to end.</summary>
     private async Task<bool> BecomeHealthyAsync(Container container, CancellationToken stop)
     {
-        for (var probes = dice.Below(4); probes > 0 && container.Task.DesiredState <= TaskState.Running; probes--)
+        for (var probes = random.Below(4); probes > 0 && container.Task.DesiredState <= TaskState.Running; probes--)
         {
-            Say(container, TaskState.Starting, "health check: not yet");
-            await Pause(1 + dice.Below(2000), stop);
+            Report(container, TaskState.Starting, "health check: not yet");
+            await Pause(1 + random.Below(2000), stop);
         }
 
-        if (!faults.Active || !dice.Chance(25) || container.Task.DesiredState > TaskState.Running)
+        if (!faults.Active || !random.Chance(25) || container.Task.DesiredState > TaskState.Running)
             return true;
         container.Alive = false;
-        Say(container, TaskState.Failed, "unhealthy container: not yet");
+        Report(container, TaskState.Failed, "unhealthy container: not yet");
         return false;
     }
 
@@ -243,11 +243,11 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
     private static async Task<bool> WaitAsync(Container container, TaskState state, CancellationToken stop)
     {
         while (container.Task.DesiredState < state)
-            await container.Told().WaitAsync(stop);
+            await container.WhenChanged().WaitAsync(stop);
         return container.Task.DesiredState <= TaskState.Running;
     }
 
-    private void Say(Container container, TaskState state, string? error = null)
+    private void Report(Container container, TaskState state, string? error = null)
     {
         if (!containers.TryGetValue(container.Task.Id, out var current) || current != container)
             return;
@@ -306,7 +306,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
         internal TaskCompletionSource? Changed { get; private set; }
 
         /// <summary>Completes when the task's assignment changed.</summary>
-        internal Task Told() => (Changed is { Task.IsCompleted: false } ? Changed : Changed = new()).Task;
+        internal Task WhenChanged() => (Changed is { Task.IsCompleted: false } ? Changed : Changed = new()).Task;
     }
 }
 

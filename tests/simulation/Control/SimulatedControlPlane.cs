@@ -13,7 +13,7 @@ internal sealed class SimulatedControlPlane
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private readonly World world = new();
     private readonly Disk disk = new();
-    private readonly Dice dice;
+    private readonly SeededRandom random;
     private readonly IdSource ids;
     private readonly Faults faults = new();
     private readonly Invariants invariants = new();
@@ -25,7 +25,7 @@ internal sealed class SimulatedControlPlane
 
     internal SimulatedControlPlane(ulong seed, int nodes = 3)
     {
-        dice = new(seed);
+        random = new(seed);
         ids = new(Fill);
         options = new()
         {
@@ -37,7 +37,7 @@ internal sealed class SimulatedControlPlane
         };
         (journal, host) = Boot();
         for (var i = 1; i <= nodes; i++)
-            agents.Add(new(new($"node-{i}"), () => isUp ? host.Dispatcher : null, world.Time, new(dice.Next()), faults));
+            agents.Add(new(new($"node-{i}"), () => isUp ? host.Dispatcher : null, world.Time, new(random.Next()), faults));
         world.AfterStep = () => invariants.Check(host.Cluster.Current, agents);
         Begin();
         Do(new InitSwarm(
@@ -67,9 +67,9 @@ internal sealed class SimulatedControlPlane
     internal Outcome Do(Command command) => world.Run(() => host.Cluster.ProposeAsync(command, CancellationToken.None), Hour);
 
     /// <summary>Asks once in a second of virtual time.</summary>
-    internal bool RunUntil(Func<ClusterState, bool> done, TimeSpan most)
+    internal bool RunUntil(Func<ClusterState, bool> done, TimeSpan max)
     {
-        for (var passed = TimeSpan.Zero; passed < most; passed += TimeSpan.FromSeconds(1))
+        for (var passed = TimeSpan.Zero; passed < max; passed += TimeSpan.FromSeconds(1))
         {
             if (done(State))
                 return true;
@@ -100,7 +100,7 @@ internal sealed class SimulatedControlPlane
         journal.Crash();
         isUp = false;
         world.AfterStep = () => { };
-        RunFor(TimeSpan.FromMilliseconds(dice.Below(5000)));
+        RunFor(TimeSpan.FromMilliseconds(random.Below(5000)));
         (journal, host) = Boot();
         invariants.Forget();
         Begin();
@@ -110,19 +110,19 @@ internal sealed class SimulatedControlPlane
     /// <summary>A random operator action or fault; then some time passes.</summary>
     internal void Act()
     {
-        switch (dice.Below(12))
+        switch (random.Below(12))
         {
-            case 0 or 1: Operator.Create(this, dice); break;
-            case 2 or 3: Operator.Scale(this, dice); break;
-            case 4 or 5: Operator.ChangeImage(this, dice); break;
-            case 6: Operator.Remove(this, dice); break;
-            case 7: Operator.SetAvailability(this, dice); break;
+            case 0 or 1: RandomOperator.Create(this, random); break;
+            case 2 or 3: RandomOperator.Scale(this, random); break;
+            case 4 or 5: RandomOperator.ChangeImage(this, random); break;
+            case 6: RandomOperator.Remove(this, random); break;
+            case 7: RandomOperator.SetAvailability(this, random); break;
             case 8 or 9: CycleNode(); break;
             case 10: CrashManager(); break;
             default: break;
         }
 
-        RunFor(TimeSpan.FromMilliseconds(dice.Below(8000)));
+        RunFor(TimeSpan.FromMilliseconds(random.Below(8000)));
     }
 
     /// <summary>Faults end, nodes are back and active: from here on the state has to become what was asked for.</summary>
@@ -141,7 +141,7 @@ internal sealed class SimulatedControlPlane
 
     private void CycleNode()
     {
-        var agent = agents[dice.Below(agents.Count)];
+        var agent = agents[random.Below(agents.Count)];
         world.Post(_ =>
         {
             if (agent.IsUp)
@@ -153,7 +153,7 @@ internal sealed class SimulatedControlPlane
 
     private (MemoryJournal Journal, ManagerHost Host) Boot()
     {
-        var next = new MemoryJournal(disk, world.Time, new(dice.Next()));
+        var next = new MemoryJournal(disk, world.Time, new(random.Next()));
         return (next, new(options, next, new NoPeers()));
     }
 
@@ -169,7 +169,7 @@ internal sealed class SimulatedControlPlane
         for (var i = 0; i < bytes.Length; i++)
         {
             if (i % 8 == 0)
-                BinaryPrimitives.WriteUInt64BigEndian(number, dice.Next());
+                BinaryPrimitives.WriteUInt64BigEndian(number, random.Next());
             bytes[i] = number[i % 8];
         }
     }

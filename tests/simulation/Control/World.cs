@@ -9,7 +9,7 @@ internal sealed class World : SynchronizationContext
 {
     private readonly ConcurrentQueue<(SendOrPostCallback Callback, object? State)> queue = new();
     /// <summary>Nothing that is sound does so much in no time.</summary>
-    private const int MostStepsAtOnce = 20_000;
+    private const int MaxStepsAtOnce = 20_000;
 
     private readonly int thread = Environment.CurrentManagedThreadId;
 
@@ -31,20 +31,20 @@ internal sealed class World : SynchronizationContext
     public override SynchronizationContext CreateCopy() => this;
 
     /// <summary>Runs what is there, then lets the clock jump to the next timer, until the condition holds or the time is over.</summary>
-    internal bool RunUntil(Func<bool> done, TimeSpan most)
+    internal bool RunUntil(Func<bool> done, TimeSpan max)
     {
         var before = Current;
         SetSynchronizationContext(this);
         try
         {
-            var end = Time.GetUtcNow() + most;
+            var end = Time.GetUtcNow() + max;
             while (true)
             {
                 for (var steps = 0; queue.TryDequeue(out var item); steps++)
                 {
                     item.Callback(item.State);
                     AfterStep();
-                    if (steps > MostStepsAtOnce)
+                    if (steps > MaxStepsAtOnce)
                         throw new InvalidOperationException("it turns on the spot: time does not go on any more");
                 }
 
@@ -62,19 +62,19 @@ internal sealed class World : SynchronizationContext
         }
     }
 
-    internal T Run<T>(Func<Task<T>> start, TimeSpan most)
+    internal T Run<T>(Func<Task<T>> start, TimeSpan max)
     {
         Task<T>? task = null;
         Post(_ => task = start(), null);
-        RunUntil(() => task is { IsCompleted: true }, most);
-        return task is { IsCompleted: true } ? task.GetAwaiter().GetResult() : throw new TimeoutException("it did not end in " + most);
+        RunUntil(() => task is { IsCompleted: true }, max);
+        return task is { IsCompleted: true } ? task.GetAwaiter().GetResult() : throw new TimeoutException("it did not end in " + max);
     }
 
-    internal void Run(Func<Task> start, TimeSpan most) => Run(
+    internal void Run(Func<Task> start, TimeSpan max) => Run(
         async () =>
         {
             await start();
             return true;
         },
-        most);
+        max);
 }

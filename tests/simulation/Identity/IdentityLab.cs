@@ -15,14 +15,14 @@ internal sealed class IdentityLab : IDisposable
 {
     private readonly string root = Directory.CreateTempSubdirectory("orch-identity").FullName;
     private readonly CancellationTokenSource stop = new();
-    private readonly PlayedCluster cluster = new();
+    private readonly InMemoryCluster cluster = new();
     private readonly CertificateService service;
     private readonly List<Task> loops = [];
-    private readonly Queue<byte> dice;
+    private readonly Queue<byte> jitter;
 
     internal IdentityLab(int seed, TimeSpan expiry)
     {
-        dice = new(Enumerable.Range(0, 4096)
+        jitter = new(Enumerable.Range(0, 4096)
             .Select(i => System.Security.Cryptography.SHA256.HashData(BitConverter.GetBytes((seed << 12) + i))[0]));
         var authority = CertificateAuthority.Create(World.Time.GetUtcNow());
         var swarm = new Swarm { Id = "cluster", Spec = new() { CaConfig = new() { NodeCertExpiry = expiry } } };
@@ -57,11 +57,11 @@ internal sealed class IdentityLab : IDisposable
                 () => service.IssueAsync(
                     new() { Csr = request.Der, Token = Security.Token(role).Reveal(), Address = $"10.0.0.{i}:2377" }, stop.Token),
                 TimeSpan.Zero);
-            var box = new CredentialBox(ClusterJoin.Take(reply, request, World.Time.GetUtcNow()));
+            var box = new CredentialHolder(ClusterJoin.Take(reply, request, World.Time.GetUtcNow()));
             var file = new NodeCredentialsFile(Path.Combine(root, $"{i}"));
             file.Write(box.Current);
             var member = new Member(
-                box, file, new CertificateRenewal(box, file, new Wire(this), new(World.Time, NullLogger.Instance) { Jitter = Fraction }));
+                box, file, new CertificateRenewal(box, file, new SimulatedCaClient(this), new(World.Time, NullLogger.Instance) { Jitter = Fraction }));
             Members.Add(member);
             World.Run(
                 () =>
@@ -85,7 +85,7 @@ internal sealed class IdentityLab : IDisposable
             {
                 var own = one.Box.Current;
                 var peer = other.Box.Current;
-                var verdict = CertificateTrust.Judge(peer.Certificate, peer.Intermediates, own.Roots, "cluster", now);
+                var verdict = CertificateTrust.Verify(peer.Certificate, peer.Intermediates, own.Roots, "cluster", now);
                 Assert.True(verdict.Identity is not null, $"{own.NodeId} refuses {peer.NodeId}: {verdict.Refusal}");
             }
         }
@@ -103,17 +103,17 @@ internal sealed class IdentityLab : IDisposable
 
     private double Fraction()
     {
-        var value = dice.Dequeue();
-        dice.Enqueue(value);
+        var value = jitter.Dequeue();
+        jitter.Enqueue(value);
         return value / 256.0;
     }
 
-    internal sealed record Member(CredentialBox Box, NodeCredentialsFile File, CertificateRenewal Renewal);
+    internal sealed record Member(CredentialHolder Box, NodeCredentialsFile File, CertificateRenewal Renewal);
 
     /// <summary>
     /// A simulated connection to a manager, which checks the certificate as the server's side of TLS and of the calls does.
     /// </summary>
-    private sealed class Wire(IdentityLab lab) : ICertificates
+    private sealed class SimulatedCaClient(IdentityLab lab) : ICertificates
     {
         public Task<RootReply> RootAsync(CancellationToken stop) => lab.service.RootAsync(stop);
 
@@ -132,7 +132,7 @@ internal sealed class IdentityLab : IDisposable
             var own = lab.Members.Find(m => m.Box.Current.NodeId == peer.NodeId)!.Box.Current;
             var roots = new System.Security.Cryptography.X509Certificates.X509Certificate2Collection();
             roots.ImportFromPem(lab.Security.TrustedRootsPem);
-            var verdict = CertificateTrust.Judge(own.Certificate, own.Intermediates, roots, "cluster", lab.World.Time.GetUtcNow());
+            var verdict = CertificateTrust.Verify(own.Certificate, own.Intermediates, roots, "cluster", lab.World.Time.GetUtcNow());
             return verdict.Identity ?? throw new RpcException(RpcStatus.Unauthenticated, verdict.Refusal!);
         }
     }

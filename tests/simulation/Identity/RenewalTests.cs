@@ -12,7 +12,7 @@ public sealed class RenewalTests
     [InlineData(1, 60)]
     [InlineData(2, 120)]
     [InlineData(3, 24 * 60)]
-    public void Short_certificates_are_renewed_between_half_and_four_fifths_of_their_life(int seed, int minutes)
+    public void Short_certificates_are_renewed_between_half_and_four_fifths_of_their_lifetime(int seed, int minutes)
     {
         using var lab = new IdentityLab(seed, TimeSpan.FromMinutes(minutes));
         lab.Join(4);
@@ -25,7 +25,7 @@ public sealed class RenewalTests
                 var now = lab.Members[i].Box.Current;
                 if (ReferenceEquals(now, seen[i]))
                     continue;
-                var (begins, ends) = seen[i].Life;
+                var (begins, ends) = seen[i].Validity;
                 var share = (lab.World.Time.GetUtcNow() - begins) / (ends - begins);
                 Assert.InRange(share, 0.49, 0.81);
                 Assert.Equal(now.ChainPem, lab.Members[i].File.Read()!.ChainPem);
@@ -58,7 +58,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void A_node_that_was_away_for_longer_than_its_certificate_lives_is_refused()
+    public void A_node_that_was_away_for_longer_than_its_certificate_is_valid_is_refused()
     {
         using var lab = new IdentityLab(8, TimeSpan.FromHours(1));
         lab.Join(2);
@@ -70,7 +70,7 @@ public sealed class RenewalTests
         lab.World.RunUntil(() => false, TimeSpan.FromHours(1));
 
         Assert.Same(before, lab.Members[1].Box.Current);
-        var verdict = CertificateTrust.Judge(before.Certificate, before.Intermediates, before.Roots, "cluster", lab.World.Time.GetUtcNow());
+        var verdict = CertificateTrust.Verify(before.Certificate, before.Intermediates, before.Roots, "cluster", lab.World.Time.GetUtcNow());
         Assert.Contains("has to join again", verdict.Refusal, StringComparison.Ordinal);
     }
 
@@ -92,20 +92,20 @@ public sealed class RenewalTests
         var spec = lab.Current.Swarm!.Spec;
         var asked = spec with { CaConfig = spec.CaConfig with { ForceRotate = 1 } };
         lab.Do(SecurityPlan.Plan(lab.Security, spec, new(asked), lab.World.Time.GetUtcNow(), n => new byte[n])!);
-        Assert.Equal(5, RotationPlan.Of(lab.Current)!.Waiting.Length);
+        Assert.Equal(5, RotationPlan.Build(lab.Current)!.Waiting.Length);
         Assert.NotNull(lab.Security.Admits(formerToken)); // hosts may join meanwhile
 
         for (var i = 0; i < 5; i++)
         {
-            lab.Members[i].Renewal.Hear(lab.Security.TrustedRootsPem);
+            lab.Members[i].Renewal.SetRoots(lab.Security.TrustedRootsPem);
             lab.World.RunUntil(() => false, TimeSpan.FromMinutes(1));
             lab.EveryoneMustTrustEveryone();
-            Assert.Equal(4 - i, RotationPlan.Of(lab.Current)!.Waiting.Length);
+            Assert.Equal(4 - i, RotationPlan.Build(lab.Current)!.Waiting.Length);
         }
 
         lab.Do(RotationPlan.Finish(lab.Security, Enumerable.Range(50, 34).Select(i => (byte)i).ToArray(), lab.World.Time.GetUtcNow()));
         foreach (var member in lab.Members)
-            member.Renewal.Hear(lab.Security.TrustedRootsPem);
+            member.Renewal.SetRoots(lab.Security.TrustedRootsPem);
         lab.World.RunUntil(() => false, TimeSpan.FromMinutes(1));
 
         lab.EveryoneMustTrustEveryone();
@@ -113,6 +113,6 @@ public sealed class RenewalTests
         Assert.DoesNotContain(former, lab.Security.TrustedRootsPem, StringComparison.Ordinal);
         Assert.All(lab.Members, m => Assert.Equal(lab.Security.TrustedRootsPem, m.Box.Current.RootsPem));
         Assert.All(lab.Current.Nodes.Values, n => Assert.Equal(lab.Security.Desired(), n.Description!.TlsInfo));
-        Assert.Null(RotationPlan.Of(lab.Current));
+        Assert.Null(RotationPlan.Build(lab.Current));
     }
 }

@@ -19,15 +19,15 @@ namespace Orchestrator.Tests.Simulation.Liveness;
 internal sealed class FakeHost : ITaskExecutor
 {
     private readonly VirtualTime time;
-    private readonly Dice dice;
+    private readonly SeededRandom random;
     private readonly TaskImages images;
     private readonly Dictionary<TaskId, TaskCompletionSource<int>> running = [];
     private readonly Dictionary<TaskId, int> ended = [];
 
-    internal FakeHost(VirtualTime time, Dice dice)
+    internal FakeHost(VirtualTime time, SeededRandom random)
     {
-        (this.time, this.dice) = (time, dice);
-        Pulls = new(time, () => dice.Below(1000) / 1000.0);
+        (this.time, this.random) = (time, random);
+        Pulls = new(time, () => random.Below(1000) / 1000.0);
         images = new(new(image => Registry is null || Images.Contains(image), AskRegistryAsync), Pulls, NullLogger.Instance);
     }
 
@@ -40,10 +40,10 @@ internal sealed class FakeHost : ITaskExecutor
     internal HashSet<string> Images { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The time and image of each request to the registry.</summary>
-    internal List<(DateTimeOffset At, string Image)> Asked { get; } = [];
+    internal List<(DateTimeOffset At, string Image)> RegistryRequests { get; } = [];
 
     /// <summary>The recorded actions, in order.</summary>
-    internal List<(DateTimeOffset At, string What, TaskId Task)> Story { get; } = [];
+    internal List<(DateTimeOffset At, string What, TaskId Task)> History { get; } = [];
 
     /// <summary>The table in force.</summary>
     internal EndpointTable? Endpoints { get; private set; }
@@ -59,14 +59,14 @@ internal sealed class FakeHost : ITaskExecutor
 
     internal IReadOnlyCollection<TaskId> Running => running.Keys;
 
-    internal int Starts(TaskId task) => Story.Count(s => s.What == "start" && s.Task == task);
+    internal int Starts(TaskId task) => History.Count(s => s.What == "start" && s.Task == task);
 
     internal void Exit(TaskId task, int code)
     {
         if (!running.Remove(task, out var ends))
             throw new InvalidOperationException($"{task} does not run");
         ended[task] = code;
-        Note("exit", task);
+        Record("exit", task);
         ends.SetResult(code);
     }
 
@@ -79,7 +79,7 @@ internal sealed class FakeHost : ITaskExecutor
         if (Lag != TimeSpan.Zero)
             await Task.Delay(Lag ?? Timeout.InfiniteTimeSpan, time, stop);
         Endpoints = table;
-        Note("endpoints", default);
+        Record("endpoints", default);
     }
 
     public void UsePayloads(NodePayloads payloads)
@@ -88,8 +88,8 @@ internal sealed class FakeHost : ITaskExecutor
 
     public Task RestoreFilesAsync(TaskAssignment task, CancellationToken stop) => Task.CompletedTask;
 
-    public Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> tell, CancellationToken stop) =>
-        images.Has(task.Task) ? Task.CompletedTask : images.FetchAsync(task.Task, () => RegistryAuth.Anonymous, tell, stop);
+    public Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop) =>
+        images.Has(task.Task) ? Task.CompletedTask : images.FetchAsync(task.Task, () => RegistryAuth.Anonymous, report, stop);
 
     public Task PrepareAsync(TaskAssignment task, CancellationToken stop) => PauseAsync(50, stop);
 
@@ -98,11 +98,11 @@ internal sealed class FakeHost : ITaskExecutor
         await PauseAsync(200, stop);
         var earlier = !running.TryAdd(task.Task.Id, new());
         if (!earlier)
-            Note("start", task.Task.Id);
+            Record("start", task.Task.Id);
         return new(new() { ContainerId = task.Task.Id.Value }, earlier, time.GetUtcNow());
     }
 
-    public async Task<ProgramEnd?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop)
+    public async Task<ExecResult?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop)
     {
         await PauseAsync(200, stop);
         return running.ContainsKey(task.Task.Id) ? new(0, "") : null;
@@ -124,21 +124,21 @@ internal sealed class FakeHost : ITaskExecutor
     }
 
     /// <summary>Every program listens on all that is published.</summary>
-    public Task<ImmutableHashSet<ContainerPort>?> ListenedAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(
+    public Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(
         running.ContainsKey(task.Task.Id)
             ? (Endpoints?.Ports ?? []).Select(p => new ContainerPort(PortProtocol.Tcp, p.TargetPort)).ToImmutableHashSet()
             : null);
 
-    public Task<TimeSpan> ReadProcessorTimeAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(TimeSpan.Zero);
+    public Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(TimeSpan.Zero);
 
-    public Task<ImmutableHashSet<ContainerPort>> ListenedByOthersAsync(TaskAssignment task, CancellationToken stop) =>
+    public Task<ImmutableHashSet<ContainerPort>> ReadSiblingPortsAsync(TaskAssignment task, CancellationToken stop) =>
         Task.FromResult(ImmutableHashSet<ContainerPort>.Empty);
 
-    public Task<ServedClients> ReadClientsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(ServedClients.None);
+    public Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(ClientActivity.None);
 
     public async Task<TaskContainerStatus?> StopAsync(TaskAssignment task, TimeSpan grace, CancellationToken stop)
     {
-        Note("stop", task.Task.Id);
+        Record("stop", task.Task.Id);
         OnStop(task.Task.Id);
         await PauseAsync(300, stop);
         if (running.Remove(task.Task.Id, out var ends))
@@ -154,7 +154,7 @@ internal sealed class FakeHost : ITaskExecutor
     {
         if (running.Remove(task.Task.Id, out var ends))
             ends.SetResult(137);
-        Note("remove", task.Task.Id);
+        Record("remove", task.Task.Id);
         return Task.CompletedTask;
     }
 
@@ -165,16 +165,16 @@ internal sealed class FakeHost : ITaskExecutor
 
     public Task PruneNetworksAsync(CancellationToken stop) => Task.CompletedTask;
 
-    private async Task AskRegistryAsync(PullWish wish, CancellationToken stop)
+    private async Task AskRegistryAsync(TaskPullRequest request, CancellationToken stop)
     {
-        Asked.Add((time.GetUtcNow(), wish.Image));
+        RegistryRequests.Add((time.GetUtcNow(), request.Image));
         await PauseAsync(300, stop);
-        if (Registry!(wish.Image) is { } refusal)
+        if (Registry!(request.Image) is { } refusal)
             throw refusal;
-        Images.Add(wish.Image);
+        Images.Add(request.Image);
     }
 
-    private Task PauseAsync(int most, CancellationToken stop) => Task.Delay(TimeSpan.FromMilliseconds(1 + dice.Below(most)), time, stop);
+    private Task PauseAsync(int max, CancellationToken stop) => Task.Delay(TimeSpan.FromMilliseconds(1 + random.Below(max)), time, stop);
 
-    private void Note(string what, TaskId task) => Story.Add((time.GetUtcNow(), what, task));
+    private void Record(string what, TaskId task) => History.Add((time.GetUtcNow(), what, task));
 }

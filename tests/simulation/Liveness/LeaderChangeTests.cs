@@ -48,16 +48,16 @@ public sealed class LeaderChangeTests
         lab.CutManager(1, next: 2);
         host.Exit(task, 7);
         lab.Heal();
-        lab.Until(s => !s.Tasks.TryGetValue(task, out var told)
-            || told.Status is { State: TaskState.Failed, Err: "task: non-zero exit (7)" }, Soon, "the manager knows the exit");
+        lab.Until(s => !s.Tasks.TryGetValue(task, out var assigned)
+            || assigned.Status is { State: TaskState.Failed, Err: "task: non-zero exit (7)" }, Soon, "the manager knows the exit");
         lab.UntilSettled(TimeSpan.FromSeconds(30));
     }
 
     private static LivenessLab Running(ulong seed)
     {
         var lab = new LivenessLab(seed, managers: 3, nodes: 5);
-        lab.Create(Operator.Service("web", 10));
-        lab.Create(Operator.Service("every") with { Mode = new() { Global = new() } });
+        lab.Create(RandomOperator.Service("web", 10));
+        lab.Create(RandomOperator.Service("every") with { Mode = new() { Global = new() } });
         lab.UntilSettled(Soon);
         return lab;
     }
@@ -68,6 +68,6 @@ public sealed class LeaderChangeTests
         Assert.Equal(before.Select(t => t.Id), lab.State.Tasks.Values.Select(t => t.Id));
         Assert.All(lab.State.Tasks.Values, t => Assert.Equal((TaskState.Running, TaskState.Running), (t.DesiredState, t.Status.State)));
         Assert.All(before, t => Assert.Equal(1, lab.Hosts.Sum(h => h.Starts(t.Id))));
-        Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.Story), s => s.What is "stop" or "remove");
+        Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.History), s => s.What is "stop" or "remove");
     }
 }

@@ -18,7 +18,7 @@ internal sealed class LivenessLab
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private readonly World world = new();
-    private readonly Dice dice;
+    private readonly SeededRandom random;
     private readonly SharedLog log;
     private readonly IdSource ids;
     private readonly HashSet<(int Node, int Manager)> cuts = [];
@@ -26,9 +26,9 @@ internal sealed class LivenessLab
 
     internal LivenessLab(ulong seed, int managers, int nodes)
     {
-        dice = new(seed);
+        random = new(seed);
         ids = new(Fill);
-        log = new(world.Time, new(dice.Next()));
+        log = new(world.Time, new(random.Next()));
         for (var i = 1; i <= managers; i++)
             Managers.Add(Boot(i));
         log.Elect(Managers[0].Seat);
@@ -39,7 +39,7 @@ internal sealed class LivenessLab
         for (var i = 1; i <= nodes; i++)
         {
             var number = i;
-            var host = new FakeHost(world.Time, new(dice.Next()));
+            var host = new FakeHost(world.Time, new(random.Next()));
             Hosts.Add(host);
             world.Post(_ => _ = AgentOf(number, host).RunAsync(CancellationToken.None), null);
         }
@@ -47,7 +47,7 @@ internal sealed class LivenessLab
         Until(s => s.Nodes.Values.All(n => n.Status.State == NodeState.Ready), TimeSpan.FromSeconds(5), "all nodes are ready");
     }
 
-    internal List<(SharedLog.Seat Seat, Dispatcher Dispatcher)> Managers { get; } = [];
+    internal List<(SharedLog.Replica Seat, Dispatcher Dispatcher)> Managers { get; } = [];
 
     internal List<FakeHost> Hosts { get; } = [];
 
@@ -100,26 +100,26 @@ internal sealed class LivenessLab
     internal void RunFor(TimeSpan length) => world.RunUntil(() => false, length);
 
     /// <summary>Runs until the condition holds, and returns the elapsed time.</summary>
-    internal TimeSpan Until(Func<ClusterState, bool> done, TimeSpan most, string what)
+    internal TimeSpan Until(Func<ClusterState, bool> done, TimeSpan max, string what)
     {
         var began = Now;
-        Assert.True(world.RunUntil(() => done(State), most), $"after {most} of virtual time it does not hold that {what}");
+        Assert.True(world.RunUntil(() => done(State), max), $"after {max} of virtual time it does not hold that {what}");
         return Now - began;
     }
 
     /// <summary>Waits for all services to run as wanted.</summary>
-    internal TimeSpan UntilSettled(TimeSpan most) => Until(
+    internal TimeSpan UntilSettled(TimeSpan max) => Until(
         s => s.Services.Values.All(
             service => s.Tasks.Values.Count(
                 t => t.ServiceId == service.Id && t.DesiredState == TaskState.Running && t.Status.State == TaskState.Running
             && s.Nodes[t.NodeId].Status.State == NodeState.Ready) == (int)(service.Spec.Mode.Replicated?.Replicas ?? (ulong)s.Nodes.Count)),
-            most, "all tasks run");
+            max, "all tasks run");
 
     /// <summary>Leadership goes to the manager in an orderly way.</summary>
     internal void Transfer(int manager)
     {
         world.Post(_ => log.Depose(), null);
-        RunFor(TimeSpan.FromMilliseconds(50 + dice.Below(200)));
+        RunFor(TimeSpan.FromMilliseconds(50 + random.Below(200)));
         world.Post(_ => log.Elect(Managers[manager - 1].Seat), null);
     }
 
@@ -142,7 +142,7 @@ internal sealed class LivenessLab
         world.Post(_ => _ = log.CutAsync(Managers[manager - 1].Seat), null);
         if (!led)
             return;
-        RunFor(TimeSpan.FromMilliseconds(1000 + dice.Below(1000)));
+        RunFor(TimeSpan.FromMilliseconds(1000 + random.Below(1000)));
         world.Post(_ => log.Elect(Managers[next - 1].Seat), null);
         RunFor(TimeSpan.FromMilliseconds(1));
     }
@@ -153,25 +153,25 @@ internal sealed class LivenessLab
     internal void Heal()
     {
         cuts.Clear();
-        foreach (var (seat, _) in Managers.Where(m => m.Seat.IsCut))
-            world.Post(_ => log.Heal(seat), null);
+        foreach (var (replica, _) in Managers.Where(m => m.Seat.IsCut))
+            world.Post(_ => log.Heal(replica), null);
         RunFor(TimeSpan.FromMilliseconds(1));
     }
 
-    private (SharedLog.Seat Seat, Dispatcher Dispatcher) Boot(int number)
+    private (SharedLog.Replica Seat, Dispatcher Dispatcher) Boot(int number)
     {
         var cluster = new Cluster((ulong)number);
-        var seat = log.Join(new(MemberNumber.Of(Id(number), null).Value), cluster);
-        cluster.ProposeThrough(seat);
-        var dispatcher = new Dispatcher(cluster, new(() => AddressOf(seat), ids, Jitter), world.Time, NullLogger.Instance);
-        var rooms = new LeaderRooms(seat, [("control plane", new ControlLoop(cluster, world.Time, ids, NullLogger.Instance).RunAsync),
+        var replica = log.Join(new(MemberNumber.For(Id(number), null).Value), cluster);
+        cluster.ProposeThrough(replica);
+        var dispatcher = new Dispatcher(cluster, new(() => AddressOf(replica), ids, Jitter), world.Time, NullLogger.Instance);
+        var loops = new LeaderLoops(replica, [("control plane", new ControlLoop(cluster, world.Time, ids, NullLogger.Instance).RunAsync),
             ("dispatcher", dispatcher.RunAsync)], world.Time, NullLogger.Instance);
-        world.Post(_ => _ = rooms.RunAsync(CancellationToken.None), null);
-        return (seat, dispatcher);
+        world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
+        return (replica, dispatcher);
     }
 
-    private string? AddressOf(SharedLog.Seat seat) =>
-        seat.Current.Leader is { } leads ? Address(1 + Managers.FindIndex(m => m.Seat.Id == leads)) : null;
+    private string? AddressOf(SharedLog.Replica replica) =>
+        replica.Current.Leader is { } leads ? Address(1 + Managers.FindIndex(m => m.Seat.Id == leads)) : null;
 
     private NodeAgent AgentOf(int number, FakeHost host)
     {
@@ -181,7 +181,7 @@ internal sealed class LivenessLab
             Dial = peer =>
             {
                 var manager = int.Parse(peer.Address.Split(':')[0].Split('.')[3], System.Globalization.CultureInfo.InvariantCulture);
-                var wire = new Wire(Managers[manager - 1].Dispatcher, () => cuts.Contains((number, manager)), world.Time, new(dice.Next()));
+                var wire = new SimulatedConnection(Managers[manager - 1].Dispatcher, () => cuts.Contains((number, manager)), world.Time, new(random.Next()));
                 return new(wire, wire);
             },
             Jitter = Jitter,
@@ -216,7 +216,7 @@ internal sealed class LivenessLab
         Resources = new() { NanoCpus = 4_000_000_000, MemoryBytes = 4L << 30 },
     };
 
-    private double Jitter() => (dice.Next() >> 11) / (double)(1UL << 53);
+    private double Jitter() => (random.Next() >> 11) / (double)(1UL << 53);
 
     private void Fill(Span<byte> bytes)
     {
@@ -224,7 +224,7 @@ internal sealed class LivenessLab
         for (var i = 0; i < bytes.Length; i++)
         {
             if (i % 8 == 0)
-                BinaryPrimitives.WriteUInt64BigEndian(number, dice.Next());
+                BinaryPrimitives.WriteUInt64BigEndian(number, random.Next());
             bytes[i] = number[i % 8];
         }
     }

@@ -25,7 +25,7 @@ public sealed class LostNodeTests
 
         Assert.Equal(before, lab.State.Tasks.Keys);
         Assert.All(before, t => Assert.Equal(1, lab.Hosts.Sum(h => h.Starts(t))));
-        Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.Story), s => s.What is "stop" or "remove");
+        Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.History), s => s.What is "stop" or "remove");
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class LostNodeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_node_that_is_back_leads_nobody_to_what_was_replaced_and_stops_it(ulong seed)
+    public void A_node_that_is_back_routes_no_traffic_to_its_replaced_tasks_and_stops_them(ulong seed)
     {
         var lab = Running(seed);
         lab.CutNode(5);
@@ -74,10 +74,10 @@ public sealed class LostNodeTests
         lab.RunFor(TimeSpan.FromSeconds(45));
         Assert.Equal(replicas.Count, host.Running.Count(replicas.Contains));
         Assert.NotEmpty(Backends(host));
-        var seen = host.Story.Count;
+        var seen = host.History.Count;
         lab.Heal();
         lab.Until(_ => !host.Running.Any(replicas.Contains), TimeSpan.FromSeconds(4), "what was replaced is stopped");
-        var story = host.Story.Skip(seen).Select(s => s.What).ToList();
+        var story = host.History.Skip(seen).Select(s => s.What).ToList();
         Assert.True(story.IndexOf("endpoints") < story.IndexOf("stop"), "ports were led to tasks that stop");
         Assert.Contains(global, host.Running);
         Assert.Equal(1, host.Starts(global));
@@ -101,7 +101,7 @@ public sealed class LostNodeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_node_without_any_manager_goes_on_and_tells_afterwards_what_happened(ulong seed)
+    public void A_node_without_any_manager_goes_on_and_reports_afterwards_what_happened(ulong seed)
     {
         var lab = Running(seed);
         for (var node = 1; node <= 5; node++)
@@ -113,8 +113,8 @@ public sealed class LostNodeTests
         Assert.Equal(14, lab.Running.Count());
         lab.Heal();
         lab.Until(
-            s => !s.Tasks.TryGetValue(task, out var told)
-                || told.Status is { State: TaskState.Failed, Err: "task: non-zero exit (3)" }, Soon, "the manager knows the exit");
+            s => !s.Tasks.TryGetValue(task, out var assigned)
+                || assigned.Status is { State: TaskState.Failed, Err: "task: non-zero exit (3)" }, Soon, "the manager knows the exit");
         lab.UntilSettled(TimeSpan.FromSeconds(30));
     }
 
@@ -136,13 +136,13 @@ public sealed class LostNodeTests
     }
 
     [Fact]
-    public void The_same_seed_tells_the_same_story()
+    public void The_same_seed_gives_the_same_history()
     {
-        Assert.Equal(Story(42), Story(42));
-        Assert.NotEqual(Story(42), Story(43));
+        Assert.Equal(History(42), History(42));
+        Assert.NotEqual(History(42), History(43));
     }
 
-    private static string Story(ulong seed)
+    private static string History(ulong seed)
     {
         var lab = Running(seed);
         lab.CutManager(1, next: 2);
@@ -150,7 +150,7 @@ public sealed class LostNodeTests
         lab.RunFor(TimeSpan.FromSeconds(20));
         lab.Heal();
         lab.UntilSettled(TimeSpan.FromSeconds(30));
-        return string.Join('\n', lab.Hosts.SelectMany(h => h.Story).Select(s => $"{s.At:O} {s.What} {s.Task}"));
+        return string.Join('\n', lab.Hosts.SelectMany(h => h.History).Select(s => $"{s.At:O} {s.What} {s.Task}"));
     }
 
     private static IEnumerable<string> Backends(FakeHost host) => host.Endpoints!.Ports.SelectMany(p => p.Backends);
@@ -158,8 +158,8 @@ public sealed class LostNodeTests
     private static LivenessLab Running(ulong seed)
     {
         var lab = new LivenessLab(seed, managers: 3, nodes: 5);
-        lab.Create(Operator.Service("web", 10) with { EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] } });
-        lab.Create(Operator.Service("every") with { Mode = new() { Global = new() } });
+        lab.Create(RandomOperator.Service("web", 10) with { EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] } });
+        lab.Create(RandomOperator.Service("every") with { Mode = new() { Global = new() } });
         lab.UntilSettled(Soon);
         return lab;
     }

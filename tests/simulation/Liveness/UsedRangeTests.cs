@@ -15,7 +15,7 @@ public sealed class UsedRangeTests
     public void A_task_waits_while_every_host_uses_its_network_s_addresses_and_runs_where_they_are_free_first()
     {
         var lab = new LivenessLab(1, managers: 1, nodes: 3);
-        var web = lab.Create(Operator.Service("web", 0), "10.9.1.0/24");
+        var web = lab.Create(RandomOperator.Service("web", 0), "10.9.1.0/24");
         lab.Hosts.ForEach(h => h.UsedRanges = Route);
         lab.Until(s => s.Nodes.Values.All(n => n.Description!.UsedRanges.Count == 1), Soon, "the managers know of the routes");
         Scale(lab, web, 2);
@@ -29,10 +29,10 @@ public sealed class UsedRangeTests
     }
 
     [Fact]
-    public void A_network_that_stands_goes_on_when_its_hosts_get_a_route_that_overlaps_it()
+    public void An_existing_network_goes_on_when_its_hosts_get_a_route_that_overlaps_it()
     {
         var lab = new LivenessLab(2, managers: 1, nodes: 2);
-        var web = lab.Create(Operator.Service("web", 2), "10.9.1.0/24");
+        var web = lab.Create(RandomOperator.Service("web", 2), "10.9.1.0/24");
         lab.UntilSettled(Soon);
         lab.Hosts.ForEach(h => h.UsedRanges = Route);
         lab.Until(s => s.Nodes.Values.All(n => n.Description!.UsedRanges.Count == 1), Soon, "the managers know of the routes");

@@ -5,10 +5,10 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>A worker's connection to the leader: it tries one manager after the other until one has a session for it.</summary>
-/// <param name="place">The worker's own address.</param>
-internal sealed class AgentLink(Calls calls, int place, IReadOnlyList<SimulatedManager> managers, Oracle oracle) : IDispatcher
+/// <param name="address">The worker's own address.</param>
+internal sealed class AgentLink(SimulatedRpc calls, int address, IReadOnlyList<SimulatedManager> managers, Oracle oracle) : IDispatcher
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private int current;
 
     private SimulatedManager Manager => managers[current % managers.Count];
@@ -18,7 +18,7 @@ internal sealed class AgentLink(Calls calls, int place, IReadOnlyList<SimulatedM
         var manager = Manager;
         await using var messages = calls
             .StreamAsync(
-                place, manager, (host, end) => host.Dispatcher.SessionAsync(request, end), life => oracle.Assigned(manager, life), stop)
+                address, manager, (host, end) => host.Dispatcher.SessionAsync(request, end), instance => oracle.Assigned(manager, instance), stop)
             .GetAsyncEnumerator(stop);
         while (true)
         {
@@ -29,7 +29,7 @@ internal sealed class AgentLink(Calls calls, int place, IReadOnlyList<SimulatedM
             }
             catch (RpcException failure)
             {
-                oracle.Note($"{request.NodeId} has no session with {manager.Node}: {failure.Message}");
+                oracle.Record($"{request.NodeId} has no session with {manager.Node}: {failure.Message}");
                 current++;
                 throw;
             }
@@ -39,14 +39,14 @@ internal sealed class AgentLink(Calls calls, int place, IReadOnlyList<SimulatedM
     }
 
     public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop) =>
-        calls.CallAsync(place, Manager, (host, end) => host.Dispatcher.HeartbeatAsync(request, end), Patience, stop);
+        calls.CallAsync(address, Manager, (host, end) => host.Dispatcher.HeartbeatAsync(request, end), Timeout, stop);
 
     public Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop) =>
-        calls.CallAsync(place, Manager, (host, end) => host.Dispatcher.ReportAsync(report, end), Patience, stop);
+        calls.CallAsync(address, Manager, (host, end) => host.Dispatcher.ReportAsync(report, end), Timeout, stop);
 
     public Task<FindNetworkReply> FindNetworkAsync(FindNetworkRequest request, CancellationToken stop) =>
-        calls.CallAsync(place, Manager, (host, end) => host.Dispatcher.FindNetworkAsync(request, end), Patience, stop);
+        calls.CallAsync(address, Manager, (host, end) => host.Dispatcher.FindNetworkAsync(request, end), Timeout, stop);
 
     public Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop) =>
-        calls.CallAsync(place, Manager, (host, end) => host.Dispatcher.AttachAsync(request, end), Patience, stop);
+        calls.CallAsync(address, Manager, (host, end) => host.Dispatcher.AttachAsync(request, end), Timeout, stop);
 }

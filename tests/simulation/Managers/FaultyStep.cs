@@ -8,10 +8,10 @@ namespace Orchestrator.Tests.Simulation.Managers;
 /// </summary>
 internal static class FaultyStep
 {
-    internal static ApplyStep? Of(Plans plans) => plans.Seed % 3 == 0 ? null : (draft, command) =>
+    internal static ApplyStep? For(ScriptSettings settings) => settings.Seed % 3 == 0 ? null : (draft, command) =>
     {
-        var reply = Applying.Step(draft, command);
-        return draft.Secrets.ContainsKey("register2") && new Dice(plans.Seed ^ (draft.Version.Index << 20)).Chance(8)
+        var reply = CommandApplier.Step(draft, command);
+        return draft.Secrets.ContainsKey("register2") && new SeededRandom(settings.Seed ^ (draft.Version.Index << 20)).Chance(8)
             ? throw new InvalidOperationException($"entry {draft.Version.Index}")
             : reply;
     };

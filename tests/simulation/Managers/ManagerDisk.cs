@@ -40,9 +40,9 @@ internal sealed class ManagerDisk
     }
 
     /// <summary>Power fails: what was handed over last is gone, and a write is there as a whole or not at all.</summary>
-    internal void Crash(Dice dice)
+    internal void Crash(SeededRandom random)
     {
-        Sync(dice.Below(unsynced.Count + 1));
+        Sync(random.Below(unsynced.Count + 1));
         unsynced.Clear();
         Fails = false;
     }

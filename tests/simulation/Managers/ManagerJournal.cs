@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Simulation.Managers;
 /// <param name="asked">Sees every write when it is asked for.</param>
 /// <param name="installed">Sees every snapshot that replaces the log.</param>
 internal sealed class ManagerJournal(
-    ManagerDisk disk, VirtualTime time, Dice dice, Action<JournalWrite> asked, Action<SnapshotMeta> installed) : IJournal
+    ManagerDisk disk, VirtualTime time, SeededRandom random, Action<JournalWrite> asked, Action<SnapshotMeta> installed) : IJournal
 {
     private readonly Queue<TaskCompletionSource> waiting = new();
     private bool syncing;
@@ -20,7 +20,7 @@ internal sealed class ManagerJournal(
     internal void Crash()
     {
         over = true;
-        disk.Crash(dice);
+        disk.Crash(random);
     }
 
     public Task<JournalContents> OpenAsync(CancellationToken stop)
@@ -65,7 +65,7 @@ internal sealed class ManagerJournal(
     {
         syncing = true;
         var batch = waiting.Count;
-        var length = TimeSpan.FromMicroseconds(200 + dice.Below(dice.Chance(5) ? 30_000 : 2000)) + disk.Slowness;
+        var length = TimeSpan.FromMicroseconds(200 + random.Below(random.Chance(5) ? 30_000 : 2000)) + disk.Slowness;
         time.CreateTimer(_ => End(batch), null, length, Timeout.InfiniteTimeSpan);
     }
 

@@ -40,7 +40,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
     internal ulong Transcript { get; private set; } = 14695981039346656037;
 
     /// <summary>Writes something into the transcript.</summary>
-    internal void Note(string what)
+    internal void Record(string what)
     {
         foreach (var letter in what)
             Mix(letter);
@@ -65,7 +65,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
         Mix(((ulong)message.Kind << 56) ^ message.From.Value ^ (message.To.Value << 1) ^ message.Term ^ (message.LogIndex << 8)
             ^ (message.Commit << 24) ^ ((ulong)message.Entries.Count << 40));
         if (Trace is not null && message.Kind is not (MessageKind.Heartbeat or MessageKind.HeartbeatReply))
-            Note($"{Name(message.From)} to {Name(message.To)}: {message.Kind} term {message.Term} log {message.LogIndex}/{message.LogTerm} commit {message.Commit} entries {message.Entries.Count} reject {message.Reject} hint {message.Hint}/{message.HintTerm}");
+            Record($"{Name(message.From)} to {Name(message.To)}: {message.Kind} term {message.Term} log {message.LogIndex}/{message.LogTerm} commit {message.Commit} entries {message.Entries.Count} reject {message.Reject} hint {message.Hint}/{message.HintTerm}");
         if (message.Kind is MessageKind.Append or MessageKind.Heartbeat or MessageKind.Snapshot)
             Leads(message.From, message.Term);
     }
@@ -121,23 +121,23 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
     {
         foreach (var manager in managers)
         {
-            if (manager.Life is not { } life)
+            if (manager.Instance is not { } instance)
                 continue;
-            var state = life.Host.Cluster.Current;
-            if (!ReferenceEquals(state, life.Seen))
+            var state = instance.Host.Cluster.Current;
+            if (!ReferenceEquals(state, instance.Seen))
             {
-                Moved(manager, life.Seen, state);
-                life.Seen = state;
+                Moved(manager, instance.Seen, state);
+                instance.Seen = state;
             }
 
-            if (life.Host.Raft.Current is { IsLeader: true } status)
-                Leads(manager, life, status.Term);
-            if (life.Host.Failed.IsFaulted && !manager.Disk.Fails)
-                throw Broken($"{manager.Node} stopped by itself: {life.Host.Failed.Exception!.InnerException!}");
-            if (life.Asking.IsFaulted)
-                throw Broken($"{manager.Node} asks no more to be taken in: {life.Asking.Exception!.InnerException!}");
-            if (life.Starting.IsFaulted && !manager.Disk.Fails)
-                throw Broken($"{manager.Node} did not start: {life.Starting.Exception!.InnerException!}");
+            if (instance.Host.Raft.Current is { IsLeader: true } status)
+                Leads(manager, instance, status.Term);
+            if (instance.Host.Failed.IsFaulted && !manager.Disk.Fails)
+                throw Broken($"{manager.Node} stopped by itself: {instance.Host.Failed.Exception!.InnerException!}");
+            if (instance.AdmissionRequest.IsFaulted)
+                throw Broken($"{manager.Node} asks no more to be taken in: {instance.AdmissionRequest.Exception!.InnerException!}");
+            if (instance.Starting.IsFaulted && !manager.Disk.Fails)
+                throw Broken($"{manager.Node} did not start: {instance.Starting.Exception!.InnerException!}");
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
     /// A client was answered: the log's first entry with its id says the same, and it came after everything that was answered before it
     /// began.
     /// </summary>
-    internal void Answered(string request, Outcome outcome, ulong floor)
+    internal void Responded(string request, Outcome outcome, ulong floor)
     {
         if (!requests.TryGetValue(request, out var known) || known.First is not { } first)
             throw Broken($"request {request} was answered and is not in the log");
@@ -153,8 +153,8 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
             throw Broken($"request {request} was answered \"{Text(outcome)}\", its first entry came to \"{Text(first)}\"");
         if (outcome.Index <= floor)
             throw Broken($"request {request} took effect at {outcome.Index}, but {floor} had been answered before it began");
-        Note("answered " + request);
-        Answers++;
+        Record("answered " + request);
+        Responses++;
     }
 
     internal void Read(ulong index, ulong floor)
@@ -165,33 +165,33 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
         Reads++;
     }
 
-    internal int Answers { get; private set; }
+    internal int Responses { get; private set; }
 
     internal int Reads { get; private set; }
 
     /// <summary>The whole content, at the end.</summary>
     internal string Digest =>
-        digest is { } known && ReferenceEquals(known.Of, State) ? known.Text : (digest = (State, StateSnapshot.Digest(State))).Value.Text;
+        digest is { } known && ReferenceEquals(known.Source, State) ? known.Text : (digest = (State, StateSnapshot.Digest(State))).Value.Text;
 
-    private (ClusterState Of, string Text)? digest;
+    private (ClusterState Source, string Text)? digest;
 
     /// <summary>Checks that assignments came from a manager that leads, or did until now.</summary>
-    internal void Assigned(SimulatedManager manager, Life life)
+    internal void Assigned(SimulatedManager manager, ManagerInstance instance)
     {
-        if (!life.Host.Raft.Current.IsLeader && clock() - life.LedAt > TimeSpan.TicksPerSecond / 10)
+        if (!instance.Host.Raft.Current.IsLeader && clock() - instance.LedAt > TimeSpan.TicksPerSecond / 10)
             throw Broken($"{manager.Node} assigns tasks and does not lead");
     }
 
     /// <summary>It leads, says itself; a leader that was replaced has to notice soon (thesis, section 6.2).</summary>
-    private void Leads(SimulatedManager manager, Life life, ulong term)
+    private void Leads(SimulatedManager manager, ManagerInstance instance, ulong term)
     {
-        life.LedAt = clock();
+        instance.LedAt = clock();
         Leads(manager.Peer, term);
-        if (term < highest && !life.Machine.IsPaused && clock() - Math.Max(highestSince, life.Machine.ResumedAt) > MostOutdated)
+        if (term < highest && !instance.Process.IsPaused && clock() - Math.Max(highestSince, instance.Process.ResumedAt) > MaxOutdated)
             throw Broken($"{manager.Node} still leads in term {term}, long after {Name(Leader)} began to in term {highest}");
     }
 
-    private static readonly long MostOutdated = TimeSpan.FromSeconds(4).Ticks;
+    private static readonly long MaxOutdated = TimeSpan.FromSeconds(4).Ticks;
 
     private void Leads(PeerId peer, ulong term)
     {
@@ -235,7 +235,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
         if (entry.Kind != EntryKind.Command)
             return;
         var command = EntryCodec.ReadCommand(entry.Data.Span);
-        var applied = Applying.Run(State, index, command, Step);
+        var applied = CommandApplier.Run(State, index, command, Step);
         State = applied.State;
         Faults += applied.Fault is null ? 0 : 1;
         states.Add(index, State);

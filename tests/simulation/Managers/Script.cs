@@ -4,20 +4,20 @@ using System.Text;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>The settings of a script: the shape of the cluster, and the duration of the faults.</summary>
-internal sealed record Plans(
+internal sealed record ScriptSettings(
     ulong Seed, int Managers, int Spares, int Workers, int Clients, int SnapshotEntries, int KeepEntries, int Milliseconds)
 {
-    internal int Places => Managers + Spares + Workers + Clients;
+    internal int AddressCount => Managers + Spares + Workers + Clients;
 }
 
 /// <summary>An event of a script: its time, its kind and its arguments.</summary>
-internal sealed record Happening(int At, Fate Fate, int A = 0, int B = 0)
+internal sealed record ScriptEvent(int At, ScriptEventKind Kind, int A = 0, int B = 0)
 {
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{At} {Fate} {A} {B}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{At} {Kind} {A} {B}");
 }
 
 /// <summary>The kinds of events. A and B are addresses, counted from zero: managers, workers, clients.</summary>
-internal enum Fate
+internal enum ScriptEventKind
 {
     /// <summary>Nothing passes from A to B.</summary>
     Cut,
@@ -75,63 +75,63 @@ internal enum Fate
 }
 
 /// <summary>A cluster and what happens to it: made from a seed, printed, and read back.</summary>
-internal sealed record Script(Plans Plans, IReadOnlyList<Happening> Happenings)
+internal sealed record Script(ScriptSettings Settings, IReadOnlyList<ScriptEvent> Events)
 {
     /// <param name="workers">With agents and services, or the managers and their clients alone.</param>
-    internal static Script Of(ulong seed, bool workers)
+    internal static Script Generate(ulong seed, bool workers)
     {
-        var dice = new Dice(seed * 2 + (workers ? 1u : 0u));
-        var plans = new Plans(
-            seed, dice.Chance(70) ? 3 : dice.Chance(70) ? 5 : 4, dice.Chance(35) ? 1 + dice.Below(2) : 0, workers ? 3 : 0,
-            Clients: 2 + dice.Below(2),
-            SnapshotEntries: 5 + dice.Below(60), KeepEntries: dice.Below(20), Milliseconds: (workers ? 12_000 : 8_000) + dice.Below(
+        var random = new SeededRandom(seed * 2 + (workers ? 1u : 0u));
+        var settings = new ScriptSettings(
+            seed, random.Chance(70) ? 3 : random.Chance(70) ? 5 : 4, random.Chance(35) ? 1 + random.Below(2) : 0, workers ? 3 : 0,
+            Clients: 2 + random.Below(2),
+            SnapshotEntries: 5 + random.Below(60), KeepEntries: random.Below(20), Milliseconds: (workers ? 12_000 : 8_000) + random.Below(
                 12_000));
-        var happenings = new List<Happening>();
-        var most = 2 + dice.Below(14);
-        for (var i = 0; i < most; i++)
-            happenings.Add(Throw(dice, plans));
-        for (var i = plans.Spares > 0 ? 2 + dice.Below(6) : 0; i > 0; i--)
-            happenings.Add(
-                new(dice.Below(plans.Milliseconds), dice.Chance(60) ? Fate.Add : Fate.Remove, dice.Below(plans.Managers + plans.Spares)));
+        var events = new List<ScriptEvent>();
+        var max = 2 + random.Below(14);
+        for (var i = 0; i < max; i++)
+            events.Add(Throw(random, settings));
+        for (var i = settings.Spares > 0 ? 2 + random.Below(6) : 0; i > 0; i--)
+            events.Add(
+                new(random.Below(settings.Milliseconds), random.Chance(60) ? ScriptEventKind.Add : ScriptEventKind.Remove, random.Below(settings.Managers + settings.Spares)));
         // One at most, and none where managers are put out meanwhile: a majority has to be left.
-        if (plans.Spares == 0 && dice.Chance(25))
-            happenings.Add(new(dice.Below(plans.Milliseconds), Fate.Replace, dice.Below(plans.Managers)));
-        return new(plans, [.. happenings.OrderBy(h => h.At)]);
+        if (settings.Spares == 0 && random.Chance(25))
+            events.Add(new(random.Below(settings.Milliseconds), ScriptEventKind.Replace, random.Below(settings.Managers)));
+        return new(settings, [.. events.OrderBy(h => h.At)]);
     }
 
-    private static Happening Throw(Dice dice, Plans plans)
+    private static ScriptEvent Throw(SeededRandom random, ScriptSettings settings)
     {
-        var at = dice.Below(plans.Milliseconds);
-        var manager = dice.Below(plans.Managers + plans.Spares);
-        return dice.Below(100) switch
+        var at = random.Below(settings.Milliseconds);
+        var manager = random.Below(settings.Managers + settings.Spares);
+        return random.Below(100) switch
         {
-            < 12 => new(at, Fate.Cut, dice.Below(plans.Places), dice.Below(plans.Places)),
-            < 24 => new(at, Fate.Isolate, manager),
-            < 32 => new(at, Fate.Divide, 1 + dice.Below((1 << plans.Managers) - 2)),
-            < 42 => new(at, Fate.Heal),
-            < 54 => new(at, Fate.Crash, manager),
-            < 57 => new(at, Fate.CrashAll),
-            < 66 => new(at, Fate.Start, -1),
-            < 72 => new(at, Fate.Pause, manager, 200 + dice.Below(4000)),
-            < 78 => new(at, Fate.SlowDisk, manager, dice.Chance(30) ? 0 : dice.Below(400)),
-            < 80 => new(at, Fate.FailDisk, manager),
-            < 84 => new(at, Fate.Skew, manager, dice.Below(41) - 20),
-            < 89 => new(at, Fate.Transfer, manager),
-            < 94 => new(at, Fate.Lose, dice.Below(25), dice.Below(25)),
-            < 96 => new(at, Fate.SlowNetwork, dice.Below(120)),
-            _ when plans.Workers > 0 => new(at, Fate.Cycle, dice.Below(plans.Workers)),
-            _ => new(at, Fate.Crash, manager),
+            < 12 => new(at, ScriptEventKind.Cut, random.Below(settings.AddressCount), random.Below(settings.AddressCount)),
+            < 24 => new(at, ScriptEventKind.Isolate, manager),
+            < 32 => new(at, ScriptEventKind.Divide, 1 + random.Below((1 << settings.Managers) - 2)),
+            < 42 => new(at, ScriptEventKind.Heal),
+            < 54 => new(at, ScriptEventKind.Crash, manager),
+            < 57 => new(at, ScriptEventKind.CrashAll),
+            < 66 => new(at, ScriptEventKind.Start, -1),
+            < 72 => new(at, ScriptEventKind.Pause, manager, 200 + random.Below(4000)),
+            < 78 => new(at, ScriptEventKind.SlowDisk, manager, random.Chance(30) ? 0 : random.Below(400)),
+            < 80 => new(at, ScriptEventKind.FailDisk, manager),
+            < 84 => new(at, ScriptEventKind.Skew, manager, random.Below(41) - 20),
+            < 89 => new(at, ScriptEventKind.Transfer, manager),
+            < 94 => new(at, ScriptEventKind.Lose, random.Below(25), random.Below(25)),
+            < 96 => new(at, ScriptEventKind.SlowNetwork, random.Below(120)),
+            _ when settings.Workers > 0 => new(at, ScriptEventKind.Cycle, random.Below(settings.Workers)),
+            _ => new(at, ScriptEventKind.Crash, manager),
         };
     }
 
     public override string ToString()
     {
         var text = new StringBuilder();
-        var p = Plans;
+        var p = Settings;
         text.Append(CultureInfo.InvariantCulture,
             $"{p.Seed} {p.Managers} {p.Spares} {p.Workers} {p.Clients} {p.SnapshotEntries} {p.KeepEntries} {p.Milliseconds}");
-        foreach (var happening in Happenings)
-            text.Append("; ").Append(happening);
+        foreach (var scriptEvent in Events)
+            text.Append("; ").Append(scriptEvent);
         return text.ToString();
     }
 
@@ -141,14 +141,14 @@ internal sealed record Script(Plans Plans, IReadOnlyList<Happening> Happenings)
         var parts = text.Split([';', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var n = parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(w => ulong.Parse(w, CultureInfo.InvariantCulture))
             .ToArray();
-        var plans = new Plans(n[0], (int)n[1], (int)n[2], (int)n[3], (int)n[4], (int)n[5], (int)n[6], (int)n[7]);
-        return new(plans, [.. parts.Skip(1).Select(Happening)]);
+        var settings = new ScriptSettings(n[0], (int)n[1], (int)n[2], (int)n[3], (int)n[4], (int)n[5], (int)n[6], (int)n[7]);
+        return new(settings, [.. parts.Skip(1).Select(ParseEvent)]);
     }
 
-    private static Happening Happening(string line)
+    private static ScriptEvent ParseEvent(string line)
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return new(Number(words[0]), Enum.Parse<Fate>(words[1]), Number(words[2]), Number(words[3]));
+        return new(Number(words[0]), Enum.Parse<ScriptEventKind>(words[1]), Number(words[2]), Number(words[3]));
     }
 
     private static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);

@@ -12,13 +12,13 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>One run of a manager: from its start to its crash.</summary>
-internal sealed record Life(Machine Machine, ManagerHost Host, ManagerJournal Journal, PeerWire Peers, Task Starting)
+internal sealed record ManagerInstance(SimulatedProcess Process, ManagerHost Host, ManagerJournal Journal, SimulatedPeerNetwork Peers, Task Starting)
 {
     /// <summary>The newest state seen of it.</summary>
     internal ClusterState Seen { get; set; } = ClusterState.Empty;
 
     /// <summary>Its request for admission.</summary>
-    internal Task Asking { get; set; } = Task.CompletedTask;
+    internal Task AdmissionRequest { get; set; } = Task.CompletedTask;
 
     /// <summary>The last time that it was seen leading, in the world's time.</summary>
     internal long LedAt { get; set; } = long.MinValue;
@@ -28,15 +28,15 @@ internal sealed record Life(Machine Machine, ManagerHost Host, ManagerJournal Jo
 internal sealed class SimulatedManager
 {
     private readonly World world;
-    private readonly Dice dice;
-    private readonly Dice luck;
+    private readonly SeededRandom random;
+    private readonly SeededRandom ownRandom;
 
-    internal SimulatedManager(int number, World world, Dice dice)
+    internal SimulatedManager(int number, World world, SeededRandom random)
     {
         Number = number;
         this.world = world;
-        this.dice = dice;
-        luck = new((ulong)number);
+        this.random = random;
+        ownRandom = new((ulong)number);
         Node = new($"m{number + 1}");
         Peer = new(MemberNumber.Draw(Fill));
         Skew = new(world.Time);
@@ -56,20 +56,20 @@ internal sealed class SimulatedManager
     internal bool Is(PeerId peer) => peer == Peer || Former.ContainsKey(peer);
 
     /// <summary>It lost its disk: from then on it asks to be taken in by itself, whenever it is started.</summary>
-    internal bool AsksIn { get; set; }
+    internal bool RequestsAdmission { get; set; }
 
     internal ManagerDisk Disk { get; private set; } = new();
 
     /// <summary>The disk that goes with a number.</summary>
     internal ManagerDisk? DiskOf(PeerId peer) => peer == Peer ? Disk : Former.GetValueOrDefault(peer);
 
-    internal Skew Skew { get; }
+    internal HostClockSkew Skew { get; }
 
     /// <summary>Null while it is down.</summary>
-    internal Life? Life { get; private set; }
+    internal ManagerInstance? Instance { get; private set; }
 
     /// <summary>Its gossip member; null: it has none at the moment.</summary>
-    internal SimulatedPresence? Presence { get; set; }
+    internal SimulatedGossip? Gossip { get; set; }
 
     /// <summary>It was put out of the cluster: it starts with an empty disk when it is taken in again.</summary>
     internal bool IsRemoved { get; set; }
@@ -78,12 +78,12 @@ internal sealed class SimulatedManager
     internal Dictionary<ulong, Entry> Log { get; } = [];
 
     internal void Start(
-        IEnumerable<PeerId> voters, Plans plans, Func<NodeId, SimulatedManager?> find, ControlCaller leader, Fabric fabric, Oracle oracle)
+        IEnumerable<PeerId> voters, ScriptSettings settings, Func<NodeId, SimulatedManager?> find, ControlCaller leader, SimulatedNetwork network, Oracle oracle)
     {
-        var machine = new Machine(world);
+        var process = new SimulatedProcess(world);
         var journal = new ManagerJournal(
-            Disk, world.Time, new(dice.Next()), write => oracle.Asked(this, write), meta => oracle.Installed(this, meta));
-        var peers = new PeerWire(fabric, this, machine, find, oracle.Sent);
+            Disk, world.Time, new(random.Next()), write => oracle.Asked(this, write), meta => oracle.Installed(this, meta));
+        var peers = new SimulatedPeerNetwork(network, this, process, find, oracle.Sent);
         var options = new ManagerOptions
         {
             NodeId = Node,
@@ -91,31 +91,31 @@ internal sealed class SimulatedManager
             Address = Node.Value,
             DataRoot = "/nowhere",
             Logs = NullLoggerFactory.Instance,
-            Time = new SkewedTime(world.Time, Skew, machine),
+            Time = new SkewedTime(world.Time, Skew, process),
             Random = Fill,
-            Step = FaultyStep.Of(plans),
+            Step = FaultyStep.For(settings),
             Release = "0.11.0",
-            Presence = life => SimulatedPresence.Begin(life, this, machine, find, fabric, luck),
+            Gossip = incarnation => SimulatedGossip.Begin(incarnation, this, process, find, network, ownRandom),
         };
         var voter = new RaftNodeOptions
         {
             Self = Peer,
             Voters = [.. voters],
-            SnapshotEntries = (ulong)plans.SnapshotEntries,
-            KeepEntries = (ulong)plans.KeepEntries,
-            Raft = new() { PieceBytes = 1000 + (100 * plans.KeepEntries) },
+            SnapshotEntries = (ulong)settings.SnapshotEntries,
+            KeepEntries = (ulong)settings.KeepEntries,
+            Raft = new() { ChunkBytes = 1000 + (100 * settings.KeepEntries) },
         };
         var host = new ManagerHost(options, journal, peers, voter);
         var starting = new TaskCompletionSource();
-        var life = Life = new(machine, host, journal, peers, starting.Task);
-        var admission = AsksIn
+        var incarnation = Instance = new(process, host, journal, peers, starting.Task);
+        var admission = RequestsAdmission
             ? new Admission(Request, (Cluster)host.Cluster, host.Managers, leader, new(options.Time, NullLogger.Instance))
             {
                 Renew = options.Renew,
             }
             : null;
-        machine.Run(() => _ = StartAsync(host, starting));
-        machine.Run(() => life.Asking = admission?.RunAsync(CancellationToken.None) ?? Task.CompletedTask);
+        process.Run(() => _ = StartAsync(host, starting));
+        process.Run(() => incarnation.AdmissionRequest = admission?.RunAsync(CancellationToken.None) ?? Task.CompletedTask);
     }
 
     /// <summary>Its admission request.</summary>
@@ -148,12 +148,12 @@ internal sealed class SimulatedManager
 
     internal void Crash()
     {
-        if (Life is not { } life)
+        if (Instance is not { } incarnation)
             return;
-        Life = null;
-        Presence = null;
-        life.Machine.Kill();
-        life.Journal.Crash();
+        Instance = null;
+        Gossip = null;
+        incarnation.Process.Kill();
+        incarnation.Journal.Crash();
         foreach (var index in Log.Keys.Where(i => !Disk.Holds(i, Log[i].Term)).ToList())
             Log.Remove(index);
     }
@@ -164,7 +164,7 @@ internal sealed class SimulatedManager
         for (var i = 0; i < bytes.Length; i++)
         {
             if (i % 8 == 0)
-                BinaryPrimitives.WriteUInt64BigEndian(number, dice.Next());
+                BinaryPrimitives.WriteUInt64BigEndian(number, random.Next());
             bytes[i] = number[i % 8];
         }
     }

@@ -12,47 +12,47 @@ namespace Orchestrator.Tests.Simulation.Managers;
 /// <summary>Whole managers, workers and clients that run a script in virtual time.</summary>
 internal sealed class SimulatedSwarm
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
     private readonly World world = new();
     private readonly Script script;
-    private readonly Dice dice;
-    private readonly Fabric fabric;
+    private readonly SeededRandom random;
+    private readonly SimulatedNetwork network;
     private readonly Oracle oracle;
     private readonly Invariants invariants = new();
     private readonly Faults faults = new();
     private readonly List<SimulatedManager> managers = [];
     private readonly List<SimulatedAgent> agents = [];
-    private readonly List<Client> clients = [];
+    private readonly List<SimulatedClient> clients = [];
     private readonly Dictionary<NodeId, SimulatedManager> byNode = [];
-    private readonly Calls calls;
+    private readonly SimulatedRpc calls;
     private readonly PeerId[] voters;
-    private readonly Agreement agreement;
-    private Exception? surprise;
+    private readonly ClusterConvergence agreement;
+    private Exception? unexpected;
     private ClusterState checkedState = ClusterState.Empty;
 
     internal SimulatedSwarm(Script script)
     {
         this.script = script;
-        var plans = script.Plans;
-        dice = new(plans.Seed + 0x5117);
-        fabric = new(world, new(dice.Next()));
-        calls = new Calls(fabric, failure => surprise ??= failure);
-        for (var i = 0; i < plans.Managers + plans.Spares; i++)
+        var settings = script.Settings;
+        random = new(settings.Seed + 0x5117);
+        network = new(world, new(random.Next()));
+        calls = new SimulatedRpc(network, failure => unexpected ??= failure);
+        for (var i = 0; i < settings.Managers + settings.Spares; i++)
         {
-            var manager = new SimulatedManager(i, world, new(dice.Next()));
+            var manager = new SimulatedManager(i, world, new(random.Next()));
             managers.Add(manager);
             byNode.Add(manager.Node, manager);
         }
 
-        oracle = new(managers, () => world.Time.GetTimestamp()) { Step = FaultyStep.Of(plans) };
-        var place = managers.Count;
-        for (var i = 0; i < plans.Workers; i++)
-            agents.Add(new(WorkerName(i), Dispatcher(new(calls, place++, managers, oracle)), world.Time, new(dice.Next()), faults));
-        var acknowledged = new Acknowledged();
-        for (var i = 0; i < plans.Clients; i++)
-            clients.Add(new(place++, plans.Workers > 0, calls, fabric, managers, oracle, acknowledged, new(dice.Next())));
+        oracle = new(managers, () => world.Time.GetTimestamp()) { Step = FaultyStep.For(settings) };
+        var address = managers.Count;
+        for (var i = 0; i < settings.Workers; i++)
+            agents.Add(new(WorkerName(i), Dispatcher(new(calls, address++, managers, oracle)), world.Time, new(random.Next()), faults));
+        var acknowledged = new AcknowledgedIndex();
+        for (var i = 0; i < settings.Clients; i++)
+            clients.Add(new(address++, settings.Workers > 0, calls, network, managers, oracle, acknowledged, new(random.Next())));
         voters = [managers[0].Peer]; // as in production: the others join it
-        oracle.Begin(Membership.Of(voters));
+        oracle.Begin(Membership.FromVoters(voters));
         agreement = new(managers, agents, clients, oracle);
         world.AfterStep = AfterStep;
     }
@@ -60,26 +60,26 @@ internal sealed class SimulatedSwarm
     internal Oracle Oracle => oracle;
 
     /// <summary>The whole run: start, faults, healing, convergence. Throws when an invariant does not hold.</summary>
-    internal void Live()
+    internal void Simulate()
     {
         foreach (var manager in managers)
             Start(manager);
         Begin();
         var start = world.Time.GetTimestamp();
-        foreach (var happening in script.Happenings)
+        foreach (var scriptEvent in script.Events)
         {
-            Pass(TimeSpan.FromMilliseconds(happening.At) - TimeSpan.FromTicks(world.Time.GetTimestamp() - start));
-            oracle.Note(happening.ToString());
-            Happen(happening);
+            Pass(TimeSpan.FromMilliseconds(scriptEvent.At) - TimeSpan.FromTicks(world.Time.GetTimestamp() - start));
+            oracle.Record(scriptEvent.ToString());
+            ApplyEvent(scriptEvent);
         }
 
-        Pass(TimeSpan.FromMilliseconds(script.Plans.Milliseconds) - TimeSpan.FromTicks(world.Time.GetTimestamp() - start));
+        Pass(TimeSpan.FromMilliseconds(script.Settings.Milliseconds) - TimeSpan.FromTicks(world.Time.GetTimestamp() - start));
         Heal();
         Pass(TimeSpan.FromSeconds(1));
         foreach (var client in clients)
             client.Resting = true;
         Agree();
-        foreach (var manager in agreement.Members.Where(m => StateSnapshot.Digest(m.Life!.Host.Cluster.Current) != oracle.Digest))
+        foreach (var manager in agreement.Members.Where(m => StateSnapshot.Digest(m.Instance!.Host.Cluster.Current) != oracle.Digest))
             throw new InvalidOperationException($"{manager.Node} has another state than the log makes");
     }
 
@@ -87,7 +87,7 @@ internal sealed class SimulatedSwarm
     internal void ChangeLeader()
     {
         var before = Serving();
-        var leader = managers.First(m => m.Life!.Host.Raft.Current.IsLeader);
+        var leader = managers.First(m => m.Instance!.Host.Raft.Current.IsLeader);
         leader.Crash();
         Pass(TimeSpan.FromSeconds(8));
         Start(leader);
@@ -105,9 +105,9 @@ internal sealed class SimulatedSwarm
 
     private void Agree()
     {
-        if (!world.RunUntil(() => surprise is not null || agreement.Missing() is null, Patience))
+        if (!world.RunUntil(() => unexpected is not null || agreement.Missing() is null, Timeout))
             throw new InvalidOperationException("the healed cluster does not agree: " + agreement.Missing());
-        ThrowSurprise();
+        ThrowUnexpected();
     }
 
     private static NodeId WorkerName(int number) => new($"w{number + 1}");
@@ -117,13 +117,13 @@ internal sealed class SimulatedSwarm
     private void Pass(TimeSpan length)
     {
         if (length > TimeSpan.Zero)
-            world.RunUntil(() => surprise is not null, length);
-        ThrowSurprise();
+            world.RunUntil(() => unexpected is not null, length);
+        ThrowUnexpected();
     }
 
-    private void ThrowSurprise()
+    private void ThrowUnexpected()
     {
-        if (surprise is { } failure)
+        if (unexpected is { } failure)
             throw new InvalidOperationException(failure.Message, failure);
     }
 
@@ -134,19 +134,19 @@ internal sealed class SimulatedSwarm
         var init = new InitSwarm(new() { Id = "swarm" },
             NodeOf(managers[0]) with { ManagerStatus = new() { Addr = managers[0].Node.Value, Member = managers[0].Peer.Value } })
         {
-            At = fabric.Now, RequestId = client.NextRequest(),
+            At = network.Now, RequestId = client.NextRequest(),
         };
-        var made = world.Run(() => client.WriteAsync(init), Patience);
+        var made = world.Run(() => client.WriteAsync(init), Timeout);
         if (made.Refusal is { } refusal)
             throw new InvalidOperationException(refusal.Message);
         var others = managers.Skip(1).Select(NodeOf).Concat(agents.Select(a => NodeOf(a.Node, NodeRole.Worker)));
         foreach (var node in others.ToList())
         {
-            var join = new JoinNode(node) { At = fabric.Now, RequestId = client.NextRequest() };
-            world.Run(() => client.WriteAsync(join), Patience);
+            var join = new JoinNode(node) { At = network.Now, RequestId = client.NextRequest() };
+            world.Run(() => client.WriteAsync(join), Timeout);
         }
 
-        foreach (var manager in managers.Take(script.Plans.Managers).Skip(1))
+        foreach (var manager in managers.Take(script.Settings.Managers).Skip(1))
         {
             var added = new TaskCompletionSource();
             for (var asked = 0; !added.Task.IsCompleted; asked++)
@@ -155,7 +155,7 @@ internal sealed class SimulatedSwarm
                     throw new InvalidOperationException($"{manager.Node} does not become a voter");
                 AskLeader((host, stop) => AdmitAsync(host, manager, added, stop));
                 world.RunUntil(() => added.Task.IsCompleted, TimeSpan.FromSeconds(2));
-                ThrowSurprise();
+                ThrowUnexpected();
             }
         }
 
@@ -163,9 +163,9 @@ internal sealed class SimulatedSwarm
         {
             var register = new CreateSecret("register" + i, new() { Name = "register-" + i, Data = [1] })
             {
-                At = fabric.Now, RequestId = client.NextRequest(),
+                At = network.Now, RequestId = client.NextRequest(),
             };
-            world.Run(() => client.WriteAsync(register), Patience);
+            world.Run(() => client.WriteAsync(register), Timeout);
         }
 
         foreach (var agent in agents)
@@ -180,15 +180,15 @@ internal sealed class SimulatedSwarm
         added.TrySetResult();
     }
 
-    private async Task LiveAsync(Client client)
+    private async Task LiveAsync(SimulatedClient client)
     {
         try
         {
-            await client.LiveAsync();
+            await client.RunAsync();
         }
         catch (Exception failure)
         {
-            surprise ??= failure;
+            unexpected ??= failure;
         }
     }
 
@@ -199,77 +199,77 @@ internal sealed class SimulatedSwarm
     private Node NodeOf(NodeId id, NodeRole role) => new()
     {
         Id = id,
-        CreatedAt = fabric.Now,
+        CreatedAt = network.Now,
         Spec = new() { Role = role },
         Status = new() { State = NodeState.Unknown },
     };
 
     private void Start(SimulatedManager manager) =>
-        manager.Start(manager.Number == 0 && !manager.WasWiped ? voters : [], script.Plans, n => byNode.GetValueOrDefault(n),
-            ControlWire.Caller(calls, manager, managers, world.Time), fabric, oracle);
+        manager.Start(manager.Number == 0 && !manager.WasWiped ? voters : [], script.Settings, n => byNode.GetValueOrDefault(n),
+            SimulatedControlClient.Caller(calls, manager, managers, world.Time), network, oracle);
 
-    private void Happen(Happening happening)
+    private void ApplyEvent(ScriptEvent scriptEvent)
     {
-        var (_, fate, a, b) = happening;
-        switch (fate)
+        var (_, kind, a, b) = scriptEvent;
+        switch (kind)
         {
-            case Fate.Cut:
-                fabric.Cut(a, b);
+            case ScriptEventKind.Cut:
+                network.Cut(a, b);
                 break;
-            case Fate.Isolate:
-                Divide(p => p == a, script.Plans.Places);
+            case ScriptEventKind.Isolate:
+                Divide(p => p == a, script.Settings.AddressCount);
                 break;
-            case Fate.Divide:
+            case ScriptEventKind.Divide:
                 Divide(p => (a >> p & 1) == 1, managers.Count);
                 break;
-            case Fate.Heal:
-                fabric.Heal();
+            case ScriptEventKind.Heal:
+                network.Heal();
                 break;
-            case Fate.Crash:
+            case ScriptEventKind.Crash:
                 managers[a].Crash();
                 break;
-            case Fate.CrashAll:
+            case ScriptEventKind.CrashAll:
                 managers.ForEach(m => m.Crash());
                 break;
-            case Fate.Start:
-                foreach (var manager in managers.Where(m => m.Life is null && (a < 0 || m.Number == a)))
+            case ScriptEventKind.Start:
+                foreach (var manager in managers.Where(m => m.Instance is null && (a < 0 || m.Number == a)))
                     Start(manager);
                 break;
-            case Fate.Pause when managers[a].Life is { } life:
-                life.Machine.Pause();
-                fabric.After(TimeSpan.FromMilliseconds(b), life.Machine.Resume);
+            case ScriptEventKind.Pause when managers[a].Instance is { } instance:
+                instance.Process.Pause();
+                network.After(TimeSpan.FromMilliseconds(b), instance.Process.Resume);
                 break;
-            case Fate.SlowDisk:
+            case ScriptEventKind.SlowDisk:
                 managers[a].Disk.Slowness = TimeSpan.FromMilliseconds(b);
                 break;
-            case Fate.FailDisk:
-                managers[a].Disk.Fails = managers[a].Life is not null;
+            case ScriptEventKind.FailDisk:
+                managers[a].Disk.Fails = managers[a].Instance is not null;
                 break;
-            case Fate.Skew:
+            case ScriptEventKind.Skew:
                 managers[a].Skew.Set(b, TimeSpan.FromMilliseconds(100 * b));
                 break;
-            case Fate.Transfer:
+            case ScriptEventKind.Transfer:
                 AskLeader((host, stop) => host.Raft.TransferAsync(managers[a].Peer, stop));
                 break;
-            case Fate.Add:
+            case ScriptEventKind.Add:
                 Add(managers[a]);
                 break;
-            case Fate.Remove:
+            case ScriptEventKind.Remove:
                 AskLeader((host, stop) => RemoveAsync(host.Raft, managers[a], stop));
                 break;
-            case Fate.Replace:
+            case ScriptEventKind.Replace:
                 managers[a].Crash();
                 managers[a].Wipe();
-                managers[a].AsksIn = true;
+                managers[a].RequestsAdmission = true;
                 Start(managers[a]);
                 break;
-            case Fate.Lose:
-                (fabric.LossPercent, fabric.DoublePercent) = (a, b);
+            case ScriptEventKind.Lose:
+                (network.LossPercent, network.DoublePercent) = (a, b);
                 break;
-            case Fate.SlowNetwork:
-                fabric.Slowness = TimeSpan.FromMilliseconds(a);
+            case ScriptEventKind.SlowNetwork:
+                network.Slowness = TimeSpan.FromMilliseconds(a);
                 break;
-            case Fate.Cycle:
+            case ScriptEventKind.Cycle:
                 var agent = agents[a];
                 world.Post(_ => Cycle(agent), null);
                 break;
@@ -280,8 +280,8 @@ internal sealed class SimulatedSwarm
 
     private void AskLeader(Func<ManagerHost, CancellationToken, Task> ask)
     {
-        if (managers.Find(m => m.Life?.Host.Raft.Current.IsLeader ?? false)?.Life is { } leader)
-            leader.Machine.Run(() => _ = AskAsync(leader.Host, ask));
+        if (managers.Find(m => m.Instance?.Host.Raft.Current.IsLeader ?? false)?.Instance is { } leader)
+            leader.Process.Run(() => _ = AskAsync(leader.Host, ask));
     }
 
     private async Task AskAsync(ManagerHost leader, Func<ManagerHost, CancellationToken, Task> ask)
@@ -292,7 +292,7 @@ internal sealed class SimulatedSwarm
         }
         catch (Exception failure) when (failure is NotLeaderException or ProposalDroppedException or MembershipException or RpcException)
         {
-            oracle.Note(failure.Message);
+            oracle.Record(failure.Message);
         }
     }
 
@@ -324,29 +324,29 @@ internal sealed class SimulatedSwarm
             agent.Start();
     }
 
-    private void Divide(Func<int, bool> one, int places)
+    private void Divide(Func<int, bool> one, int addressCount)
     {
-        for (var from = 0; from < places; from++)
+        for (var from = 0; from < addressCount; from++)
         {
-            for (var to = 0; to < places; to++)
+            for (var to = 0; to < addressCount; to++)
             {
                 if (one(from) != one(to))
-                    fabric.Cut(from, to);
+                    network.Cut(from, to);
             }
         }
     }
 
     private void Heal()
     {
-        oracle.Note("healed");
-        fabric.Heal();
+        oracle.Record("healed");
+        network.Heal();
         faults.Active = false;
         foreach (var manager in managers)
         {
             manager.Disk.Slowness = TimeSpan.Zero;
             manager.Disk.Fails = false;
-            manager.Life?.Machine.Resume();
-            if (manager.Life is null)
+            manager.Instance?.Process.Resume();
+            if (manager.Instance is null)
                 Start(manager);
         }
 
@@ -365,7 +365,7 @@ internal sealed class SimulatedSwarm
 
         foreach (var manager in managers)
         {
-            if (manager.Disk.Fails && manager.Life is { } life && (life.Host.Failed.IsFaulted || life.Starting.IsFaulted))
+            if (manager.Disk.Fails && manager.Instance is { } instance && (instance.Host.Failed.IsFaulted || instance.Starting.IsFaulted))
                 manager.Crash(); // its daemon stops; somebody has to start it
         }
     }

@@ -3,7 +3,7 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>The skew of a host's clock: it may run fast or slow, and be set.</summary>
-internal sealed class Skew(VirtualTime time)
+internal sealed class HostClockSkew(VirtualTime time)
 {
     private double rate = 1;
     private long begun = time.GetTimestamp();
@@ -26,7 +26,7 @@ internal sealed class Skew(VirtualTime time)
 }
 
 /// <summary>The clock that one process sees; its timers end with it.</summary>
-internal sealed class SkewedTime(VirtualTime time, Skew skew, Machine machine) : TimeProvider
+internal sealed class SkewedTime(VirtualTime time, HostClockSkew skew, SimulatedProcess process) : TimeProvider
 {
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -65,7 +65,7 @@ internal sealed class SkewedTime(VirtualTime time, Skew skew, Machine machine) :
 
     private VirtualTime Base => time;
 
-    private bool IsOver => machine.IsDead;
+    private bool IsOver => process.IsDead;
 
     private TimeSpan InWorld(TimeSpan length) => skew.InWorld(length);
 }

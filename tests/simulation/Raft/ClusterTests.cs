@@ -15,7 +15,7 @@ public sealed class ClusterTests
         foreach (var cluster in Runs(voters, spares, seeds))
         {
             changes += cluster.Changes;
-            commits += cluster.Witness.Commits;
+            commits += cluster.Checker.Commits;
             reads += cluster.Reads;
         }
 
@@ -30,13 +30,13 @@ public sealed class ClusterTests
     [InlineData(3, 300)]
     [InlineData(4, 100)]
     [InlineData(5, 200)]
-    public void Committed_entries_survive_every_trouble_reads_are_linearizable_and_a_healed_cluster_agrees(int voters, int seeds)
+    public void Committed_entries_survive_every_fault_reads_are_linearizable_and_a_healed_cluster_agrees(int voters, int seeds)
     {
         var (elections, commits, reads) = (0, 0, 0);
         foreach (var cluster in Runs(voters, 0, seeds))
         {
-            elections += cluster.Witness.Elections;
-            commits += cluster.Witness.Commits;
+            elections += cluster.Checker.Elections;
+            commits += cluster.Checker.Commits;
             reads += cluster.Reads;
         }
 
@@ -50,8 +50,8 @@ public sealed class ClusterTests
     public void The_same_seed_goes_the_same_way()
     {
         List<string> first = [], second = [];
-        Live(4711, 3, 2, first);
-        Live(4711, 3, 2, second);
+        Simulate(4711, 3, 2, first);
+        Simulate(4711, 3, 2, second);
         Assert.Equal(first, second);
     }
 
@@ -62,13 +62,13 @@ public sealed class ClusterTests
     {
         try
         {
-            return Live(seed, voters, spares, null);
+            return Simulate(seed, voters, spares, null);
         }
         catch (Exception failure)
         {
             // Once more, with a trace.
             List<string> script = [];
-            var again = Record.Exception(() => Live(seed, voters, spares, script));
+            var again = Record.Exception(() => Simulate(seed, voters, spares, script));
             throw new InvalidOperationException(
                 $"SIM_SEED={seed}, {voters} voters, {spares} spares: {failure.Message}\n"
                 + (again?.Message == failure.Message ? "" : $"and when it ran again: {again?.Message ?? "nothing"}\n")
@@ -77,10 +77,10 @@ public sealed class ClusterTests
         }
     }
 
-    private static SimulatedCluster Live(ulong seed, int voters, int spares, List<string>? script)
+    private static SimulatedCluster Simulate(ulong seed, int voters, int spares, List<string>? script)
     {
         var cluster = new SimulatedCluster(seed, voters, spares, script);
-        cluster.Trouble(5000);
+        cluster.InjectFaults(5000);
         cluster.Heal();
         return cluster;
     }

@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Simulation.Raft;
 /// </summary>
 internal sealed class SimulatedCluster
 {
-    private readonly Dice dice;
+    private readonly SeededRandom random;
     private readonly SimulatedVoter[] voters;
     private readonly List<Message> wire = [];
     private readonly HashSet<PeerId> cutOff = [];
@@ -23,35 +23,35 @@ internal sealed class SimulatedCluster
     /// <param name="spares">Nodes that are no members at first; with any, members change all the time.</param>
     internal SimulatedCluster(ulong seed, int size, int spares = 0, List<string>? script = null)
     {
-        dice = new(seed);
+        random = new(seed);
         changes = spares > 0;
         this.script = script;
         PeerId[] ids = [.. Enumerable.Range(1, size).Select(i => new PeerId((ulong)i))];
         voters =
         [
-            .. ids.Select(id => new SimulatedVoter(id, ids, dice, Witness)),
-            .. Enumerable.Range(size + 1, spares).Select(i => new SimulatedVoter(new((ulong)i), [], dice, Witness)),
+            .. ids.Select(id => new SimulatedVoter(id, ids, random, Checker)),
+            .. Enumerable.Range(size + 1, spares).Select(i => new SimulatedVoter(new((ulong)i), [], random, Checker)),
         ];
     }
 
-    internal Witness Witness { get; } = new();
+    internal SafetyChecker Checker { get; } = new();
 
-    internal void Trouble(int steps)
+    internal void InjectFaults(int steps)
     {
         for (var i = 0; i < steps; i++)
         {
-            var voter = voters[dice.Below(voters.Length)];
-            switch (dice.Below(1000))
+            var voter = voters[random.Below(voters.Length)];
+            switch (random.Below(1000))
             {
                 case < 540:
                     DeliverOne();
                     break;
                 case < 700:
-                    if (dice.Chance(voter.ClockRate))
+                    if (random.Chance(voter.ClockRate))
                         Do(voter, "ticks", () => voter.Core.Tick());
                     break;
                 case < 870:
-                    if (voter.Disk.Busy && !stalled.Contains(voter.Id) && dice.Chance(voter.DiskRate))
+                    if (voter.Disk.Busy && !stalled.Contains(voter.Id) && random.Chance(voter.DiskRate))
                         Complete(voter);
                     break;
                 case < 940:
@@ -70,26 +70,26 @@ internal sealed class SimulatedCluster
                     Do(voter, "crashes", voter.Crash);
                     break;
                 case < 984:
-                    Note($"{voter.Id} is cut off");
+                    Record($"{voter.Id} is cut off");
                     cutOff.Add(voter.Id);
                     break;
                 case < 988:
-                    Note($"{voter.Id} is back");
+                    Record($"{voter.Id} is back");
                     cutOff.Remove(voter.Id);
                     break;
                 case < 990:
-                    Note($"the disk of {voter.Id} stalls");
+                    Record($"the disk of {voter.Id} stalls");
                     stalled.Add(voter.Id);
                     break;
                 case < 994:
-                    Note($"the disk of {voter.Id} goes on");
+                    Record($"the disk of {voter.Id} goes on");
                     stalled.Remove(voter.Id);
                     break;
                 case < 996:
                     Do(voter, "hears that a connection broke", () => Break(voter));
                     break;
                 default:
-                    var to = voters[dice.Below(voters.Length)].Id;
+                    var to = voters[random.Below(voters.Length)].Id;
                     Do(voter, $"hands over to {to}", () => voter.Core.TransferTo(to));
                     break;
             }
@@ -98,7 +98,7 @@ internal sealed class SimulatedCluster
 
     private void Break(SimulatedVoter voter)
     {
-        var peer = voters[dice.Below(voters.Length)].Id;
+        var peer = voters[random.Below(voters.Length)].Id;
         voter.Core.ReportUnreachable(peer);
         if (voter.Core.Leader == peer)
             voter.Core.ForgetLeader();
@@ -106,23 +106,23 @@ internal sealed class SimulatedCluster
 
     private void Do(SimulatedVoter voter, string what, Action act)
     {
-        Note($"{voter.Id} {what}");
+        Record($"{voter.Id} {what}");
         act();
-        Send(voter.Obey());
+        Send(voter.ProcessReady());
     }
 
-    private void Note(string what) => script?.Add(what);
+    private void Record(string what) => script?.Add(what);
 
     private void Complete(SimulatedVoter voter)
     {
-        Note($"{voter.Id} has written");
+        Record($"{voter.Id} has written");
         Send(voter.CompleteWrite());
     }
 
     /// <summary>With a whole network and working disks a new proposal commits everywhere, and every state is the same.</summary>
     internal void Heal()
     {
-        Note("everything heals");
+        Record("everything heals");
         cutOff.Clear();
         var goal = 0ul;
         var asked = false;
@@ -132,7 +132,7 @@ internal sealed class SimulatedCluster
             {
                 if (round % 5 == 0)
                     voter.Core.Tick();
-                Send(voter.Obey());
+                Send(voter.ProcessReady());
                 while (voter.Disk.Busy)
                     Complete(voter);
             }
@@ -174,14 +174,14 @@ internal sealed class SimulatedCluster
 
     private void ChangeMembers(SimulatedVoter voter)
     {
-        List<PeerId> chosen = [.. voters.Select(v => v.Id).Where(_ => dice.Chance(60))];
+        List<PeerId> chosen = [.. voters.Select(v => v.Id).Where(_ => random.Chance(60))];
         if (chosen.Count == 0)
             return;
-        List<PeerId> learners = [.. voters.Select(v => v.Id).Except(chosen).Where(_ => dice.Chance(40))];
-        Note($"{voter.Id} is to change the members to {string.Join(',', chosen)} learners {string.Join(',', learners)}");
+        List<PeerId> learners = [.. voters.Select(v => v.Id).Except(chosen).Where(_ => random.Chance(40))];
+        Record($"{voter.Id} is to change the members to {string.Join(',', chosen)} learners {string.Join(',', learners)}");
         if (voter.Core.ProposeMembership(chosen, learners) is not null)
             Changes++;
-        Send(voter.Obey());
+        Send(voter.ProcessReady());
     }
 
     internal int Changes { get; private set; }
@@ -190,10 +190,10 @@ internal sealed class SimulatedCluster
     {
         var data = new byte[8];
         BinaryPrimitives.WriteUInt64LittleEndian(data, ++proposed + 1000);
-        Note($"{voter.Id} proposes {proposed}");
-        var place = voter.Core.Propose(data);
-        Send(voter.Obey());
-        return place?.Index ?? 0;
+        Record($"{voter.Id} proposes {proposed}");
+        var position = voter.Core.Propose(data);
+        Send(voter.ProcessReady());
+        return position?.Index ?? 0;
     }
 
     private void Send(List<Message> outgoing) => wire.AddRange(outgoing);
@@ -202,10 +202,10 @@ internal sealed class SimulatedCluster
     {
         if (wire.Count == 0)
             return;
-        var at = dice.Chance(70) ? 0 : dice.Below(wire.Count);
-        if (dice.Chance(3))
+        var at = random.Chance(70) ? 0 : random.Below(wire.Count);
+        if (random.Chance(3))
             wire.Add(wire[at]);
-        if (dice.Chance(4))
+        if (random.Chance(4))
             Lose(at);
         else
             Deliver(at);
@@ -214,7 +214,7 @@ internal sealed class SimulatedCluster
     private void Lose(int at)
     {
         var m = wire[at];
-        Note($"lost: {Text(m)}");
+        Record($"lost: {Text(m)}");
         wire.RemoveAt(at);
         if (m.Kind == MessageKind.Snapshot)
             voters[(int)m.From.Value - 1].Core.ReportSnapshotLost(m.To);
@@ -229,16 +229,16 @@ internal sealed class SimulatedCluster
             return;
         }
 
-        Note(Text(m));
+        Record(Text(m));
         wire.RemoveAt(at);
         var to = voters[(int)m.To.Value - 1];
         to.Core.Step(m);
-        Send(to.Obey());
+        Send(to.ProcessReady());
     }
 
     private static string Text(Message m) =>
         $"{m.From}->{m.To} {m.Kind} term {m.Term} at {m.LogIndex}/{m.LogTerm} commit {m.Commit}{(m.Reject ? " REJECT" : "")} hint {m.Hint} read {m.Context}"
         + $" from {m.Offset}/{m.Length} snapshot {m.Snapshot?.Index} entries {m.Entries.Count}";
 
-    internal int Reads => voters.Sum(v => v.AnsweredReads);
+    internal int Reads => voters.Sum(v => v.CompletedReads);
 }

@@ -8,21 +8,21 @@ namespace Orchestrator.Tests.Simulation.Raft;
 internal sealed class SimulatedVoter
 {
     private readonly Queue<(ulong Ticket, Message Message)> promises = new();
-    private readonly RaftOptions options = new() { MaxInflight = 4, MaxAppendBytes = 24, PieceBytes = 10, MaxPieces = 3 };
+    private readonly RaftOptions options = new() { MaxInflight = 4, MaxAppendBytes = 24, ChunkBytes = 10, MaxChunks = 3 };
     private readonly List<byte> staged = [];
     private readonly Queue<(ulong Read, ulong Floor)> reads = new();
     private readonly PeerId[] voters;
-    private readonly Dice dice;
-    private readonly Witness witness;
+    private readonly SeededRandom random;
+    private readonly SafetyChecker checker;
 
-    internal SimulatedVoter(PeerId id, PeerId[] voters, Dice dice, Witness witness)
+    internal SimulatedVoter(PeerId id, PeerId[] voters, SeededRandom random, SafetyChecker checker)
     {
         Id = id;
-        ClockRate = 50 + dice.Below(51);
-        DiskRate = 20 + dice.Below(81);
+        ClockRate = 50 + random.Below(51);
+        DiskRate = 20 + random.Below(81);
         this.voters = voters;
-        this.dice = dice;
-        this.witness = witness;
+        this.random = random;
+        this.checker = checker;
         Core = Boot();
     }
 
@@ -35,13 +35,13 @@ internal sealed class SimulatedVoter
 
     internal int OpenReads => reads.Count;
 
-    internal int AnsweredReads { get; private set; }
+    internal int CompletedReads { get; private set; }
 
     /// <summary>Whatever anybody applied before this moment has to be in the answer (Herlihy and Wing, "Linearizability").</summary>
     internal void AskRead()
     {
         if (Core.AskRead() is { } read)
-            reads.Enqueue((read, witness.Newest));
+            reads.Enqueue((read, checker.Newest));
     }
 
     internal RaftCore Core { get; private set; }
@@ -51,20 +51,20 @@ internal sealed class SimulatedVoter
     internal ulong State { get; private set; }
 
     /// <summary>Handles the core's output until there is no more; returns the messages for other voters.</summary>
-    internal List<Message> Obey()
+    internal List<Message> ProcessReady()
     {
         List<Message> outgoing = [];
         while (Core.HasReady)
         {
             var ready = Core.TakeReady();
-            witness.Saw(Core);
-            witness.Appended(Core, ready.Entries);
-            foreach (var (piece, reply) in ready.Staged)
+            checker.Saw(Core);
+            checker.Appended(Core, ready.Entries);
+            foreach (var (chunk, reply) in ready.Staged)
             {
-                if (piece.Offset == 0)
+                if (chunk.Offset == 0)
                     staged.Clear();
-                Assert.Equal(piece.Offset, staged.Count);
-                staged.AddRange(piece.SnapshotData.Span);
+                Assert.Equal(chunk.Offset, staged.Count);
+                staged.AddRange(chunk.SnapshotData.Span);
                 if (reply is not null)
                     outgoing.Add(reply);
             }
@@ -82,26 +82,26 @@ internal sealed class SimulatedVoter
                 State = Load(install, installed);
             foreach (var entry in ready.Committed)
             {
-                State = Witness.Mix(State, entry);
-                witness.Applied(Core, entry, State);
+                State = SafetyChecker.Mix(State, entry);
+                checker.Applied(Core, entry, State);
             }
 
             foreach (var point in ready.Reads)
-                Answer(point);
+                CompleteRead(point);
         }
 
-        witness.Saw(Core);
+        checker.Saw(Core);
         return outgoing;
     }
 
-    private void Answer(ReadPoint point)
+    private void CompleteRead(ReadPoint point)
     {
         while (reads.TryPeek(out var read) && read.Read <= point.Through)
         {
             reads.Dequeue();
             if (point.Index is not { } index)
                 continue;
-            AnsweredReads++;
+            CompletedReads++;
             if (index < read.Floor)
                 throw new InvalidOperationException(
                     $"{Id} may answer a read at {index}, but {read.Floor} was applied before it was asked for");
@@ -121,7 +121,7 @@ internal sealed class SimulatedVoter
 
         Core.Persisted(ticket);
         Release(ticket, outgoing);
-        outgoing.AddRange(Obey());
+        outgoing.AddRange(ProcessReady());
         return outgoing;
     }
 
@@ -138,7 +138,7 @@ internal sealed class SimulatedVoter
 
     internal void Crash()
     {
-        Disk.Crash(dice.Below(Disk.UnderWay + 1));
+        Disk.Crash(random.Below(Disk.UnderWay + 1));
         promises.Clear();
         reads.Clear();
         Core = Boot();
@@ -147,13 +147,13 @@ internal sealed class SimulatedVoter
     /// <summary>The newest snapshot's chunk, also when the transfer began with an older one: the receiver has to notice.</summary>
     private Message Fill(Message m)
     {
-        var whole = Disk.SnapshotData;
-        var from = (int)Math.Min(m.Offset, whole.Length);
-        var piece = whole.Slice(from, Math.Min(options.PieceBytes, whole.Length - from));
+        var snapshotBytes = Disk.SnapshotData;
+        var from = (int)Math.Min(m.Offset, snapshotBytes.Length);
+        var chunk = snapshotBytes.Slice(from, Math.Min(options.ChunkBytes, snapshotBytes.Length - from));
         return m with
         {
-            Snapshot = Disk.Snapshot, Length = whole.Length, SnapshotData = piece,
-            Digest = from + piece.Length == whole.Length ? SHA256.HashData(whole.Span) : default(ReadOnlyMemory<byte>),
+            Snapshot = Disk.Snapshot, Length = snapshotBytes.Length, SnapshotData = chunk,
+            Digest = from + chunk.Length == snapshotBytes.Length ? SHA256.HashData(snapshotBytes.Span) : default(ReadOnlyMemory<byte>),
         };
     }
 
@@ -165,15 +165,15 @@ internal sealed class SimulatedVoter
             new()
             {
                 Self = Id, Voters = voters, HardState = Disk.HardState, Snapshot = Disk.Snapshot, Entries = Disk.Entries,
-                FirstRead = dice.Next(),
+                FirstRead = random.Next(),
             },
-            options, () => dice.Below(10));
+            options, () => random.Below(10));
     }
 
     private ulong Load(SnapshotMeta meta, ReadOnlyMemory<byte> data)
     {
         var state = BinaryPrimitives.ReadUInt64LittleEndian(data.Span);
-        witness.Restored(meta.Index, state);
+        checker.Restored(meta.Index, state);
         return state;
     }
 

@@ -17,10 +17,10 @@ public sealed class MistypedImageTests
         var lab = Begin(nodes);
         lab.Create(Service("web", Mistyped, replicas: 10));
         lab.RunFor(TimeSpan.FromMinutes(10));
-        Assert.All(lab.Hosts, h => Assert.InRange(h.Asked.Count, 6, 12));
+        Assert.All(lab.Hosts, h => Assert.InRange(h.RegistryRequests.Count, 6, 12));
         var entries = lab.State.Index;
         lab.RunFor(TimeSpan.FromHours(6));
-        Assert.All(lab.Hosts, h => Assert.InRange(h.Asked.Count, 6 * 12, (6 * 24) + 12));
+        Assert.All(lab.Hosts, h => Assert.InRange(h.RegistryRequests.Count, 6 * 12, (6 * 24) + 12));
         Assert.InRange(lab.State.Index - entries, 1ul, (ulong)nodes * 6 * 24 * 10);
         Assert.All(lab.State.Tasks.Values.GroupBy(t => t.Slot), slot => Assert.InRange(slot.Count(), 1, 5));
         lab.Until(_ => Live(lab)
@@ -34,11 +34,11 @@ public sealed class MistypedImageTests
         var lab = Begin(nodes: 1);
         lab.Create(Service("web", "web:1", replicas: 10));
         lab.UntilSettled(TimeSpan.FromSeconds(10));
-        Assert.Single(lab.Hosts[0].Asked);
+        Assert.Single(lab.Hosts[0].RegistryRequests);
     }
 
     [Fact]
-    public void What_waits_runs_soon_after_the_image_comes_and_at_once_when_the_service_is_updated()
+    public void A_waiting_task_runs_soon_after_the_image_comes_and_at_once_when_the_service_is_updated()
     {
         var lab = Begin(nodes: 1);
         var id = lab.Create(Service("web", Mistyped, replicas: 2));

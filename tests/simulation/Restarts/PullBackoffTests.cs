@@ -9,11 +9,11 @@ public sealed class PullBackoffTests
     private static readonly ImageException Unknown = new(ImageFault.NotFound, "unknown");
     private readonly World world = new();
     private readonly List<TimeSpan> asked = [];
-    private readonly List<PullFailure?> told = [];
+    private readonly List<PullFailure?> reported = [];
     private readonly PullBackoff backoff;
     private readonly DateTimeOffset began;
     private bool isHere;
-    private Func<ImageException?> answer = () => Unknown;
+    private Func<ImageException?> response = () => Unknown;
 
     public PullBackoffTests()
     {
@@ -22,9 +22,9 @@ public sealed class PullBackoffTests
     }
 
     [Fact]
-    public void Ten_who_need_an_image_ask_its_registry_once()
+    public void Ten_tasks_that_need_an_image_ask_its_registry_once()
     {
-        answer = () => null;
+        response = () => null;
         var pulls = Enumerable.Range(0, 10).Select(_ => Pull(version: 1, isRepeated: false)).ToList();
         Pass(1);
         Assert.All(pulls, p => Assert.True(p.IsCompletedSuccessfully));
@@ -32,7 +32,7 @@ public sealed class PullBackoffTests
     }
 
     [Fact]
-    public void Ten_who_are_refused_are_told_the_same_and_the_registry_was_asked_once()
+    public void Ten_refused_tasks_get_the_same_error_from_one_registry_request()
     {
         var pulls = Enumerable.Range(0, 10).Select(_ => Pull(version: 1, isRepeated: false)).ToList();
         Pass(1);
@@ -43,7 +43,7 @@ public sealed class PullBackoffTests
     }
 
     [Fact]
-    public void Who_tries_again_waits_for_delays_that_double_up_to_five_minutes()
+    public void Retry_delays_double_up_to_five_minutes()
     {
         for (var i = 0; i < 9; i++)
         {
@@ -53,7 +53,7 @@ public sealed class PullBackoffTests
         }
 
         Assert.Equal([10, 20, 40, 80, 160, 300, 300, 300], asked.Zip(asked.Skip(1), (a, b) => Math.Round((b - a).TotalSeconds)));
-        Assert.Equal(16, told.Count); // each wait, and its end
+        Assert.Equal(16, reported.Count); // each wait, and its end
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class PullBackoffTests
     }
 
     [Fact]
-    public void Somebody_who_updates_the_service_is_answered_at_once_and_the_delays_begin_anew()
+    public void An_update_of_the_service_pulls_at_once_and_resets_the_backoff()
     {
         Fail(times: 6);
         var waits = Pull(version: 1, isRepeated: true);
@@ -88,7 +88,7 @@ public sealed class PullBackoffTests
     }
 
     [Fact]
-    public void Two_services_with_the_same_image_do_not_take_each_others_failures_for_news()
+    public void Two_services_with_the_same_image_do_not_reset_each_others_backoff()
     {
         Fail(times: 3);
         Pass(1);
@@ -124,16 +124,16 @@ public sealed class PullBackoffTests
         var credentials = RegistryAuth.Anonymous;
         var waits = Pull(version: 1, isRepeated: true, credentials: () => credentials);
         Pass(1);
-        (answer, credentials) = (() => null, new() { Username = "ann" });
-        backoff.LookAgain();
+        (response, credentials) = (() => null, new() { Username = "ann" });
+        backoff.WakeWaiters();
         Pass(1);
         Assert.True(waits.IsCompletedSuccessfully);
     }
 
     [Fact]
-    public void Who_leaves_while_he_asks_is_followed_by_another()
+    public void A_cancelled_pull_is_taken_over_by_another_waiter()
     {
-        answer = () => null;
+        response = () => null;
         using var leaves = new CancellationTokenSource();
         var first = Pull(version: 1, isRepeated: false, stop: leaves.Token);
         var second = Pull(version: 1, isRepeated: false);
@@ -147,7 +147,7 @@ public sealed class PullBackoffTests
     [Fact]
     public void A_registry_that_says_when_to_come_back_is_left_alone_until_then()
     {
-        answer = () => new ImageException(ImageFault.Busy, "busy") { RetryAfter = TimeSpan.FromMinutes(10) };
+        response = () => new ImageException(ImageFault.Busy, "busy") { RetryAfter = TimeSpan.FromMinutes(10) };
         Fail(times: 2);
         Assert.InRange((asked[1] - asked[0]).TotalSeconds, 600, 620);
     }
@@ -184,7 +184,7 @@ public sealed class PullBackoffTests
                         Image = "web:1", Credentials = credentials?.Invoke()
                             ?? RegistryAuth.Anonymous, Service = service, Version = version, IsRepeated = isRepeated,
                     },
-                    new(_ => isHere, AskAsync), failure => { told.Add(failure); return default; }, stop);
+                    new(_ => isHere, AskAsync), failure => { reported.Add(failure); return default; }, stop);
                 done.SetResult();
             }
             catch (OperationCanceledException)
@@ -198,11 +198,11 @@ public sealed class PullBackoffTests
         }
     }
 
-    private async Task AskAsync(PullWish wish, CancellationToken stop)
+    private async Task AskAsync(TaskPullRequest request, CancellationToken stop)
     {
         asked.Add(world.Time.GetUtcNow() - began);
         await Task.Delay(TimeSpan.FromMilliseconds(100), world.Time, stop);
-        if (answer() is { } refusal)
+        if (response() is { } refusal)
             throw refusal;
         isHere = true;
     }

@@ -36,7 +36,7 @@ internal sealed class CompiledReferences
     /// <summary>
     /// An edge for every (type, mentioned type or method): names with namespaces, nested types under their outermost one.
     /// </summary>
-    internal static ImmutableArray<Mention> Of(string assembly)
+    internal static ImmutableArray<Mention> Load(string assembly)
     {
         using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, assembly + ".dll"));
         using var reader = new PEReader(file);
@@ -197,7 +197,7 @@ internal sealed class CompiledReferences
 /// </summary>
 internal readonly record struct Mention(string From, string To)
 {
-    internal bool In(string room) => From.StartsWith(room + ".", StringComparison.Ordinal);
+    internal bool In(string module) => From.StartsWith(module + ".", StringComparison.Ordinal);
 
-    internal bool Of(string room) => To.StartsWith(room + ".", StringComparison.Ordinal);
+    internal bool RefersTo(string module) => To.StartsWith(module + ".", StringComparison.Ordinal);
 }

@@ -20,7 +20,7 @@ public sealed class DependencyTests
     [InlineData("orch", "Orchestrator.Daemon", "Orchestrator.Dashboard", "Orchestrator.Files", "Orchestrator.Lab", "Orchestrator.Linux",
         "Orchestrator.Runtime", "Orchestrator.Shared", "Orchestrator.Shim")]
     [InlineData("orch-journal", "Orchestrator.Manager", "Orchestrator.Shared")]
-    public void A_project_knows_only(string project, params string[] known)
+    public void A_project_depends_only_on(string project, params string[] known)
     {
         var references = Assembly.Load(project).GetReferencedAssemblies().Select(r => r.Name!).Where(IsOurs);
         Assert.Empty(references.Except(known));

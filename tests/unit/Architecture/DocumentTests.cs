@@ -55,10 +55,10 @@ public sealed partial class DocumentTests
     {
         if (words[0].StartsWith("--", StringComparison.Ordinal) && Read("orch").Contains($" = {words[0]} ]", StringComparison.Ordinal))
             words = words[1..]; // a flag of the script ./orch
-        var root = CommandTable.Root(words, Shell.OfProcess());
+        var root = CommandTable.Root(words, Shell.FromProcess());
         try
         {
-            var guarded = CommandWords.Guard(root, words);
+            var guarded = ArgumentNormalizer.Normalize(root, words);
             if (guarded.Unknown is { } unknown)
                 return $"'{guarded.Path}' has no command '{unknown}'";
             var names = guarded.Command.Options.Concat(root.Options).SelectMany(option => option.Aliases.Append(option.Name))

@@ -5,11 +5,11 @@ namespace Orchestrator.Tests.Unit.Architecture;
 /// <summary>A type that needs many files, or one long file, is two types.</summary>
 public sealed partial class FileTests
 {
-    private const int MostFiles = 3;
+    private const int MaxFiles = 3;
 
-    private const int MostLines = 400;
+    private const int MaxLines = 400;
 
-    private const int Widest = 140;
+    private const int MaxColumns = 140;
 
     [Fact]
     public void No_type_spans_more_than_three_files() => Assert.Empty(
@@ -17,19 +17,19 @@ public sealed partial class FileTests
         let text = File.ReadAllText(source)
         from Match type in PartialType().Matches(text)
         group source by $"{Namespace().Match(text).Groups["name"].Value}.{type.Groups["name"].Value}" into parts
-        where parts.Distinct(StringComparer.Ordinal).Count() > MostFiles
+        where parts.Distinct(StringComparer.Ordinal).Count() > MaxFiles
         select $"{parts.Key}: {parts.Count()} files");
 
     [Fact]
     public void No_file_is_longer_than_400_lines() =>
-        Assert.DoesNotContain(Checkout.Sources(), source => File.ReadLines(source).Count() > MostLines);
+        Assert.DoesNotContain(Checkout.Sources(), source => File.ReadLines(source).Count() > MaxLines);
 
     /// <summary>A search finds a sentence only if it is whole.</summary>
     [Fact]
     public void Only_a_line_with_a_text_is_wider_than_the_editors_140_columns() => Assert.Empty(
         from source in Checkout.Sources()
         from line in Quoted().Replace(File.ReadAllText(source), "").Split('\n')
-        where line.Length > Widest && !line.Contains('"', StringComparison.Ordinal)
+        where line.Length > MaxColumns && !line.Contains('"', StringComparison.Ordinal)
         select $"{Path.GetFileName(source)}: {line.Trim()}");
 
     [Fact]

@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Unit.Architecture;
 /// <summary>A long list of parameters, or one with two switches, is a type. Records are such types, so theirs do not count.</summary>
 public sealed class ParameterTests
 {
-    private const int Most = 5;
+    private const int MaxParameters = 5;
 
     private const BindingFlags Own = BindingFlags.DeclaredOnly | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static;
@@ -19,7 +19,7 @@ public sealed class ParameterTests
 
     [Fact]
     public void No_method_takes_more_than_five_parameters_beside_a_token() =>
-        Assert.Empty(Written().Where(m => m.GetParameters().Count(p => p.ParameterType != typeof(CancellationToken)) > Most).Select(Name));
+        Assert.Empty(Written().Where(m => m.GetParameters().Count(p => p.ParameterType != typeof(CancellationToken)) > MaxParameters).Select(Name));
 
     [Fact]
     public void No_method_takes_two_switches() =>

@@ -24,23 +24,23 @@ internal static class StoredTypes
 
     /// <summary>The members of a node's own files, which only the same release or a later one reads.</summary>
     internal static List<StoredMember> Local { get; } = StoredMember.List(
-        ("agent-task", ModelJson.Of<TaskAssignment>()),
+        ("agent-task", ModelJson.TypeInfo<TaskAssignment>()),
         ("backup-header", BackupJson.Default.BackupHeader),
         ("build-cache-step", BuildJson.Default.CachedStep),
         ("container-config", ContainerJson.Default.StoredContainer),
         ("container-state", ContainerJson.Default.StoredState),
-        ("host-network-notes", HostNetworkNotesJson.Default.DictionaryStringHostNetworkNote),
+        ("host-network-notes", HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata),
         ("image-index", OciContentJson.Default.OciIndex),
         ("journal-keys", JournalKeysJson.Default.StoredKeys),
-        ("network-hold", NetworkJson.Default.Hold),
+        ("network-hold", NetworkJson.Default.PluginHold),
         ("network-sandbox", NetworkJson.Default.SandboxFile),
         ("network-services", NetworkJson.Default.ServiceTable),
         ("network-tunnels", NetworkJson.Default.TunnelTable),
         ("networks", NetworkJson.Default.NetworksFile),
         ("node", NodeIdentityJson.Default.NodeIdentity),
-        ("plugin", ModelJson.Of<InstalledPlugin>()),
-        ("shim-exit", NoteJson.Default.ContainerExit),
-        ("shim-launch", NoteJson.Default.LaunchNote),
-        ("shim-started", NoteJson.Default.StartedNote),
+        ("plugin", ModelJson.TypeInfo<InstalledPlugin>()),
+        ("shim-exit", StateFileJson.Default.ContainerExit),
+        ("shim-launch", StateFileJson.Default.LaunchRecord),
+        ("shim-started", StateFileJson.Default.StartedRecord),
         ("volume", VolumeJson.Default.StoredVolume));
 }

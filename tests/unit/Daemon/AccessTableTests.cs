@@ -11,14 +11,14 @@ namespace Orchestrator.Tests.Unit.Daemon;
 public sealed class AccessTableTests
 {
     [Fact]
-    public void Every_method_of_the_cluster_port_says_who_may_call_it()
+    public void Every_method_of_the_cluster_port_declares_its_allowed_callers()
     {
         var server = new RpcServer(TimeProvider.System, NullLogger.Instance);
         DispatcherRpc.Map(server, () => null);
         CertificatesRpc.Map(server, () => null);
         ControlRpc.Map(server, _ => null);
         RpcPeerNetwork.Map(server, () => null);
-        PresenceCalls.Map(server, () => null);
+        GossipCalls.Map(server, () => null);
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
         new MemberHealth().Map(server);
 
@@ -50,7 +50,7 @@ public sealed class AccessTableTests
     [Fact]
     public void Every_route_that_a_node_answers_managers_on_its_cluster_port_is_named()
     {
-        var table = ReachRoutes.Containers.Concat(ReachRoutes.Execs).Concat(ReachRoutes.Node)
+        var table = NodeProxyRoutes.Containers.Concat(NodeProxyRoutes.Execs).Concat(NodeProxyRoutes.Node)
             .Select(r => $"{r.Method} {r.Template}{(r.Hijacks ? " taken over" : "")}").Order(StringComparer.Ordinal);
 
         Assert.Equal(

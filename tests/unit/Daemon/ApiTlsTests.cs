@@ -40,19 +40,19 @@ public sealed class ApiTlsTests : IDisposable
     }
 
     [Fact]
-    public void Every_problem_of_the_files_is_told_at_once()
+    public void Every_problem_of_the_files_is_reported_at_once()
     {
         var (certificate, key) = Files("good", Now);
         var (expired, otherKey) = Files("late", Now.AddDays(-60));
         var sealedKey = Write("sealed.pem", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
 
-        Told(new(Path.Combine(folder, "gone"), expired, key), "--tlscacert: * does not exist",
+        AssertProblems(new(Path.Combine(folder, "gone"), expired, key), "--tlscacert: * does not exist",
             "--tlscert: *: the certificate 'CN=late' expired at 2029-12-03*", "--tlskey: * does not hold the key of the certificate in *");
-        Told(new(key, key, certificate), "--tlscacert: * holds no certificate*", "--tlscert: * holds no certificate*",
+        AssertProblems(new(key, key, certificate), "--tlscacert: * holds no certificate*", "--tlscert: * holds no certificate*",
             "--tlskey: * holds no private key*");
-        Told(new(folder, certificate, sealedKey), "--tlscacert: * is a directory, not a PEM file", "--tlskey: * is encrypted, and *");
-        Told(new(Root(), certificate, otherKey), "--tlskey: * does not hold the key of the certificate in *");
-        Told(new(Write("damaged.pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), certificate, key),
+        AssertProblems(new(folder, certificate, sealedKey), "--tlscacert: * is a directory, not a PEM file", "--tlskey: * is encrypted, and *");
+        AssertProblems(new(Root(), certificate, otherKey), "--tlskey: * does not hold the key of the certificate in *");
+        AssertProblems(new(Write("damaged.pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), certificate, key),
             "--tlscacert: * holds a damaged certificate*");
 
         var problems = new List<Problem>();
@@ -99,7 +99,7 @@ public sealed class ApiTlsTests : IDisposable
         using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy([authority.Root], Now) };
         chain.Build(presented);
 
-        var refusal = ApiTls.Judge(presented, chain, authority.Root, Now);
+        var refusal = ApiTls.Verify(presented, chain, authority.Root, Now);
 
         if (sentence is null)
             Assert.Null(refusal);
@@ -122,7 +122,7 @@ public sealed class ApiTlsTests : IDisposable
         using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy([authority.Root], Now) }; // asks for no usage
         chain.Build(presented);
 
-        Assert.Equal(isRefused ? true : null, ApiTls.Judge(presented, chain, own, Now)?.Contains("to a daemon", StringComparison.Ordinal));
+        Assert.Equal(isRefused ? true : null, ApiTls.Verify(presented, chain, own, Now)?.Contains("to a daemon", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -130,11 +130,11 @@ public sealed class ApiTlsTests : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var request = SigningRequest.Create();
-        var life = TimeSpan.FromDays(1);
+        var lifetime = TimeSpan.FromDays(1);
         X509Certificate2[] issued =
         [
-            authority.IssueFor("daemon", key, ["engine.example"], Now, life), authority.IssueServer(request.Der, ["node1"], Now, life),
-            authority.IssueFor("ann", key, [], Now, life), Node(),
+            authority.IssueFor("daemon", key, ["engine.example"], Now, lifetime), authority.IssueServer(request.Der, ["node1"], Now, lifetime),
+            authority.IssueFor("ann", key, [], Now, lifetime), Node(),
         ];
 
         Assert.Equal(
@@ -148,14 +148,14 @@ public sealed class ApiTlsTests : IDisposable
     [InlineData("192.0.2.7", "192.0.2.7", null)]
     [InlineData("192.0.2.7", "192.0.2.8", "its certificate is for 192.0.2.7, not for 192.0.2.8")]
     [InlineData("", "daemon", "its certificate 'CN=daemon' names no host: its subjectAltName must include daemon")]
-    public void A_daemon_is_who_the_address_says(string named, string host, string? sentence)
+    public void A_daemons_certificate_must_match_its_address(string named, string host, string? sentence)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var presented = authority.IssueFor("daemon", key, named.Length == 0 ? [] : [named], Now, TimeSpan.FromDays(31));
         using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy([authority.Root], Now) };
         chain.Build(presented);
 
-        var refusal = EngineTls.Judge(presented, chain, host, "ca.pem", Now);
+        var refusal = EngineTls.CertificateError(presented, chain, host, "ca.pem", Now);
 
         if (sentence is null)
             Assert.Null(refusal);
@@ -187,7 +187,7 @@ public sealed class ApiTlsTests : IDisposable
 
     private static IEnumerable<string> Where(DaemonOptions options) => options.Check().Select(p => p.Where).Order(StringComparer.Ordinal);
 
-    private static void Told(TlsFiles files, params string[] patterns)
+    private static void AssertProblems(TlsFiles files, params string[] patterns)
     {
         var problems = new List<Problem>();
         Assert.Null(files.Read(problems, Now));

@@ -20,18 +20,18 @@ public sealed class BackupFolderTests : IDisposable
             BackupFolderPlan.NameOf("host-2", Noon.AddDays(-9)), BackupFolderPlan.NameOf("other", Noon.AddDays(-9)), "host-notes.txt",
             "host-20260101T000000Z.tar", ".orch-backup", "host-.orch-backup",
         };
-        var plan = BackupFolderPlan.Of([.. others, .. own], "host", keep: 3, Noon);
+        var plan = BackupFolderPlan.Create([.. others, .. own], "host", keep: 3, Noon);
         Assert.Equal(Noon, plan.Newest);
         Assert.Equal([own[3]], plan.Remove);
-        Assert.Null(BackupFolderPlan.Of(others, "host", 3, Noon).Newest);
+        Assert.Null(BackupFolderPlan.Create(others, "host", 3, Noon).Newest);
     }
 
     [Fact]
     public void A_backup_from_the_future_delays_none_and_an_unfinished_one_goes()
     {
         var (future, half) = (BackupFolderPlan.NameOf("host", Noon.AddYears(1)),
-            BackupFolderPlan.NameOf("host", Noon) + BackupFolderPlan.Unfinished);
-        var plan = BackupFolderPlan.Of([future, half, "notes.new"], "host", 1, Noon);
+            BackupFolderPlan.NameOf("host", Noon) + BackupFolderPlan.UnfinishedSuffix);
+        var plan = BackupFolderPlan.Create([future, half, "notes.new"], "host", 1, Noon);
         Assert.Null(plan.Newest);
         Assert.Equal([half], plan.Remove);
     }

@@ -18,7 +18,7 @@ public sealed class ServiceWatchdogTests
     [Fact]
     public async Task A_daemon_that_does_not_answer_sends_no_notice()
     {
-        var log = new ToldLog<ServiceWatchdogTests>();
+        var log = new RecordingLogger<ServiceWatchdogTests>();
         using var stop = new CancellationTokenSource();
         var (asked, notices) = (0, 0);
         await ServiceWatchdog.RunAsync(

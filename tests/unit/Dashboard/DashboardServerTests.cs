@@ -26,7 +26,7 @@ public sealed class DashboardServerTests : IAsyncLifetime
     [Fact]
     public async Task The_printed_address_opens_the_page_once_for_one_browser()
     {
-        var entry = server.NewEntry();
+        var entry = server.NewLoginUrl();
         using var first = await browser.GetAsync(entry);
         using var page = await browser.GetAsync(server.Address);
         using var other = new HttpClient();
@@ -46,10 +46,10 @@ public sealed class DashboardServerTests : IAsyncLifetime
     [InlineData("v1.50/api/services")]
     public async Task Without_a_key_nothing_of_the_cluster_is_shown(string path)
     {
-        using var answer = await browser.GetAsync(server.Address + path);
+        using var response = await browser.GetAsync(server.Address + path);
 
-        Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
-        Assert.Contains("orch dashboard", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
+        Assert.Contains("orch dashboard", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Empty(calls);
     }
 
@@ -67,7 +67,7 @@ public sealed class DashboardServerTests : IAsyncLifetime
 
     /// <summary>A browser opens only six ordinary connections to a host, for all its tabs together.</summary>
     [Fact]
-    public async Task A_WebSocket_brings_the_type_of_an_answer_and_then_the_answer()
+    public async Task A_WebSocket_brings_the_type_of_a_response_and_then_its_body()
     {
         using var socket = await FollowAsync("api/services");
 
@@ -76,7 +76,7 @@ public sealed class DashboardServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_answer_that_goes_on_is_written_only_while_the_browser_stays()
+    public async Task A_response_that_goes_on_is_written_only_while_the_browser_stays()
     {
         using var socket = await FollowAsync("own/lines");
         Assert.Equal(["application/json", "[1]\n"], [await MessageAsync(socket), await MessageAsync(socket)]);
@@ -96,9 +96,9 @@ public sealed class DashboardServerTests : IAsyncLifetime
     {
         await EnterAsync();
 
-        using var answer = await browser.GetAsync(server.Address + path);
+        using var response = await browser.GetAsync(server.Address + path);
 
-        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
         Assert.Empty(calls);
     }
 
@@ -167,14 +167,14 @@ public sealed class DashboardServerTests : IAsyncLifetime
     [InlineData("services/web")]
     [InlineData("web/main.js")]
     [InlineData("api/services")]
-    public async Task Every_answer_forbids_inline_code_and_frames(string path)
+    public async Task Every_response_forbids_inline_code_and_frames(string path)
     {
-        using var answer = await browser.GetAsync(server.Address + path);
+        using var response = await browser.GetAsync(server.Address + path);
 
-        var policy = Assert.Single(answer.Headers.GetValues("Content-Security-Policy"));
+        var policy = Assert.Single(response.Headers.GetValues("Content-Security-Policy"));
         Assert.DoesNotContain("unsafe", policy, StringComparison.Ordinal);
         Assert.Contains("frame-ancestors 'none'", policy, StringComparison.Ordinal);
-        Assert.Equal("nosniff", Assert.Single(answer.Headers.GetValues("X-Content-Type-Options")));
+        Assert.Equal("nosniff", Assert.Single(response.Headers.GetValues("X-Content-Type-Options")));
     }
 
     [Fact]
@@ -184,9 +184,9 @@ public sealed class DashboardServerTests : IAsyncLifetime
         using var request = new HttpRequestMessage(HttpMethod.Delete, server.Address + "api/services/web");
         request.Headers.Add("Origin", "http://127.0.0.1:3000");
 
-        using var answer = await browser.SendAsync(request);
+        using var response = await browser.SendAsync(request);
 
-        Assert.Equal(HttpStatusCode.Forbidden, answer.StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
         Assert.Empty(calls);
     }
 
@@ -206,14 +206,14 @@ public sealed class DashboardServerTests : IAsyncLifetime
 
     private async Task<ClientWebSocket> FollowAsync(string path)
     {
-        using var page = await browser.GetAsync(server.NewEntry());
+        using var page = await browser.GetAsync(server.NewLoginUrl());
         var socket = new ClientWebSocket();
         socket.Options.SetRequestHeader("Cookie", page.Headers.GetValues("Set-Cookie").Single().Split(';')[0]);
         await socket.ConnectAsync(new UriBuilder(server.Address + path) { Scheme = "ws" }.Uri, CancellationToken.None);
         return socket;
     }
 
-    private async Task TellAsync(PipeWriter page, CancellationToken stop)
+    private async Task StreamEventsAsync(PipeWriter page, CancellationToken stop)
     {
         await page.WriteAsync("[1]\n"u8.ToArray(), stop);
         await using var leaving = stop.Register(left.SetResult);
@@ -222,19 +222,19 @@ public sealed class DashboardServerTests : IAsyncLifetime
 
     private static async Task<string> MessageAsync(ClientWebSocket socket)
     {
-        var piece = new byte[256];
-        var read = await socket.ReceiveAsync(piece, CancellationToken.None);
-        return Encoding.UTF8.GetString(piece, 0, read.Count);
+        var buffer = new byte[256];
+        var read = await socket.ReceiveAsync(buffer, CancellationToken.None);
+        return Encoding.UTF8.GetString(buffer, 0, read.Count);
     }
 
-    private async Task EnterAsync() => (await browser.GetAsync(server.NewEntry())).Dispose();
+    private async Task EnterAsync() => (await browser.GetAsync(server.NewLoginUrl())).Dispose();
 
     private Task<DashboardServer> StartAsync(DashboardOptions options) =>
-        DashboardServer.StartAsync(options, new DaemonDoor("unix:///test", AnswerAsync, (_, _, _) => throw new IOException("no program")),
-            (routes, _) => routes.Following("GET /own/lines", TellAsync), TimeProvider.System, NullLoggerFactory.Instance,
+        DashboardServer.StartAsync(options, new DaemonClient("unix:///test", RespondAsync, (_, _, _) => throw new IOException("no program")),
+            (routes, _) => routes.MapStream("GET /own/lines", StreamEventsAsync), TimeProvider.System, NullLoggerFactory.Instance,
             CancellationToken.None);
 
-    private async Task<HttpResponseMessage> AnswerAsync(HttpMethod method, string path, HttpContent? body, CancellationToken stop)
+    private async Task<HttpResponseMessage> RespondAsync(HttpMethod method, string path, HttpContent? body, CancellationToken stop)
     {
         calls.Add($"{method} {path} {(body is null ? "" : await body.ReadAsStringAsync(stop))}");
         return new(HttpStatusCode.OK) { Content = new StringContent("[]", Encoding.UTF8, "application/json") };

@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Unit.Dashboard;
 
 public sealed partial class PageFileTests
 {
-    private const int MostBytes = 400 << 10;
+    private const int MaxBytes = 400 << 10;
 
     private static readonly string Folder = Checkout.At("src/Dashboard/Web");
 
@@ -22,7 +22,7 @@ public sealed partial class PageFileTests
             return packed.Length;
         }).ToList();
 
-        Assert.InRange(sizes.Sum(), 1, MostBytes);
+        Assert.InRange(sizes.Sum(), 1, MaxBytes);
     }
 
     /// <summary>The policy would stop it in the browser, but only there.</summary>

@@ -24,7 +24,7 @@ public sealed class ArchiveWriterTests
             Exception? failure = null;
             var thread = new Thread(
                 () => failure = Record.Exception(
-                    () => new ArchiveWriter(Stream.Null, new SeenIds(null), CancellationToken.None).Write(folders.Last(), ".", "x")),
+                    () => new ArchiveWriter(Stream.Null, new OwnerMapper(null), CancellationToken.None).Write(folders.Last(), ".", "x")),
                 256 << 10);
             thread.Start();
             thread.Join();

@@ -47,14 +47,14 @@ public sealed class PatternTests
     [InlineData(".wh..hidden", (int)WhiteoutKind.Hides, ".hidden")]
     [InlineData(".wh..wh..opq", (int)WhiteoutKind.Opaque, "")]
     [InlineData(".wh..wh.plnk", (int)WhiteoutKind.Ignored, "")]
-    public void Whiteouts_are_told_by_name(string leaf, int kind, string hidden) =>
-        Assert.Equal(((WhiteoutKind)kind, hidden), Whiteouts.Of(leaf));
+    public void Whiteouts_are_recognised_by_name(string leaf, int kind, string hidden) =>
+        Assert.Equal(((WhiteoutKind)kind, hidden), Whiteouts.Parse(leaf));
 
     [Theory]
     [InlineData(".wh.")]
     [InlineData(".wh..")]
     [InlineData(".wh...")]
-    public void A_whiteout_of_nothing_is_refused(string leaf) => Assert.Throws<ImageException>(() => Whiteouts.Of(leaf));
+    public void A_whiteout_of_nothing_is_refused(string leaf) => Assert.Throws<ImageException>(() => Whiteouts.Parse(leaf));
 
     [Theory]
     [InlineData("./a//b/", "a/b")]
@@ -66,5 +66,5 @@ public sealed class PatternTests
     [Theory]
     [InlineData("755", 0x1edu)]
     [InlineData("04755", 0x9edu)]
-    public void Octal_modes_are_read(string text, uint mode) => Assert.Equal(mode, FileModes.Octal(text));
+    public void Octal_modes_are_read(string text, uint mode) => Assert.Equal(mode, ChmodParser.Octal(text));
 }

@@ -170,7 +170,7 @@ public sealed class TarTests
     }
 
     [Fact]
-    public void Sparse_files_are_refused_in_a_sentence()
+    public void Sparse_files_are_refused_with_a_message()
     {
         var block = new byte[1536];
         Encoding.ASCII.GetBytes("sparse").CopyTo(block, 0);

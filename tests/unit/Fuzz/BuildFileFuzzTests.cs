@@ -92,15 +92,15 @@ public sealed partial class BuildFileFuzzTests
             var shell = Regex.Replace(pattern, @"\*+", ".*").Replace('?', '.');
             var variables = new BuildVariables(_ => value);
             var escaped = pattern.Replace("/", "\\/", StringComparison.Ordinal);
-            Assert.Equal(new Regex($"^{shell}").Replace(value, "", 1), Words.Expand($"${{V##{escaped}}}", '\\', variables));
-            Assert.Equal(new Regex($"{shell}$").Replace(value, "", 1), Words.Expand($"${{V%%{escaped}}}", '\\', variables));
+            Assert.Equal(new Regex($"^{shell}").Replace(value, "", 1), InstructionWords.Expand($"${{V##{escaped}}}", '\\', variables));
+            Assert.Equal(new Regex($"{shell}$").Replace(value, "", 1), InstructionWords.Expand($"${{V%%{escaped}}}", '\\', variables));
             Assert.Equal(
-                pattern.Length == 0 ? value : Regex.Replace(value, shell, "-"), Words.Expand($"${{V//{escaped}/-}}", '\\', variables));
+                pattern.Length == 0 ? value : Regex.Replace(value, shell, "-"), InstructionWords.Expand($"${{V//{escaped}/-}}", '\\', variables));
         }).Run(500);
 
     [Theory]
     [InlineData("FROM \"a AS b\"")]
-    public void A_dockerfile_that_was_a_fault_is_none(string text) => Dockerfiles.Check(Encoding.UTF8.GetBytes(text));
+    public void A_dockerfile_that_once_caused_a_fault_causes_none(string text) => Dockerfiles.Check(Encoding.UTF8.GetBytes(text));
 
     private static void ReadDockerfile(byte[] input)
     {
@@ -112,7 +112,7 @@ public sealed partial class BuildFileFuzzTests
         try
         {
             BuildArguments.Globals(new() { Context = Stream.Null }, Platforms.Host, globals, variables);
-            Assert.NotEmpty(StagePlan.Of(stages, null, variables, _ => false));
+            Assert.NotEmpty(StagePlan.Build(stages, null, variables, _ => false));
             var config = file.Instructions.Aggregate(new ImageConfig(), (before, step) => ConfigChanges.Apply(before, step, variables));
             DockerfileParser.ParseTriggers(config.OnBuild ?? [], 1);
         }

@@ -20,55 +20,55 @@ internal sealed class Mutator(IReadOnlyList<byte[]> samples, IReadOnlyList<strin
 
     internal byte[] Create(ulong seed)
     {
-        var dice = new Dice(seed);
-        var input = Pick(samples, dice).ToList();
-        for (var left = 1 << dice.Below(4); left > 0; left--)
-            Change(input, dice);
+        var random = new SeededRandom(seed);
+        var input = Pick(samples, random).ToList();
+        for (var left = 1 << random.Below(4); left > 0; left--)
+            Change(input, random);
         return [.. input.Take(MaxBytes)];
     }
 
-    private void Change(List<byte> input, Dice dice)
+    private void Change(List<byte> input, SeededRandom random)
     {
-        var at = dice.Below(input.Count + 1);
-        var length = Math.Min(1 + dice.Below(dice.Chance(80) ? 8 : 100), input.Count - at);
-        switch (dice.Below(words.Count > 0 ? 14 : 9))
+        var at = random.Below(input.Count + 1);
+        var length = Math.Min(1 + random.Below(random.Chance(80) ? 8 : 100), input.Count - at);
+        switch (random.Below(words.Count > 0 ? 14 : 9))
         {
             case 0 when length > 0:
-                input[at] ^= (byte)(1 << dice.Below(8));
+                input[at] ^= (byte)(1 << random.Below(8));
                 break;
             case 1 or 2 or 3 when length > 0:
-                input[at] = words.Count > 0 && dice.Chance(90) ? (byte)(' ' + dice.Below(95)) : Pick(EdgeBytes, dice);
+                input[at] = words.Count > 0 && random.Chance(90) ? (byte)(' ' + random.Below(95)) : Pick(EdgeBytes, random);
                 break;
             case 4:
-                input.RemoveRange(at, dice.Chance(10) ? input.Count - at : length);
+                input.RemoveRange(at, random.Chance(10) ? input.Count - at : length);
                 break;
             case 5: // many repetitions show work that grows faster than the input, and recursion without a limit
-                var part = words.Count > 0 && dice.Chance(50) ? Word(dice) : [.. input.GetRange(at, length)];
-                input.InsertRange(at, Enumerable.Repeat(part, dice.Chance(5) ? dice.Below(3000) : 2).SelectMany(bytes => bytes));
+                var part = words.Count > 0 && random.Chance(50) ? Word(random) : [.. input.GetRange(at, length)];
+                input.InsertRange(at, Enumerable.Repeat(part, random.Chance(5) ? random.Below(3000) : 2).SelectMany(bytes => bytes));
                 break;
             case 6:
-                var other = Pick(samples, dice);
-                input.InsertRange(at, other.Skip(dice.Below(other.Length + 1)).Take(1 + dice.Below(100)));
+                var other = Pick(samples, random);
+                input.InsertRange(at, other.Skip(random.Below(other.Length + 1)).Take(1 + random.Below(100)));
                 break;
             case 7 or 8:
                 input.RemoveRange(at, length);
-                input.InsertRange(at, Enumerable.Repeat(Pick(EdgeBytes, dice), length));
+                input.InsertRange(at, Enumerable.Repeat(Pick(EdgeBytes, random), length));
                 break;
             case 9 or 10:
-                input.InsertRange(at, Word(dice));
+                input.InsertRange(at, Word(random));
                 break;
             default: // a whole word for another one, so that the text around it stays valid
                 var start = input.Count == 0 ? 0 : input.FindLastIndex(Math.Max(at - 1, 0), IsBlank) + 1;
                 var end = input.FindIndex(start, IsBlank) is >= 0 and var blank ? blank : input.Count;
                 input.RemoveRange(start, end - start);
-                input.InsertRange(start, Word(dice));
+                input.InsertRange(start, Word(random));
                 break;
         }
     }
 
-    private byte[] Word(Dice dice) => Encoding.UTF8.GetBytes(Pick(words.Count > 0 && dice.Chance(75) ? words : EdgeTexts, dice));
+    private byte[] Word(SeededRandom random) => Encoding.UTF8.GetBytes(Pick(words.Count > 0 && random.Chance(75) ? words : EdgeTexts, random));
 
     private static bool IsBlank(byte b) => b is (byte)' ' or (byte)'\n';
 
-    private static T Pick<T>(IReadOnlyList<T> from, Dice dice) => from[dice.Below(from.Count)];
+    private static T Pick<T>(IReadOnlyList<T> from, SeededRandom random) => from[random.Below(from.Count)];
 }

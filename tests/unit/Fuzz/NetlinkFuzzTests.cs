@@ -115,10 +115,10 @@ public sealed class NetlinkFuzzTests
 
     /// <summary>Attributes of the first types, whose values are four bytes or attributes again.</summary>
     private static byte[] Attributes(int levels) =>
-        [.. Enumerable.Range(1, levels == 0 ? 20 : 5).SelectMany(type => Attribute(type, levels == 0 ? [10, 0, 0, 0] : Nest(levels)))];
+        [.. Enumerable.Range(1, levels == 0 ? 20 : 5).SelectMany(type => Attribute(type, levels == 0 ? [10, 0, 0, 0] : Nested(levels)))];
 
-    private static byte[] Nest(int levels) =>
-        [.. Enumerable.Range(1, 3).SelectMany(type => Attribute(type, levels == 1 ? [0, 0, 0, 1] : Nest(levels - 1)))];
+    private static byte[] Nested(int levels) =>
+        [.. Enumerable.Range(1, 3).SelectMany(type => Attribute(type, levels == 1 ? [0, 0, 0, 1] : Nested(levels - 1)))];
 
     private static byte[] Attribute(int type, byte[] value) =>
     [

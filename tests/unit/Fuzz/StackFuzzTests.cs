@@ -60,7 +60,7 @@ public sealed partial class StackFuzzTests
     [InlineData("%TAG ! \n")]
     [InlineData("include:\n  - {path: two.yml[, env_file: none.env, name: x}\nservices:\n  web:\n    image: x\n")]
     [InlineData("...\n\n  P }   s:\n  log:\n    image:")]
-    public void A_stack_file_that_was_a_fault_is_none(string text) => Stacks.Check(Encoding.UTF8.GetBytes(text));
+    public void A_stack_file_that_once_caused_a_fault_causes_none(string text) => Stacks.Check(Encoding.UTF8.GetBytes(text));
 
     private static void ReadStack(byte[] input)
     {

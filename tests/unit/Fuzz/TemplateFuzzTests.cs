@@ -31,7 +31,7 @@ public sealed partial class TemplateFuzzTests
         input => Assert.NotNull(Template.Parse(Encoding.UTF8.GetString(input)).Render(Data)))
     {
         Error = typeof(TemplateException),
-        MaxAllocation = input => (16L * Functions.MaxWidth) + (2000L * input.Length),
+        MaxAllocation = input => (16L * TemplateFunctions.MaxWidth) + (2000L * input.Length),
     };
 
     private static readonly Fuzzer Tasks = new(
@@ -56,11 +56,11 @@ public sealed partial class TemplateFuzzTests
     [InlineData("{{printf \"%.2147483648f\" .F}}")]
     [InlineData("{{printf \"%999999999d\" .N}}")]
     [InlineData("{{.Label \"n\"}}{{with .Deep}}{{.Label \"x\"}}{{end}}")]
-    public void A_format_that_was_a_fault_is_none(string text) => Formats.Check(Encoding.UTF8.GetBytes(text));
+    public void A_format_that_once_caused_a_fault_causes_none(string text) => Formats.Check(Encoding.UTF8.GetBytes(text));
 
     [Theory]
     [InlineData("{{- -}}")]
-    public void A_template_of_a_task_that_was_a_fault_is_none(string text) => Tasks.Check(Encoding.UTF8.GetBytes(text));
+    public void A_template_of_a_task_that_once_caused_a_fault_causes_none(string text) => Tasks.Check(Encoding.UTF8.GetBytes(text));
 
     private static void ExpandForTask(byte[] input)
     {

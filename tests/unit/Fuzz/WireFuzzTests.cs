@@ -19,7 +19,7 @@ public sealed class WireFuzzTests
                     + "00" + "0029" + "04D0" + "00000000" + "0000"),
             ],
             []),
-        Answer);
+        Respond);
 
     private static readonly Fuzzer Frames = new(
         "shim frames",
@@ -42,15 +42,15 @@ public sealed class WireFuzzTests
     [InlineData("12340100" + "0001000000000000" + "016100" + "00FF" + "0001")] // the type ANY is not ASCII
     [InlineData("12340100" + "0001000000000000" + "01E900" + "0001" + "0001")]
     [InlineData("12FF0100" + "0001000000000000" + Question)] // the second byte asks for a name of 2,300 characters
-    public void A_query_that_was_a_fault_is_none(string hex) => Queries.Check(Convert.FromHexString(hex));
+    public void A_query_that_once_caused_a_fault_causes_none(string hex) => Queries.Check(Convert.FromHexString(hex));
 
     [Theory]
     [InlineData("05000000" + "01" + "01000000")] // a call without names
     [InlineData("07000000" + "01" + "01000000" + "0961")] // a name that is cut off
     [InlineData("00000003" + "03" + "01000000" + "61")] // announces 48 MiB, and has one byte
-    public void A_frame_that_was_a_fault_is_none(string hex) => Frames.Check(Convert.FromHexString(hex));
+    public void A_frame_that_once_caused_a_fault_causes_none(string hex) => Frames.Check(Convert.FromHexString(hex));
 
-    private static void Answer(byte[] request)
+    private static void Respond(byte[] request)
     {
         var response = new byte[DnsCodec.PlainDatagram * 8];
         if (!DnsCodec.TryReadQuery(request, out var query, out var problem))
@@ -61,14 +61,14 @@ public sealed class WireFuzzTests
 
         IPAddress[] addresses = [.. Enumerable.Repeat(IPAddress.Loopback, 40)];
         Check(DnsCodec.WriteAddresses(request, query, addresses, DnsCodec.PlainDatagram, response));
-        Check(DnsCodec.WriteEmpty(request, query, DnsResult.Ok, response));
+        Check(DnsCodec.WriteEmpty(request, query, DnsResponseCode.Ok, response));
         // Users choose the names of containers and networks, and these may have any length.
         Check(DnsCodec.WritePointer(request, query, string.Join('.', Enumerable.Repeat(query.Name, 1 + request[1])), response));
 
         void Check(int length)
         {
             Assert.InRange(length, query.QuestionEnd, 2 * DnsCodec.PlainDatagram);
-            Assert.True(DnsCodec.Answers(response.AsSpan(0, length), request, query));
+            Assert.True(DnsCodec.IsResponseTo(response.AsSpan(0, length), request, query));
         }
     }
 

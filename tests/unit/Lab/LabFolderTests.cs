@@ -16,10 +16,10 @@ public sealed class LabFolderTests : IDisposable
     [InlineData("hosts/host1/daemon.log", false)]
     public void Only_the_folder_of_a_lab_may_be_used_and_deleted(string file, bool isForeign)
     {
-        var place = new LabPlace(root.FullName, "www");
-        var path = Path.Combine(place.Folder, file);
+        var paths = new LabPaths(root.FullName, "www");
+        var path = Path.Combine(paths.Folder, file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, "");
-        Assert.Equal(isForeign, Record.Exception(() => LabFolder.RefuseForeign(place)) is CommandException);
+        Assert.Equal(isForeign, Record.Exception(() => LabFolder.RefuseForeign(paths)) is CommandException);
     }
 }

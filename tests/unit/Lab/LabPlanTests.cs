@@ -50,7 +50,7 @@ public sealed class LabPlanTests
     [Fact]
     public void A_program_enters_every_namespace_and_begins_in_its_folder()
     {
-        var entry = new LabEntry { Arguments = ["true"], Environment = ["PATH=/bin:/usr/bin"], Folder = "/srv" };
+        var entry = new LabProcessSpec { Arguments = ["true"], Environment = ["PATH=/bin:/usr/bin"], Folder = "/srv" };
         var steps = LabEnterPlan.For(entry, ["/g"]);
         string[] order = ["join cgroup /g", "enter the host's namespaces", "fork inside the host", "leave", "chdir /", "chdir /srv",
             "close descriptors", "exec /bin/true", "exec /usr/bin/true"];
@@ -64,7 +64,7 @@ public sealed class LabPlanTests
     public void A_program_in_the_background_has_a_session_of_its_own_and_our_terminal_on_nothing()
     {
         using var log = new Microsoft.Win32.SafeHandles.SafeFileHandle(-1, ownsHandle: false);
-        var steps = LabEnterPlan.For(new LabEntry { Arguments = ["true"], Environment = [], Log = log }, []);
+        var steps = LabEnterPlan.For(new LabProcessSpec { Arguments = ["true"], Environment = [], Log = log }, []);
         Assert.Single(steps, s => s.Call == SystemCall.setsid);
         Assert.Equal([0, 1, 2], steps.Where(s => s.Call == SystemCall.dup3).Select(s => s.Arguments[1].Value));
     }

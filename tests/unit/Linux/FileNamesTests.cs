@@ -9,10 +9,10 @@ public sealed class FileNamesTests
     [Fact]
     public void Any_bytes_come_back()
     {
-        var dice = new Dice(7);
+        var random = new SeededRandom(7);
         for (var i = 0; i < 2000; i++)
         {
-            byte[] name = [.. Enumerable.Range(0, 1 + dice.Below(11)).Select(_ => (byte)dice.Below(256))];
+            byte[] name = [.. Enumerable.Range(0, 1 + random.Below(11)).Select(_ => (byte)random.Below(256))];
             // Half of the names are mostly UTF-8, with something wrong in the middle.
             byte[] bytes = i % 2 == 0 ? name : [.. "ä€"u8, .. name, .. "😀"u8];
             Assert.Equal(bytes, FileNames.Bytes(FileNames.Read(bytes)));

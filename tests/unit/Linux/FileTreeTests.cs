@@ -16,7 +16,7 @@ public sealed class FileTreeTests : IDisposable
         Assert.Equal([latin], FileTree.Names(root));
         using (var file = new StreamReader(FileOps.OpenForReading($"{root}/{latin}")))
             Assert.Equal("5 cm", file.ReadToEnd());
-        Assert.Equal(4, TreeSize.Of(root, TestContext.Current.CancellationToken));
+        Assert.Equal(4, TreeSize.Measure(root, TestContext.Current.CancellationToken));
         FileTree.Delete($"{root}/{latin}");
         Assert.Empty(FileTree.Names(root));
     }

@@ -67,6 +67,6 @@ public sealed class NetlinkTests
     [InlineData("620 29 0:4 net:[4026532261] /run/o\\040rch/netns/abc rw - nsfs nsfs rw", "/run/o rch/netns/abc")]
     [InlineData("29 1 254:0 / / rw,relatime - ext4 /dev/vda rw", null)]
     [InlineData("nonsense", null)]
-    public void Namespace_mounts_are_told_from_others(string line, string? path) =>
+    public void Namespace_mounts_are_distinguished_from_others(string line, string? path) =>
         Assert.Equal(path, Namespaces.ParseNamespaceMount(line));
 }

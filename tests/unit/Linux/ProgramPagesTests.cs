@@ -22,6 +22,6 @@ public sealed class ProgramPagesTests
         """;
 
     [Fact]
-    public void Only_what_cannot_be_and_never_was_written_is_let_go() =>
+    public void Only_read_only_pages_that_were_never_written_are_released() =>
         Assert.Equal([(0x404000u, 0x1cd6000u), (0x1cd6000u, 0x2ff6000u)], ProgramPages.Clean(Smaps.Split('\n'), "/opt/my orch"));
 }

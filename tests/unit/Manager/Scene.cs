@@ -34,7 +34,7 @@ internal sealed class Scene
 
     internal Applied Do(Command command)
     {
-        var applied = Applying.Run(State, State.Index + 1, command);
+        var applied = CommandApplier.Run(State, State.Index + 1, command);
         State = applied.State;
         return applied;
     }
@@ -42,11 +42,11 @@ internal sealed class Scene
     /// <summary>Runs the control plane until it proposes nothing more; returns the number of rounds.</summary>
     internal int Settle(int rules = 0)
     {
-        for (var turns = 0; turns < 20; turns++)
+        for (var rounds = 0; rounds < 20; rounds++)
         {
             var decision = ControlTurn.Plan(State, Now, Ids);
             if (decision.Commands.Count == 0)
-                return turns;
+                return rounds;
             Do(new Turn(decision.Commands) { At = Now, Rules = rules });
         }
 

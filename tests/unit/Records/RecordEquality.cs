@@ -13,20 +13,20 @@ internal static class RecordEquality
         // Absent and empty are the same in the product's JSON, where a member may be either.
         if (a is null || b is null)
             return (a ?? b) is null or string { Length: 0 } || (a ?? b) is IEnumerable and not string && !((IEnumerable)(a ?? b)!)
-                .Cast<object?>().Any() ? null : Say(path, a, b);
+                .Cast<object?>().Any() ? null : Describe(path, a, b);
         if (a is string or byte[] || a.GetType().IsPrimitive || a.GetType().IsEnum
             || a.GetType().Namespace?.StartsWith("System.Net", StringComparison.Ordinal) == true)
             return a is byte[] bytes ? bytes.AsSpan()
-                .SequenceEqual((byte[])b) ? null : Say(path, a, b) : a.Equals(b) ? null : Say(path, a, b);
+                .SequenceEqual((byte[])b) ? null : Describe(path, a, b) : a.Equals(b) ? null : Describe(path, a, b);
         if (a is JsonNode node)
-            return JsonNode.DeepEquals(node, (JsonNode)b) ? null : Say(path, a, b);
+            return JsonNode.DeepEquals(node, (JsonNode)b) ? null : Describe(path, a, b);
         if (a is IEnumerable items)
             return Items(items, (IEnumerable)b, path);
         if (a.GetType().Namespace == nameof(System))
-            return a.Equals(b) ? null : Say(path, a, b);
+            return a.Equals(b) ? null : Describe(path, a, b);
         if (a.GetType() != b.GetType())
-            return Say(path, a.GetType().Name, b.GetType().Name);
-        return RecordMaker.Members(a.GetType()).Select(m => Difference(Get(m, a), Get(m, b), $"{path}.{m.Name}"))
+            return Describe(path, a.GetType().Name, b.GetType().Name);
+        return RecordGenerator.Members(a.GetType()).Select(m => Difference(Get(m, a), Get(m, b), $"{path}.{m.Name}"))
             .FirstOrDefault(d => d is not null);
     }
 
@@ -39,10 +39,10 @@ internal static class RecordEquality
     private static string? Items(IEnumerable a, IEnumerable b, string path)
     {
         if (IsMissing(a) || IsMissing(b))
-            return IsMissing(a) == IsMissing(b) ? null : Say(path, IsMissing(a) ? "missing" : "made", IsMissing(b) ? "missing" : "made");
+            return IsMissing(a) == IsMissing(b) ? null : Describe(path, IsMissing(a) ? "missing" : "made", IsMissing(b) ? "missing" : "made");
         var (left, right) = (Sorted(a), Sorted(b));
         return left.Count != right.Count
-            ? Say(path, $"{left.Count} items", $"{right.Count} items")
+            ? Describe(path, $"{left.Count} items", $"{right.Count} items")
             : left.Zip(right).Select((pair, i) => Difference(pair.First, pair.Second, $"{path}[{i}]")).FirstOrDefault(d => d is not null);
     }
 
@@ -57,5 +57,5 @@ internal static class RecordEquality
             : list;
     }
 
-    private static string Say(string path, object? a, object? b) => $"{path}: {a ?? "null"} became {b ?? "null"}";
+    private static string Describe(string path, object? a, object? b) => $"{path}: {a ?? "null"} became {b ?? "null"}";
 }

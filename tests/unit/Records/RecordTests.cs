@@ -31,7 +31,7 @@ public sealed class RecordTests
         {
             for (var seed = 0; seed < 60; seed++)
             {
-                var value = new RecordMaker(new Dice((ulong)seed), (Fill)(seed % 3)).Make(type);
+                var value = new RecordGenerator(new SeededRandom((ulong)seed), (Fill)(seed % 3)).Make(type);
                 var json = JsonSerializer.Serialize(value, options.GetTypeInfo(type));
                 tried++;
                 if (Try(() =>
@@ -54,8 +54,8 @@ public sealed class RecordTests
         var wrong = new List<string>();
         foreach (var type in Reachable(Written(context)).Where(t => !t.IsAbstract))
         {
-            var text = JsonSerializer.Serialize(new RecordMaker(new Dice(1), Fill.Everything).Make(type), options.GetTypeInfo(type));
-            foreach (var member in RecordMaker.Members(type).Where(m => IsCollection(m.PropertyType) && !RecordMaker.MayBeNull(m)))
+            var text = JsonSerializer.Serialize(new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options.GetTypeInfo(type));
+            foreach (var member in RecordGenerator.Members(type).Where(m => IsCollection(m.PropertyType) && !RecordGenerator.MayBeNull(m)))
             {
                 foreach (var absent in IsArray(member) ? [true] : new[] { true, false })
                 {
@@ -67,10 +67,10 @@ public sealed class RecordTests
                     json.Remove(name);
                     if (!absent)
                         json.Add(name, null);
-                    var said = Try(
+                    var problem = Try(
                         () => RecordEquality.IsMissing(member.GetValue(json.Deserialize(options.GetTypeInfo(type)))) ? "null" : null);
-                    if (said is not null)
-                        wrong.Add($"{type.Name}.{member.Name} {(absent ? "absent" : "null")}: {said}");
+                    if (problem is not null)
+                        wrong.Add($"{type.Name}.{member.Name} {(absent ? "absent" : "null")}: {problem}");
                 }
             }
         }
@@ -83,7 +83,7 @@ public sealed class RecordTests
 
     private static bool IsAlwaysWritten(Type type, PropertyInfo member) =>
         member.GetCustomAttribute<System.Runtime.CompilerServices.RequiredMemberAttribute>() is not null
-        || RecordMaker.Primary(type)?.GetParameters().Any(p => p.Name == member.Name) == true;
+        || RecordGenerator.Primary(type)?.GetParameters().Any(p => p.Name == member.Name) == true;
 
     private static bool Is(System.Text.Json.Serialization.Metadata.JsonPropertyInfo property, PropertyInfo member) =>
         Same(property.Name, member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Name);
@@ -119,7 +119,7 @@ public sealed class RecordTests
     };
 
     private static bool IsCollection(Type type) =>
-        type != typeof(string) && type != typeof(byte[]) && type != typeof(JsonObject) && RecordMaker.ItemOf(type) is not null;
+        type != typeof(string) && type != typeof(byte[]) && type != typeof(JsonObject) && RecordGenerator.ItemOf(type) is not null;
 
     private static HashSet<Type> Reachable(IEnumerable<Type> roots)
     {
@@ -128,13 +128,13 @@ public sealed class RecordTests
         while (next.TryDequeue(out var type))
         {
             type = Nullable.GetUnderlyingType(type) ?? type;
-            if (RecordMaker.ItemOf(type) is { } item)
+            if (RecordGenerator.ItemOf(type) is { } item)
                 next.Enqueue(item);
             else if (type.IsGenericType)
                 Array.ForEach(type.GetGenericArguments(), next.Enqueue);
             else if (type.Assembly != typeof(object).Assembly && !type.IsEnum && Product.Contains(type.Assembly)
                 && type.GetCustomAttribute<JsonConverterAttribute>() is null && seen.Add(type))
-                foreach (var part in RecordMaker.Members(type).Select(m => m.PropertyType)
+                foreach (var part in RecordGenerator.Members(type).Select(m => m.PropertyType)
                     .Concat(type.GetCustomAttributes<JsonDerivedTypeAttribute>().Select(a => a.DerivedType)))
                     next.Enqueue(part);
         }

@@ -51,7 +51,7 @@ public sealed class EventLoopTests : IDisposable
         await FakeHost.UntilAsync(() => !failures.IsEmpty, "it has failed");
         // The loop's thread must not wait for its own end.
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        loop.Post(() => loop.Forget(odd, token));
+        loop.Post(() => loop.Unwatch(odd, token));
         loop.Post(() => loop.Watch(odd, () =>
         {
             EventFd.Take(odd);
@@ -68,8 +68,8 @@ public sealed class EventLoopTests : IDisposable
         // The loop's thread must not wait for its own end.
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         loop.Post(() => throw new InvalidTimeZoneException("posted"));
-        loop.Post(() => loop.UntilDone(() => throw new InvalidTimeZoneException("unwanted"), () => ++unwanted < 3));
-        loop.Post(() => loop.UntilDone(() =>
+        loop.Post(() => loop.RetryUntilDone(() => throw new InvalidTimeZoneException("unwanted"), () => ++unwanted < 3));
+        loop.Post(() => loop.RetryUntilDone(() =>
         {
             if (++attempts < 4)
                 throw new InvalidTimeZoneException("not yet");
@@ -83,7 +83,7 @@ public sealed class EventLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task Exhausted_memory_ends_the_loop_and_is_told()
+    public async Task Exhausted_memory_ends_the_loop_and_is_reported()
     {
         loop.Post(() => throw new OutOfMemoryException());
         await FakeHost.UntilAsync(() => Volatile.Read(ref death) is not null, "it is told");

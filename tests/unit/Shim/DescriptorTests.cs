@@ -43,16 +43,16 @@ public sealed class DescriptorTests
             {
                 await Parallel.ForEachAsync(Enumerable.Range(0, 200), new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (n, _) =>
                 {
-                    var files = Enumerable.Range(0, 1 + (n % DescriptorSocket.MostFiles))
+                    var files = Enumerable.Range(0, 1 + (n % DescriptorSocket.MaxFiles))
                         .Select(i => Written(directory.FullName, $"{n}-{i}")).ToList();
                     var next = 0;
                     // Large enough to be cut into chunks on the way.
-                    await foreach (var answer in connection.ExchangeAsync(
+                    await foreach (var response in connection.ExchangeAsync(
                         "mirror", $"{n}", new ShimMessage(new byte[n * 1000], [.. files]), stop.Token))
                     {
-                        Assert.Equal($"{n} {next} {n * 1000}", Encoding.UTF8.GetString(answer.Payload.Span));
-                        Assert.Equal($"{n}-{next++}", Text(Assert.Single(answer.Files)));
-                        answer.Close();
+                        Assert.Equal($"{n} {next} {n * 1000}", Encoding.UTF8.GetString(response.Payload.Span));
+                        Assert.Equal($"{n}-{next++}", Text(Assert.Single(response.Files)));
+                        response.Close();
                     }
                     Assert.Equal(files.Count, next);
                     // The other end may answer before the sender has come to closing its own.

@@ -25,11 +25,11 @@ public sealed class DnsCodecTests
     {
         var request = Convert.FromHexString("ABCD01000001000000000000" + "0377656200" + "00010001");
         Assert.True(DnsCodec.TryReadQuery(request, out var query, out _));
-        var answer = new byte[512];
-        var length = DnsCodec.WriteAddresses(request, query, [IPAddress.Parse("10.0.0.2")], 512, answer);
+        var response = new byte[512];
+        var length = DnsCodec.WriteAddresses(request, query, [IPAddress.Parse("10.0.0.2")], 512, response);
         Assert.Equal(
             "ABCD81800001000100000000" + "0377656200" + "00010001" + "C00C00010001000000000004" + "0A000002",
-            Convert.ToHexString(answer.AsSpan(0, length)));
+            Convert.ToHexString(response.AsSpan(0, length)));
     }
 
     [Fact]
@@ -38,15 +38,15 @@ public sealed class DnsCodecTests
         var request = Query("web", edns: true);
         Assert.True(DnsCodec.TryReadQuery(request, out var query, out _));
         var addresses = Enumerable.Range(0, 200).Select(i => new IPAddress([10, 0, 0, (byte)i])).ToArray();
-        var answer = new byte[4096];
-        var length = DnsCodec.WriteAddresses(request, query, addresses, 512, answer);
+        var response = new byte[4096];
+        var length = DnsCodec.WriteAddresses(request, query, addresses, 512, response);
         Assert.True(length <= 512);
-        Assert.Equal(2, answer[2] & 2);
-        var count = BinaryPrimitives.ReadUInt16BigEndian(answer.AsSpan(6));
+        Assert.Equal(2, response[2] & 2);
+        var count = BinaryPrimitives.ReadUInt16BigEndian(response.AsSpan(6));
         Assert.Equal(query.QuestionEnd + (count * 16) + 11, length);
-        length = DnsCodec.WriteAddresses(request, query, addresses, 4096, answer);
-        Assert.Equal(200, BinaryPrimitives.ReadUInt16BigEndian(answer.AsSpan(6)));
-        Assert.Equal(0, answer[2] & 2);
+        length = DnsCodec.WriteAddresses(request, query, addresses, 4096, response);
+        Assert.Equal(200, BinaryPrimitives.ReadUInt16BigEndian(response.AsSpan(6)));
+        Assert.Equal(0, response[2] & 2);
         Assert.Equal(query.QuestionEnd + 3200 + 11, length);
     }
 
@@ -57,7 +57,7 @@ public sealed class DnsCodecTests
     [InlineData("ABCD01000002000000000000037765620000010001", 1)] // two questions
     [InlineData("ABCD010000010000000000000377", 1)] // a label past the end
     [InlineData("ABCD01000001000000000000C00C00010001", 1)] // a pointer to itself
-    public void What_is_no_query_is_told_apart(string hex, int? problem)
+    public void A_message_that_is_no_query_is_recognised(string hex, int? problem)
     {
         Assert.False(DnsCodec.TryReadQuery(Convert.FromHexString(hex), out _, out var result));
         Assert.Equal(problem, (int?)result);
@@ -77,12 +77,12 @@ public sealed class DnsCodecTests
     {
         var request = Query("web", edns: false);
         Assert.True(DnsCodec.TryReadQuery(request, out var query, out _));
-        var answer = new byte[512];
-        var length = DnsCodec.WriteEmpty(request, query, DnsResult.Ok, answer);
-        Assert.True(DnsCodec.Answers(answer.AsSpan(0, length), request, query));
-        Assert.False(DnsCodec.Answers(request, request, query));
-        answer[13] ^= 1;
-        Assert.False(DnsCodec.Answers(answer.AsSpan(0, length), request, query));
+        var response = new byte[512];
+        var length = DnsCodec.WriteEmpty(request, query, DnsResponseCode.Ok, response);
+        Assert.True(DnsCodec.IsResponseTo(response.AsSpan(0, length), request, query));
+        Assert.False(DnsCodec.IsResponseTo(request, request, query));
+        response[13] ^= 1;
+        Assert.False(DnsCodec.IsResponseTo(response.AsSpan(0, length), request, query));
     }
 
     private static byte[] Query(string name, bool edns) =>

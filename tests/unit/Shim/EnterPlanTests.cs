@@ -22,8 +22,8 @@ public sealed class EnterPlanTests
         OomScoreAdj = 0,
     };
 
-    private static ImmutableArray<LaunchStep> Plan(OciProcess process, Traits? traits = null, params string[] groups) => EnterPlan.For(
-        new("c", groups, traits ?? new Traits { Filter = new SeccompFilter([6], 0) }), new ExecLaunch { ExecId = "e", Process = process },
+    private static ImmutableArray<LaunchStep> Plan(OciProcess process, ProcessSettings? settings = null, params string[] groups) => EnterPlan.For(
+        new("c", groups, settings ?? new ProcessSettings { Filter = new SeccompFilter([6], 0) }), new ExecLaunch { ExecId = "e", Process = process },
         Host,
         ImmutableArray.CreateBuilder<string>());
 
@@ -47,7 +47,7 @@ public sealed class EnterPlanTests
         Assert.True(calls.IndexOf(SystemCall.seccomp) < calls.IndexOf(SystemCall.capset));
         calls = [.. Plan(Process() with { NoNewPrivileges = true }).Select(s => s.Call)];
         Assert.True(calls.IndexOf(SystemCall.seccomp) > calls.IndexOf(SystemCall.capset));
-        Assert.DoesNotContain(SystemCall.seccomp, Plan(Process(), new Traits()).Select(s => s.Call));
+        Assert.DoesNotContain(SystemCall.seccomp, Plan(Process(), new ProcessSettings()).Select(s => s.Call));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class EnterPlanTests
     public void A_container_with_ids_of_its_own_is_entered_with_them_and_as_its_root()
     {
         ImmutableArray<OciIdMapping> ids = [new OciIdMapping { ContainerId = 0, HostId = 100000, Size = 65536 }];
-        var steps = Plan(Process(), new Traits { UserIds = ids, GroupIds = ids });
+        var steps = Plan(Process(), new ProcessSettings { UserIds = ids, GroupIds = ids });
         Assert.NotEqual(0, steps.Single(s => s.Call == SystemCall.setns).Arguments[1].Value & 0x10000000);
         Assert.Equal(["become group 0", "become user 0"],
             steps.SkipWhile(s => s.Name != "join the container's keyring").Skip(1).Take(2).Select(s => s.Name));
@@ -84,7 +84,7 @@ public sealed class EnterPlanTests
     [InlineData(SystemCall.chdir, 13, 126, "chdir to cwd (\"/\") set in config.json failed: permission denied")]
     [InlineData(SystemCall.setns, 3, 126, "the container has ended")]
     [InlineData(SystemCall.execve, 8, 126, "exec true: exec format error")]
-    public void Failures_are_told_in_Dockers_words(object call, int errno, int code, string what)
+    public void Failures_are_reported_in_Dockers_words(object call, int errno, int code, string what)
     {
         var failure = EnterPlan.Explain(
             Process(), new LaunchFailedException(new LaunchStep("step", (SystemCall)call), errno, ImmutableDictionary<string, long>.Empty));

@@ -80,6 +80,6 @@ public sealed class HeldPlanTests
     public void A_program_that_cannot_run_is_found_before_the_wait(long seen, long usable, long folder, string? problem)
     {
         var kept = new Dictionary<string, long> { ["seen 0"] = seen, ["usable 0"] = usable, ["folder 0"] = folder };
-        Assert.Equal(problem, LateExecPlan.Judge(new OciProcess { Args = ["/x"] }, name => kept[name])?.Message);
+        Assert.Equal(problem, DeferredExecPlan.LookupError(new OciProcess { Args = ["/x"] }, name => kept[name])?.Message);
     }
 }

@@ -25,10 +25,10 @@ public sealed class LogLineTests
     public void However_the_bytes_arrive_the_lines_are_the_same()
     {
         var output = Encoding.UTF8.GetBytes($"one\ntwo\n{new string('x', 40000)}\nend");
-        var whole = Split([output]);
-        Assert.Equal(6, whole.Length);
+        var unsplit = Split([output]);
+        Assert.Equal(6, unsplit.Length);
         foreach (var size in (int[])[1, 7, 4096, 16384, 16385])
-            Assert.Equal(whole, Split(output.Chunk(size)));
+            Assert.Equal(unsplit, Split(output.Chunk(size)));
     }
 
     private static string[] Split(IEnumerable<byte[]> chunks)

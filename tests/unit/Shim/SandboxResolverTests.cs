@@ -9,12 +9,12 @@ namespace Orchestrator.Tests.Unit.Shim;
 
 public sealed class SandboxResolverTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     [Fact]
     public async Task A_question_that_cannot_be_answered_costs_that_question_alone()
     {
-        var log = new ToldLog<SandboxResolver>();
+        var log = new RecordingLogger<SandboxResolver>();
         var index = new NameIndex(new DnsTable([new("net", [new("web", [IPAddress.Parse("10.0.0.7")])])]));
         var failures = 0;
         using var host = new HostSockets(null);
@@ -27,7 +27,7 @@ public sealed class SandboxResolverTests
         await using var resolver = new SandboxResolver(
             listen, new(0, datagrams, streams), () =>
                 Interlocked.Increment(ref failures) <= 6 ? throw new InvalidTimeZoneException("injected") : index,
-            new Forwarder(host, new("/dev/null"), TimeProvider.System), new(TimeProvider.System, log));
+            new DnsForwarder(host, new("/dev/null"), TimeProvider.System), new(TimeProvider.System, log));
 
         using var client = new UdpClient();
         client.Connect((IPEndPoint)datagrams.LocalEndPoint!);
@@ -35,15 +35,15 @@ public sealed class SandboxResolverTests
             await client.SendAsync(Question());
         for (var i = 0; i < 3; i++)
         {
-            using var asker = new TcpClient();
-            await asker.ConnectAsync((IPEndPoint)streams.LocalEndPoint!);
-            await asker.GetStream().WriteAsync((byte[])[0, (byte)Question().Length, .. Question()]);
-            Assert.Equal(0, await asker.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Patience)); // closed without an answer
+            using var tcpClient = new TcpClient();
+            await tcpClient.ConnectAsync((IPEndPoint)streams.LocalEndPoint!);
+            await tcpClient.GetStream().WriteAsync((byte[])[0, (byte)Question().Length, .. Question()]);
+            Assert.Equal(0, await tcpClient.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Timeout)); // closed without an answer
         }
 
         await client.SendAsync(Question());
-        var answer = (await client.ReceiveAsync().WaitAsync(Patience)).Buffer;
-        Assert.Equal([10, 0, 0, 7], answer[^4..]);
+        var response = (await client.ReceiveAsync().WaitAsync(Timeout)).Buffer;
+        Assert.Equal([10, 0, 0, 7], response[^4..]);
         Assert.Contains("names of sandbox web: answering a datagram failed; other work goes on: injected", log.Lines);
     }
 

@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Unit.Shim;
 public sealed class ShimServerTests
 {
     /// <summary>Throws what it is asked to.</summary>
-    private sealed class Thrower : IShimService
+    private sealed class ThrowingService : IShimService
     {
         public string Name => "thrower";
 
@@ -27,10 +27,10 @@ public sealed class ShimServerTests
     public async Task A_failed_operation_is_answered_and_a_connection_that_sends_garbage_ends_alone()
     {
         var path = Path.Combine(Path.GetTempPath(), $"orch-shim-{Guid.NewGuid():n}");
-        var log = new ToldLog<ShimServer>();
+        var log = new RecordingLogger<ShimServer>();
         using var stop = new CancellationTokenSource();
         var listening = new TaskCompletionSource();
-        var serving = new ShimServer(path, [new Thrower()], TimeProvider.System, log).RunAsync(listening.SetResult, stop.Token);
+        var serving = new ShimServer(path, [new ThrowingService()], TimeProvider.System, log).RunAsync(listening.SetResult, stop.Token);
         await listening.Task;
         await using (var connection = await ShimConnection.ConnectAsync(path, stop.Token))
         {

@@ -10,18 +10,18 @@ public sealed class EngineIdTests : IDisposable
     [Fact]
     public void Each_data_root_has_its_own_and_keeps_it()
     {
-        var id = EngineId.Of(here.FullName);
-        Assert.Equal(id, EngineId.Of(here.FullName));
-        Assert.NotEqual(id, EngineId.Of(there.FullName));
+        var id = EngineId.LoadOrCreate(here.FullName);
+        Assert.Equal(id, EngineId.LoadOrCreate(here.FullName));
+        Assert.NotEqual(id, EngineId.LoadOrCreate(there.FullName));
     }
 
     [Fact]
     public void A_file_that_holds_none_is_replaced()
     {
         File.WriteAllText(Path.Combine(here.FullName, "engine-id"), "\0\0\0");
-        var id = EngineId.Of(here.FullName);
+        var id = EngineId.LoadOrCreate(here.FullName);
         Assert.True(Guid.TryParse(id, out _));
-        Assert.Equal(id, EngineId.Of(here.FullName));
+        Assert.Equal(id, EngineId.LoadOrCreate(here.FullName));
     }
 
     public void Dispose()

@@ -38,7 +38,7 @@ internal sealed class ContextStore(string folder)
     internal void Save(EngineContext context)
     {
         var path = Path.Combine(Directory.CreateDirectory(MetaFolder(context.Name)).FullName, "meta.json");
-        WholeFile.Replace(path, Encoding.UTF8.GetBytes(context.Json.ToJsonString()));
+        AtomicFile.Replace(path, Encoding.UTF8.GetBytes(context.Json.ToJsonString()));
     }
 
     /// <summary>The names of the TLS files of each endpoint.</summary>
@@ -52,15 +52,15 @@ internal sealed class ContextStore(string folder)
     /// <summary>Replaces the TLS files of an endpoint.</summary>
     internal void SaveTls(string name, string endpoint, IReadOnlyDictionary<string, byte[]> files)
     {
-        var place = Path.Combine(TlsFolder(name), endpoint);
-        if (Directory.Exists(place))
-            Directory.Delete(place, recursive: true);
+        var directory = Path.Combine(TlsFolder(name), endpoint);
+        if (Directory.Exists(directory))
+            Directory.Delete(directory, recursive: true);
         if (files.Count == 0)
             return;
-        Directory.CreateDirectory(place, Owner | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(directory, Owner | UnixFileMode.UserExecute);
         foreach (var (file, content) in files)
         {
-            using var written = new FileStream(Path.Combine(place, file),
+            using var written = new FileStream(Path.Combine(directory, file),
                 new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = Owner });
             written.Write(content);
         }
@@ -68,8 +68,8 @@ internal sealed class ContextStore(string folder)
 
     internal void Remove(string name)
     {
-        foreach (var place in new[] { MetaFolder(name), TlsFolder(name) }.Where(Directory.Exists))
-            Directory.Delete(place, recursive: true);
+        foreach (var directory in new[] { MetaFolder(name), TlsFolder(name) }.Where(Directory.Exists))
+            Directory.Delete(directory, recursive: true);
     }
 
     private static string Id(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));

@@ -30,12 +30,12 @@ internal sealed class EngineContext(JsonObject json)
 
     private JsonObject? Endpoint => (json["Endpoints"] as JsonObject)?[ContextStore.Endpoint] as JsonObject;
 
-    private static JsonObject Part(JsonObject whole, string name)
+    private static JsonObject Part(JsonObject parent, string name)
     {
-        if (whole[name] is JsonObject found)
+        if (parent[name] is JsonObject found)
             return found;
         var made = new JsonObject();
-        whole[name] = made;
+        parent[name] = made;
         return made;
     }
 }

@@ -20,11 +20,11 @@ internal sealed class RegistryLogins(ClientConfig config)
     internal async Task<RegistryAuth> FindAsync(string domain, CancellationToken stop)
     {
         var (settings, key) = (config.Read(), RegistryNames.KeyOf(domain));
-        if (Entry(Given, key, domain) is { } given)
-            return OfEntry(given, key);
+        if (Entry(FromVariable, key, domain) is { } given)
+            return FromEntry(given, key);
         if (HelperOf(settings, key) is { } helper)
             return await helper.GetAsync(key, stop) ?? RegistryAuth.Anonymous;
-        return Entry(settings["auths"] as JsonObject, key, domain) is { } entry ? OfEntry(entry, key) : RegistryAuth.Anonymous;
+        return Entry(settings["auths"] as JsonObject, key, domain) is { } entry ? FromEntry(entry, key) : RegistryAuth.Anonymous;
     }
 
     /// <summary>All credentials, by registry. A build may need images from any of them.</summary>
@@ -32,13 +32,13 @@ internal sealed class RegistryLogins(ClientConfig config)
     internal async Task<IReadOnlyDictionary<string, RegistryAuth>> AllAsync(Action<string> warn, CancellationToken stop)
     {
         var settings = config.Read();
-        var keys = (Given ?? []).Concat(settings["auths"] as JsonObject ?? []).Concat(settings["credHelpers"] as JsonObject ?? [])
+        var keys = (FromVariable ?? []).Concat(settings["auths"] as JsonObject ?? []).Concat(settings["credHelpers"] as JsonObject ?? [])
             .Select(a => a.Key).ToList();
         var all = new Dictionary<string, RegistryAuth>(StringComparer.Ordinal);
         if ((string?)settings["credsStore"] is { Length: > 0 } store)
             await TryAsync(async () => keys.AddRange(await new CredentialHelper(store).ListAsync(stop)));
         foreach (var key in keys.Distinct(StringComparer.Ordinal))
-            await TryAsync(async () => all[key] = await FindAsync(RegistryNames.Of(key), stop));
+            await TryAsync(async () => all[key] = await FindAsync(RegistryNames.Parse(key), stop));
         return all;
 
         async Task TryAsync(Func<Task> read)
@@ -57,7 +57,7 @@ internal sealed class RegistryLogins(ClientConfig config)
     /// <summary>
     /// Stores credentials that a registry accepted. Returns false if they are stored unencrypted in the file, without a helper.
     /// </summary>
-    internal async Task<bool> KeepAsync(string domain, RegistryAuth credentials, CancellationToken stop)
+    internal async Task<bool> StoreAsync(string domain, RegistryAuth credentials, CancellationToken stop)
     {
         var (settings, key) = (config.Read(), RegistryNames.KeyOf(domain));
         var helper = HelperOf(settings, key);
@@ -73,7 +73,7 @@ internal sealed class RegistryLogins(ClientConfig config)
         return helper is not null;
     }
 
-    internal async Task ForgetAsync(string domain, CancellationToken stop)
+    internal async Task EraseAsync(string domain, CancellationToken stop)
     {
         var (settings, key) = (config.Read(), RegistryNames.KeyOf(domain));
         if (HelperOf(settings, key) is { } helper)
@@ -83,7 +83,7 @@ internal sealed class RegistryLogins(ClientConfig config)
     }
 
     /// <exception cref="RegistryLoginException">The variable's text is not JSON.</exception>
-    private JsonObject? Given
+    private JsonObject? FromVariable
     {
         get
         {
@@ -102,7 +102,7 @@ internal sealed class RegistryLogins(ClientConfig config)
 
     /// <summary>Earlier clients wrote the registry's address instead of its name.</summary>
     private static JsonNode? Entry(JsonObject? auths, string key, string domain) =>
-        auths?[key] ?? auths?.FirstOrDefault(a => RegistryNames.Of(a.Key) == domain).Value;
+        auths?[key] ?? auths?.FirstOrDefault(a => RegistryNames.Parse(a.Key) == domain).Value;
 
     internal string FilePath => config.FilePath;
 
@@ -111,7 +111,7 @@ internal sealed class RegistryLogins(ClientConfig config)
             ? new(name)
             : null;
 
-    private static RegistryAuth OfEntry(JsonNode entry, string key) => new()
+    private static RegistryAuth FromEntry(JsonNode entry, string key) => new()
     {
         Auth = (string?)entry["auth"],
         Username = (string?)entry["username"],

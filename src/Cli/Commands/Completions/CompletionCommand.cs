@@ -16,7 +16,7 @@ internal static class CompletionCommand
     {
         var name = Flags.One("SHELL");
         name.AcceptOnlyFromAmong("bash", "zsh", "fish");
-        return new Command("completion", "Print the completion script for bash, zsh or fish").Does(shell, [name], async (call, _) =>
+        return new Command("completion", "Print the completion script for bash, zsh or fish").WithAction(shell, [name], async (call, _) =>
         {
             await shell.Out.WriteAsync(Script(call.Get(name)));
             return 0;
@@ -26,11 +26,11 @@ internal static class CompletionCommand
     internal static Command Words(Shell shell)
     {
         var words = new Argument<string[]>("WORD") { Arity = ArgumentArity.ZeroOrMore };
-        return new Command(Hidden, "") { Hidden = true }.Does(shell, [words], async (call, stop) =>
+        return new Command(Hidden, "") { Hidden = true }.WithAction(shell, [words], async (call, stop) =>
         {
             var given = call.Get(words);
             var root = CommandTable.Root([.. given], shell);
-            var plan = CompletionPlan.Of(root, given);
+            var plan = CompletionPlan.Create(root, given);
             foreach (var (word, what) in plan.Words)
                 await shell.Out.WriteLineAsync($"{word}\t{what.ReplaceLineEndings(" ")}");
             if (plan.Noun is { } noun)
@@ -41,7 +41,7 @@ internal static class CompletionCommand
                     ? line
                     : call;
                 var partial = given.Length > 0 ? given[^1] : "";
-                foreach (var found in (await CompletionNames.OfAsync(asked, noun, stop))
+                foreach (var found in (await CompletionNames.FetchAsync(asked, noun, stop))
                     .Where(n => n.StartsWith(partial, StringComparison.Ordinal) && !n.Any(ControlCharacters.Includes))
                     .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal))
                     await shell.Out.WriteLineAsync($"{found}\t");

@@ -11,7 +11,7 @@ internal static class CompletionNames
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    internal static async Task<IReadOnlyList<string>> OfAsync(Invocation call, string noun, CancellationToken stop)
+    internal static async Task<IReadOnlyList<string>> FetchAsync(Invocation call, string noun, CancellationToken stop)
     {
         using var late = new CancellationTokenSource(Timeout, call.Shell.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
@@ -28,7 +28,7 @@ internal static class CompletionNames
                 "CONTAINER" =>
                     [.. (await ListAsync("/containers/json?all=1")).Select(c => c.GetProperty("Names")[0].GetString()!.TrimStart('/'))],
                 "IMAGE" => [.. (await ListAsync("/images/json")).SelectMany(i => Strings(i, "RepoTags"))],
-                "CONTEXT" => [Client.Contexts.ContextChoice.Default, .. call.Contexts().List().Select(c => c.Name)],
+                "CONTEXT" => [Client.Contexts.SelectedContext.Default, .. call.Contexts().List().Select(c => c.Name)],
                 "VOLUME" => [.. (await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
                     ? volumes.EnumerateArray().Select(v => v.GetProperty("Name").GetString()!) : []],
                 "REPOSITORY" when !noun.Contains('[') =>
@@ -36,8 +36,8 @@ internal static class CompletionNames
                         .Select(i => i.GetProperty("Repository").GetString()
                             + (noun.Contains(':') && i.TryGetProperty("Tag", out var tag) ? $":{tag.GetString()}" : ""))],
                 "TOKEN" => await NamesAsync("/orch/registry/tokens", "ID"),
-                "NAME" => [.. await OfAsync(call, "CONTAINER", stop), .. await OfAsync(call, "SERVICE", stop),
-                    .. await OfAsync(call, "NETWORK", stop)],
+                "NAME" => [.. await FetchAsync(call, "CONTAINER", stop), .. await FetchAsync(call, "SERVICE", stop),
+                    .. await FetchAsync(call, "NETWORK", stop)],
                 _ => [],
             };
         }

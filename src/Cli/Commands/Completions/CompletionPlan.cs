@@ -12,7 +12,7 @@ internal sealed record CompletionPlan(IReadOnlyList<(string Word, string What)> 
         "--label-file", "--data-root", "--exec-root", "--tlscacert", "--tlscert", "--tlskey"];
 
     /// <summary>Plans from the command tree and the words of the line. The last word is still being typed and may be empty.</summary>
-    internal static CompletionPlan Of(Command root, IReadOnlyList<string> words)
+    internal static CompletionPlan Create(Command root, IReadOnlyList<string> words)
     {
         var command = root;
         var arguments = 0;
@@ -26,7 +26,7 @@ internal sealed record CompletionPlan(IReadOnlyList<(string Word, string What)> 
                 if (Find(root, command, word) is not { } flag || !TakesValue(flag) || word.Contains('=') || IsAttached(word))
                     continue;
                 if (i == words.Count - 2)
-                    return OfValue(flag);
+                    return ForValue(flag);
                 i++;
             }
             else if (arguments == 0 && Child(command, word) is { } child)
@@ -50,7 +50,7 @@ internal sealed record CompletionPlan(IReadOnlyList<(string Word, string What)> 
         return new CompletionPlan([], noun, Files: noun is null && command.Arguments.Count > 0);
     }
 
-    private static CompletionPlan OfValue(Option flag) => flag.Name switch
+    private static CompletionPlan ForValue(Option flag) => flag.Name switch
     {
         "--network" or "--network-add" or "--network-rm" => new CompletionPlan([], "NETWORK", Files: false),
         "--secret" or "--secret-add" or "--secret-rm" => new CompletionPlan([], "SECRET", Files: false),

@@ -14,7 +14,7 @@ internal static class AttachCommand
         var noStdin = Flags.Switch("--no-stdin", "Do not attach STDIN");
         var proxy = Proxy();
         var name = Flags.One("CONTAINER");
-        return new Command("attach", "Attach local standard input, output, and error streams to a running container").Does(
+        return new Command("attach", "Attach local standard input, output, and error streams to a running container").WithAction(
             shell, [keys, noStdin, proxy, name], async (call, stop) =>
         {
             var container = await InspectAsync(call, call.Get(name), stop);
@@ -26,7 +26,7 @@ internal static class AttachCommand
                 throw new CommandException("cannot attach to a stopped container, start it first");
             var stdin = !call.Get(noStdin) && container.Config.OpenStdin;
             if (stdin)
-                Attachment.CheckTerminal(call.Shell, container.Config.Tty);
+                ContainerAttachment.CheckTerminal(call.Shell, container.Config.Tty);
             var attachment = Make(container, stdin, call.Get(keys)) with { Proxies = call.Get(proxy) };
             return await attachment.JoinAsync(call, container.Id, stop);
         });
@@ -39,10 +39,10 @@ internal static class AttachCommand
         var keys = Flags.Text("--detach-keys", "Override the key sequence for detaching a container");
         var proxy = Proxy();
         var names = Flags.Several("CONTAINER");
-        var noCheckpoints = AbsentCommands.Why("checkpoint")!;
+        var noCheckpoints = UnsupportedCommands.Reason("checkpoint")!;
         var refused = new RefusedFlags(("--checkpoint", noCheckpoints), ("--checkpoint-dir", noCheckpoints));
         return new Command("start", "Start one or more stopped containers")
-            .Does(shell, [attach, interactive, keys, proxy, .. refused.All, names], async (call, stop) =>
+            .WithAction(shell, [attach, interactive, keys, proxy, .. refused.All, names], async (call, stop) =>
         {
             refused.Refuse(call);
             if (!call.Get(attach) && !call.Get(interactive))
@@ -52,7 +52,7 @@ internal static class AttachCommand
             var container = await InspectAsync(call, call.Get(names)[0], stop);
             var stdin = call.Get(interactive) && container.Config.OpenStdin;
             if (stdin)
-                Attachment.CheckTerminal(call.Shell, container.Config.Tty);
+                ContainerAttachment.CheckTerminal(call.Shell, container.Config.Tty);
             var attachment = Make(container, stdin, call.Get(keys)) with
             {
                 Proxies = call.Get(proxy), Removed = container.HostConfig.AutoRemove,
@@ -63,11 +63,11 @@ internal static class AttachCommand
         });
     }
 
-    private static Attachment Make(ContainerInspect container, bool stdin, string? keys) => new()
+    private static ContainerAttachment Make(ContainerInspect container, bool stdin, string? keys) => new()
     {
         Streams = new AttachedStreams(stdin, Stdout: true, Stderr: true),
         Tty = container.Config.Tty,
-        Keys = Attachment.ReadKeys(keys),
+        Keys = ContainerAttachment.ReadKeys(keys),
         KeysText = keys,
     };
 

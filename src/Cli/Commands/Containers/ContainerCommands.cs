@@ -12,10 +12,10 @@ internal static class ContainerCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "container", "Manage containers",
-        AttachCommand.Create(shell), RunCommand.Create(shell), ExecCommand.Create(shell),
-        InspectCommand.Of(shell, "container", "containers"), Kill(shell),
-        ContainerLogs.Create(shell), List(shell, "ls").Also("list", "ps"), UpkeepCommands.Port(shell), UpkeepCommands.Prune(shell),
-        UpkeepCommands.Rename(shell), UpkeepCommands.Restart(shell), Remove(shell), RunCommand.Run(shell), AttachCommand.Start(shell),
+        AttachCommand.Create(shell), RunCommand.Create(shell), ContainerExecCommand.Create(shell),
+        InspectCommand.For(shell, "container", "containers"), Kill(shell),
+        ContainerLogs.Create(shell), List(shell, "ls").Also("list", "ps"), MaintenanceCommands.Port(shell), MaintenanceCommands.Prune(shell),
+        MaintenanceCommands.Rename(shell), MaintenanceCommands.Restart(shell), Remove(shell), RunCommand.Run(shell), AttachCommand.Start(shell),
         Stop(shell), Wait(shell),
         LimitCommands.Pause(shell), LimitCommands.Unpause(shell), LimitCommands.Update(shell), LimitCommands.Top(shell),
         StatsCommand.Create(shell),
@@ -30,7 +30,7 @@ internal static class ContainerCommands
         var latest = Flags.Switch("--latest", "Show the latest created container (includes all states)", "-l");
         var size = Flags.Switch("--size", "Display total file sizes", "-s");
         return new Command(name, "List containers")
-            .Does(shell, [all, filter, format, last, latest, noTrunc, quiet, size], async (call, stop) =>
+            .WithAction(shell, [all, filter, format, last, latest, noTrunc, quiet, size], async (call, stop) =>
         {
             var limit = call.Get(latest) ? "1" : FlagValues.Count(call, last)?.ToString(CultureInfo.InvariantCulture);
             var containers = await call.Client.GetAsync<IReadOnlyList<ContainerSummary>>(
@@ -52,9 +52,9 @@ internal static class ContainerCommands
     internal static Command Stop(Shell shell)
     {
         var signal = Flags.Text("--signal", "Signal to send to the container", "string", "-s");
-        var timeout = Flags.Whole("--timeout", "Seconds to wait before killing the container", "int", "-t", "--time");
+        var timeout = Flags.Integer("--timeout", "Seconds to wait before killing the container", "int", "-t", "--time");
         var names = Flags.Several("CONTAINER");
-        return new Command("stop", "Stop one or more running containers").Does(shell, [signal, timeout, names], (call, stop) =>
+        return new Command("stop", "Stop one or more running containers").WithAction(shell, [signal, timeout, names], (call, stop) =>
             PostEachAsync(call, call.Get(names), "stop",
                 [("signal", call.Get(signal)), ("t", call.Get(timeout)?.ToString(CultureInfo.InvariantCulture))], stop));
     }
@@ -63,7 +63,7 @@ internal static class ContainerCommands
     {
         var signal = Flags.Text("--signal", "Signal to send to the container", "string", "-s");
         var names = Flags.Several("CONTAINER");
-        return new Command("kill", "Kill one or more running containers").Does(shell, [signal, names], (call, stop) =>
+        return new Command("kill", "Kill one or more running containers").WithAction(shell, [signal, names], (call, stop) =>
             PostEachAsync(call, call.Get(names), "kill", [("signal", call.Get(signal))], stop));
     }
 
@@ -71,7 +71,7 @@ internal static class ContainerCommands
     {
         var names = Flags.Several("CONTAINER");
         return new Command("wait", "Block until one or more containers stop, then print their exit codes")
-            .Does(shell, [names], (call, stop) =>
+            .WithAction(shell, [names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 using var response = await call.Client.OpenAsync(
@@ -90,7 +90,7 @@ internal static class ContainerCommands
         var link = Flags.Switch("--link", "Remove the specified link", "-l");
         var volumes = Flags.Switch("--volumes", "Remove anonymous volumes associated with the container", "-v");
         var names = Flags.Several("CONTAINER");
-        return new Command("rm", "Remove one or more containers").Also("remove").Does(shell, [force, link, volumes, names], (call, stop) =>
+        return new Command("rm", "Remove one or more containers").Also("remove").WithAction(shell, [force, link, volumes, names], (call, stop) =>
             call.RemoveEachAsync(call.Get(names), call.Get(force), async name =>
             {
                 await call.Client.SendAsync(

@@ -8,23 +8,23 @@ namespace Orchestrator.Cli.Commands.Containers;
 /// <summary>The table of <c>ps</c>.</summary>
 internal static class ContainerRow
 {
-    private const int LongestCommand = 20;
-    private const int LongestMount = 15;
+    private const int MaxCommandLength = 20;
+    private const int MaxMountLength = 15;
 
     internal static Listing<ContainerSummary> Listing(bool noTrunc, DateTimeOffset now) => new(
         [
-            new("ID", "CONTAINER ID", c => Texts.Id(c.Id, noTrunc)),
-            new("Image", "IMAGE", c => c.Image.Length > 0 ? Texts.Image(c.Image, noTrunc) : "<no image>"),
+            new("ID", "CONTAINER ID", c => CellFormat.Id(c.Id, noTrunc)),
+            new("Image", "IMAGE", c => c.Image.Length > 0 ? CellFormat.Image(c.Image, noTrunc) : "<no image>"),
             new("Command", "COMMAND", c => Command(c.Command, noTrunc)),
-            new("CreatedAt", "CREATED AT", c => Texts.Time(DateTimeOffset.FromUnixTimeSeconds(c.Created))),
+            new("CreatedAt", "CREATED AT", c => CellFormat.Time(DateTimeOffset.FromUnixTimeSeconds(c.Created))),
             new("RunningFor", "CREATED", c => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(c.Created), now)),
             new("State", "STATE", c => c.State.ToWireName()),
             new("Status", "STATUS", c => c.Status),
             new("Ports", "PORTS", c => Ports(c.Ports)),
             new("Names", "NAMES", c => string.Join(',', c.Names.Select(n => n.TrimStart('/')).Where(n => noTrunc || !n.Contains('/')))),
-            new("Labels", "LABELS", c => Texts.Labels(c.Labels)),
+            new("Labels", "LABELS", c => CellFormat.Labels(c.Labels)),
             new("Mounts", "MOUNTS",
-                c => string.Join(',', c.Mounts.Select(m => Place(string.IsNullOrEmpty(m.Name) ? m.Source : m.Name, noTrunc)))),
+                c => string.Join(',', c.Mounts.Select(m => TruncateMount(string.IsNullOrEmpty(m.Name) ? m.Source : m.Name, noTrunc)))),
             new("LocalVolumes", "LOCAL VOLUMES", c => c.Mounts.Count(m => m.Driver == "local").ToString(CultureInfo.InvariantCulture)),
             new("Networks", "NETWORKS", c => string.Join(',', (c.NetworkSettings.Networks?.Keys ?? []).Order(StringComparer.Ordinal))),
             new("Size", "SIZE",
@@ -34,12 +34,12 @@ internal static class ContainerRow
         ],
         ["ID", "Image", "Command", "RunningFor", "Status", "Ports", "Names"]);
 
-    private static string Place(string mount, bool noTrunc) =>
-        noTrunc || mount.Length <= LongestMount ? mount : mount[..(LongestMount - 1)] + "…";
+    private static string TruncateMount(string mount, bool noTrunc) =>
+        noTrunc || mount.Length <= MaxMountLength ? mount : mount[..(MaxMountLength - 1)] + "…";
 
     private static string Command(string command, bool noTrunc)
     {
-        var shown = !noTrunc && command.Length > LongestCommand ? command[..(LongestCommand - 1)] + "…" : command;
+        var shown = !noTrunc && command.Length > MaxCommandLength ? command[..(MaxCommandLength - 1)] + "…" : command;
         return $"\"{JsonEncodedText.Encode(shown, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
     }
 

@@ -16,7 +16,7 @@ internal static class LimitCommands
     internal static Command Top(Shell shell)
     {
         var (name, options) = (Flags.One("CONTAINER"), PsOptions());
-        return new Command("top", "Display the running processes of a container").Does(
+        return new Command("top", "Display the running processes of a container").WithAction(
             shell, [name, options], (call, stop) => TopAsync(call, call.Get(name), call.Get(options), stop));
     }
 
@@ -52,7 +52,7 @@ internal static class LimitCommands
         Option[] options = [weight, period, quota, rtPeriod, rtRuntime, shares, cpus, cpuset, mems, memory, reservation, swap, pids,
             restart];
         return new Command("update", "Update configuration of one or more containers")
-            .Does(shell, [.. options, names], async (call, stop) =>
+            .WithAction(shell, [.. options, names], async (call, stop) =>
         {
             if (!options.Any(call.Has))
                 throw new CommandException("you must provide one or more flags when using this command");
@@ -95,7 +95,7 @@ internal static class LimitCommands
     private static Command Each(Shell shell, string verb, string what)
     {
         var names = Flags.Several("CONTAINER");
-        return new Command(verb, what).Does(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
+        return new Command(verb, what).WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
         {
             await call.Client.SendAsync(HttpMethod.Post, $"/containers/{EngineClient.Name(name)}/{verb}", stop);
             await call.Shell.Out.WriteLineAsync(name);

@@ -13,7 +13,7 @@ internal static class RunCommand
     internal static Command Create(Shell shell)
     {
         var flags = new RunFlags();
-        return new Command("create", "Create a new container").Does(shell, flags.All, async (call, stop) =>
+        return new Command("create", "Create a new container").WithAction(shell, flags.All, async (call, stop) =>
         {
             await call.Shell.Out.WriteLineAsync(await call.CreateAsync(flags.Read(call, detached: false), stop));
             return 0;
@@ -30,7 +30,7 @@ internal static class RunCommand
         };
         var keys = Flags.Text("--detach-keys", "Override the key sequence for detaching a container");
         return new Command("run", "Create and run a new container from an image")
-            .Does(shell, [detach, proxy, keys, .. flags.All], async (call, stop) =>
+            .WithAction(shell, [detach, proxy, keys, .. flags.All], async (call, stop) =>
         {
             try
             {
@@ -38,12 +38,12 @@ internal static class RunCommand
                 if (call.Get(detach) && request.Attached.Any)
                     throw new CommandException("Conflicting options: -a and -d");
                 if (request.Attached.Stdin)
-                    Attachment.CheckTerminal(call.Shell, flags.Tty(call));
-                var attachment = new Attachment
+                    ContainerAttachment.CheckTerminal(call.Shell, flags.Tty(call));
+                var attachment = new ContainerAttachment
                 {
                     Streams = request.Attached,
                     Tty = flags.Tty(call),
-                    Keys = Attachment.ReadKeys(call.Get(keys)),
+                    Keys = ContainerAttachment.ReadKeys(call.Get(keys)),
                     KeysText = call.Get(keys),
                     Proxies = call.Get(proxy),
                     Removed = flags.Removes(call),
@@ -51,7 +51,7 @@ internal static class RunCommand
                 var id = await call.CreateAsync(request, stop);
                 if (request.Attached.Any)
                     return await attachment.StartAsync(call, id, stop);
-                await Attachment.BeginAsync(call, id, stop);
+                await ContainerAttachment.BeginAsync(call, id, stop);
                 await call.Shell.Out.WriteLineAsync(id);
                 return 0;
             }

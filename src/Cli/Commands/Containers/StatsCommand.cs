@@ -16,7 +16,7 @@ internal static class StatsCommand
         var (format, noTrunc) = (Flags.Format(), Flags.NoTrunc());
         var names = new Argument<string[]>("CONTAINER") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("stats", "Display a live stream of container(s) resource usage statistics")
-            .Does(shell, [all, format, noStream, noTrunc, names], async (call, stop) =>
+            .WithAction(shell, [all, format, noStream, noTrunc, names], async (call, stop) =>
         {
             var listing = StatsRow.Listing(call.Get(noTrunc));
             var before = new Dictionary<string, ContainerStats>(StringComparer.Ordinal);
@@ -31,12 +31,12 @@ internal static class StatsCommand
             for (var strict = call.Get(names).Length > 0; ; strict = false)
             {
                 var targets = await TargetsAsync(call, call.Get(names), call.Get(all), stop);
-                var readings = await Task.WhenAll(targets.Select(name => ReadAsync(call, name, before, strict, stop)));
-                foreach (var reading in readings.Where(r => r.Stats is not null))
-                    before[reading.Asked] = reading.Stats!;
+                var samples = await Task.WhenAll(targets.Select(name => ReadAsync(call, name, before, strict, stop)));
+                foreach (var sample in samples.Where(r => r.Stats is not null))
+                    before[sample.Asked] = sample.Stats!;
                 if (call.Shell.Redraws)
                     await call.Shell.Out.Raw.WriteAsync("\e[H\e[2J");
-                await call.WriteAsync(listing, readings, call.FormatOf("statsFormat", format));
+                await call.WriteAsync(listing, samples, call.FormatOf("statsFormat", format));
                 await call.Shell.Out.FlushAsync(stop);
                 await Task.Delay(Interval, call.Shell.Time, stop);
             }
@@ -55,12 +55,12 @@ internal static class StatsCommand
 
     /// <param name="before">Earlier samples to compare with; null if the daemon itself should measure for a second.</param>
     /// <param name="strict">A missing container is an error. After the first table it only means that the container was removed.</param>
-    private static async Task<StatsReading> ReadAsync(
+    private static async Task<StatsSample> ReadAsync(
         Invocation call, string name, Dictionary<string, ContainerStats>? before, bool strict, CancellationToken stop)
     {
         try
         {
-            var stats = await call.Client.GetWithOthersAsync<ContainerStats>(
+            var stats = await call.Client.GetConcurrentlyAsync<ContainerStats>(
                 EngineClient.Query(
                     $"/containers/{EngineClient.Name(name)}/stats", ("stream", "0"), ("one-shot", before is null ? null : "1")), stop);
             return new(name, before?.GetValueOrDefault(name) is { } last ? stats with { PreRead = last.Read, PreCpu = last.Cpu } : stats);

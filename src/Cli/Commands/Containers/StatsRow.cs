@@ -9,11 +9,11 @@ internal static class StatsRow
 {
     internal const string Unknown = "--";
 
-    internal static Listing<StatsReading> Listing(bool noTrunc) => new(
+    internal static Listing<StatsSample> Listing(bool noTrunc) => new(
         [
             new("Container", "CONTAINER", r => r.Asked),
             new("Name", "NAME", r => r.Stats is { Name.Length: > 1 } s ? s.Name.TrimStart('/') : Unknown),
-            new("ID", "CONTAINER ID", r => r.Stats is { } s ? Texts.Id(s.Id, noTrunc) : Unknown),
+            new("ID", "CONTAINER ID", r => r.Stats is { } s ? CellFormat.Id(s.Id, noTrunc) : Unknown),
             new("CPUPerc", "CPU %", r => r.Stats is { } s ? Percent(Cpu(s)) : Unknown),
             new("MemUsage", "MEM USAGE / LIMIT",
                 r => r.Stats is { } s ? $"{Humanized.BinarySize(Used(s.Memory))} / {Humanized.BinarySize(s.Memory.Limit)}" : "-- / --"),
@@ -56,4 +56,4 @@ internal static class StatsRow
 /// <summary>
 /// A sample of a container's statistics, with the name that the user gave; <c>Stats</c> is null if the container does not exist any longer.
 /// </summary>
-internal sealed record StatsReading(string Asked, ContainerStats? Stats);
+internal sealed record StatsSample(string Asked, ContainerStats? Stats);

@@ -15,24 +15,24 @@ internal static class ContextCommands
 
     internal static Command Create(Shell shell) => Flags.Group(
         "context", "Manage contexts, which orch and docker share",
-        ContextChanges.Create(shell), ContextTransfer.Export(shell), ContextTransfer.Import(shell), Inspect(shell), List(shell),
-        Remove(shell), Show(shell), ContextChanges.Update(shell), Use(shell));
+        ContextEditCommands.Create(shell), ContextTransfer.Export(shell), ContextTransfer.Import(shell), Inspect(shell), List(shell),
+        Remove(shell), Show(shell), ContextEditCommands.Update(shell), Use(shell));
 
     internal static ContextStore Contexts(this Invocation call) => new(call.Config.Folder);
 
     /// <exception cref="CommandException">There is no such context.</exception>
-    internal static EngineContext Named(this ContextStore store, string name) => name == ContextChoice.Default
+    internal static EngineContext Named(this ContextStore store, string name) => name == SelectedContext.Default
         ? new EngineContext([]) { Name = name, Description = "", Host = "" }
         : store.Find(name) ?? throw new CommandException($"context \"{name}\": context not found");
 
     private static Command List(Shell shell)
     {
         var (format, quiet) = (Flags.Format(), Flags.Quiet("Only show context names"));
-        return new Command("ls", "List contexts").Also("list").Does(shell, [format, quiet], async (call, _) =>
+        return new Command("ls", "List contexts").Also("list").WithAction(shell, [format, quiet], async (call, _) =>
         {
             var (choice, contexts) = (call.Context, call.Contexts().List());
             var rows = contexts.Select(c => new Row(c.Name, c.Description, c.Host.Length > 0 ? c.Host : DefaultUrl, "")).ToList();
-            rows.Insert(0, new Row(ContextChoice.Default, "Current ORCH_HOST or DOCKER_HOST based configuration", DefaultHost(shell), ""));
+            rows.Insert(0, new Row(SelectedContext.Default, "Current ORCH_HOST or DOCKER_HOST based configuration", DefaultHost(shell), ""));
             if (rows.All(r => r.Name != choice.Name))
                 rows.Add(new Row(choice.Name, "", "", "context not found"));
             var listing = new Listing<Row>(
@@ -52,7 +52,7 @@ internal static class ContextCommands
     }
 
     private static Command Show(Shell shell) =>
-        new Command("show", "Print the name of the current context").Does(shell, [], async (call, _) =>
+        new Command("show", "Print the name of the current context").WithAction(shell, [], async (call, _) =>
     {
         await shell.Out.WriteLineAsync(call.Context.Name);
         return 0;
@@ -61,14 +61,14 @@ internal static class ContextCommands
     private static Command Use(Shell shell)
     {
         var name = Flags.One("CONTEXT");
-        return new Command("use", "Set the default context, also for docker").Does(shell, [name], async (call, _) =>
+        return new Command("use", "Set the default context, also for docker").WithAction(shell, [name], async (call, _) =>
         {
             var wanted = call.Get(name);
             call.Contexts().Named(wanted);
-            call.Config.SetCurrentContext(wanted == ContextChoice.Default ? null : wanted);
+            call.Config.SetCurrentContext(wanted == SelectedContext.Default ? null : wanted);
             await shell.Out.WriteLineAsync(wanted);
             await shell.Error.WriteLineAsync($"Current context is now \"{wanted}\"");
-            if (wanted != ContextChoice.Default)
+            if (wanted != SelectedContext.Default)
                 await WarnAsync(call, call.Context, $"To use \"{wanted}\",");
             return 0;
         });
@@ -78,12 +78,12 @@ internal static class ContextCommands
     {
         var force = Flags.Switch("--force", "Force the removal of a context in use", "-f");
         var names = Flags.Several("CONTEXT");
-        return new Command("rm", "Remove one or more contexts").Also("remove").Does(shell, [force, names], async (call, _) =>
+        return new Command("rm", "Remove one or more contexts").Also("remove").WithAction(shell, [force, names], async (call, _) =>
         {
             var (store, failed) = (call.Contexts(), false);
             foreach (var name in call.Get(names))
             {
-                var refusal = name == ContextChoice.Default ? "context \"default\" cannot be removed"
+                var refusal = name == SelectedContext.Default ? "context \"default\" cannot be removed"
                     : call.Get(force) ? null
                     : call.Context.Name == name ? $"context \"{name}\" is in use, set -f flag to force remove"
                     : store.Find(name) is null ? $"context \"{name}\" does not exist"
@@ -109,7 +109,7 @@ internal static class ContextCommands
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
         var names = new Argument<string[]>("CONTEXT") { Arity = ArgumentArity.ZeroOrMore };
-        return new Command("inspect", "Display detailed information on one or more contexts").Does(shell, [format, names], (call, _) =>
+        return new Command("inspect", "Display detailed information on one or more contexts").WithAction(shell, [format, names], (call, _) =>
         {
             var store = call.Contexts();
             return InspectCommand.WriteAsync(call, call.Get(names) is { Length: > 0 } some ? some : [call.Context.Name], call.Get(format),
@@ -124,7 +124,7 @@ internal static class ContextCommands
         foreach (var (endpoint, files) in store.TlsFiles(name))
             material[endpoint] = new JsonArray([.. files.Select(f => (JsonNode?)f)]);
         json["TLSMaterial"] = material;
-        json["Storage"] = name == ContextChoice.Default
+        json["Storage"] = name == SelectedContext.Default
             ? new JsonObject { ["MetadataPath"] = "<IN MEMORY>", ["TLSPath"] = "<IN MEMORY>" }
             : new JsonObject { ["MetadataPath"] = store.MetaFolder(name), ["TLSPath"] = store.TlsFolder(name) };
         using var text = JsonDocument.Parse(json.ToJsonString());
@@ -138,7 +138,7 @@ internal static class ContextCommands
             .FirstOrDefault(v => !string.IsNullOrEmpty(v)) ?? DefaultUrl;
 
     /// <summary>Warns if a variable overrides the contexts.</summary>
-    private static async Task WarnAsync(Invocation call, ContextChoice choice, string purpose)
+    private static async Task WarnAsync(Invocation call, SelectedContext choice, string purpose)
     {
         if (EngineAddress.HostVariables.Contains(choice.ChosenBy))
             await call.Shell.Error.WriteLineAsync($"Warning: {choice.ChosenBy} environment variable overrides the active context. {purpose} either set the global --context flag, or unset {choice.ChosenBy} environment variable.");

@@ -15,14 +15,14 @@ namespace Orchestrator.Cli.Commands.Contexts;
 internal static class ContextTransfer
 {
     private const string Meta = "meta.json";
-    private const int MostBytes = 10 << 20;
+    private const int MaxBytes = 10 << 20;
 
     internal static Command Export(Shell shell)
     {
         var name = Flags.One("CONTEXT");
         var file = new Argument<string?>("FILE|-") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("export", "Export a context to a tar archive FILE or a tar stream on STDOUT.")
-            .Does(shell, [name, file], async (call, stop) =>
+            .WithAction(shell, [name, file], async (call, stop) =>
         {
             var (store, wanted) = (call.Contexts(), call.Get(name));
             var archive = Write(store, store.Named(wanted), wanted);
@@ -51,14 +51,14 @@ internal static class ContextTransfer
     internal static Command Import(Shell shell)
     {
         var (name, file) = (Flags.One("CONTEXT"), Flags.One("FILE|-"));
-        return new Command("import", "Import a context from a tar or zip file").Does(shell, [name, file], async (call, stop) =>
+        return new Command("import", "Import a context from a tar or zip file").WithAction(shell, [name, file], async (call, stop) =>
         {
             var (store, wanted) = (call.Contexts(), call.Get(name));
-            ContextChanges.CheckNew(store, wanted);
+            ContextEditCommands.CheckNew(store, wanted);
             await using var source = call.Get(file) == "-"
                 ? shell.OpenInput()
                 : File.OpenRead(Path.GetFullPath(call.Get(file), shell.Folder));
-            var files = Read(await WholeAsync(source, stop));
+            var files = Read(await ReadAllAsync(source, stop));
             if (!files.Remove(Meta, out var meta))
                 throw new CommandException("invalid context: no metadata found");
             var context = Parse(meta);
@@ -98,18 +98,18 @@ internal static class ContextTransfer
         tar.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, name) { DataStream = data, Mode = mode });
     }
 
-    private static async Task<byte[]> WholeAsync(Stream source, CancellationToken stop)
+    private static async Task<byte[]> ReadAllAsync(Stream source, CancellationToken stop)
     {
-        using var whole = new MemoryStream();
-        var piece = new byte[64 << 10];
-        while (await source.ReadAsync(piece, stop) is > 0 and var count)
+        using var all = new MemoryStream();
+        var chunk = new byte[64 << 10];
+        while (await source.ReadAsync(chunk, stop) is > 0 and var count)
         {
-            whole.Write(piece, 0, count);
-            if (whole.Length > MostBytes)
+            all.Write(chunk, 0, count);
+            if (all.Length > MaxBytes)
                 throw new CommandException("this is not an exported context: it has more than 10 MiB");
         }
 
-        return whole.ToArray();
+        return all.ToArray();
     }
 
     private static Dictionary<string, byte[]> Read(byte[] archive)
@@ -139,11 +139,11 @@ internal static class ContextTransfer
             if (name != Meta)
                 Parts(name);
             using var copy = new MemoryStream();
-            var piece = new byte[64 << 10];
-            while (content.Read(piece) is > 0 and var count)
+            var chunk = new byte[64 << 10];
+            while (content.Read(chunk) is > 0 and var count)
             {
-                copy.Write(piece, 0, count);
-                if (copy.Length > MostBytes)
+                copy.Write(chunk, 0, count);
+                if (copy.Length > MaxBytes)
                     throw new CommandException($"this is not an exported context: {name} has more than 10 MiB");
             }
 

@@ -13,7 +13,7 @@ internal static class RuntimeCommand
         {
             Arity = ArgumentArity.ZeroOrMore, Description = "A command of runc with its flags: 'orch runtime help' lists them",
         };
-        return new Command("runtime", "Run containers from OCI bundles, as runc does: for Podman, containerd and dockerd").Does(
+        return new Command("runtime", "Run containers from OCI bundles, as runc does: for Podman, containerd and dockerd").WithAction(
             shell, [words], (call, _) => Task.FromResult(RuntimeHost.Run(call.Get(words), Release.Version)));
     }
 }

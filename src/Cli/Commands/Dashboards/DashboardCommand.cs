@@ -16,7 +16,7 @@ namespace Orchestrator.Cli.Commands.Dashboards;
 /// </summary>
 internal static class DashboardCommand
 {
-    private const int ShortestPassword = 12;
+    private const int MinPasswordLength = 12;
 
     internal static Command Create(Shell shell)
     {
@@ -25,9 +25,9 @@ internal static class DashboardCommand
         var certificate = Flags.Text(TlsFiles.CertificateFlag, "Certificate for https, in PEM, followed by those of its issuers", "file");
         var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM", "file");
         var password = Flags.Text(
-            "--password-file", $"File with the password that opens the dashboard, {ShortestPassword} characters or more", "file");
+            "--password-file", $"File with the password that opens the dashboard, {MinPasswordLength} characters or more", "file");
         return new Command("dashboard", "Show the cluster in a browser")
-            .Does(shell, [listen, readOnly, certificate, key, password], async (call, stop) =>
+            .WithAction(shell, [listen, readOnly, certificate, key, password], async (call, stop) =>
         {
             var options = Read(call, call.Get(listen), (call.Get(certificate), call.Get(key)), call.Get(password)) with
             {
@@ -36,44 +36,44 @@ internal static class DashboardCommand
             await call.Client.SendAsync(HttpMethod.Get, "/_ping", stop); // reports a wrong address here, not in the browser
             using var log = new ConsoleLog(shell.Error, shell.Time);
             using var logs = log.Factory(new LogFilter(Microsoft.Extensions.Logging.LogLevel.Error));
-            await using var server = await DashboardServer.StartAsync(options, Door(call.Client), (routes, router) =>
+            await using var server = await DashboardServer.StartAsync(options, CreateDaemonClient(call.Client), (routes, router) =>
             {
                 router.MapFault(Translate);
-                new FileCalls(call.Client, shell.Time).Map(routes);
-                new StackCalls(call).Map(routes);
-                new TroubleCalls(call).Map(routes);
+                new DashboardFileRoutes(call.Client, shell.Time).Map(routes);
+                new DashboardStackRoutes(call).Map(routes);
+                new DashboardFailureRoutes(call).Map(routes);
             }, shell.Time, logs, stop);
             if (options.Password is null)
-                await OfferKeysAsync(shell, server).WaitAsync(stop); // a read of stdin that is still pending ends with this process
+                await PrintLoginUrlsAsync(shell, server).WaitAsync(stop); // a read of stdin that is still pending ends with this process
             else
-                await TellAsync(shell, $"The dashboard is at {server.Address}");
+                await PrintAsync(shell, $"The dashboard is at {server.Address}");
             await Task.Delay(Timeout.InfiniteTimeSpan, shell.Time, stop);
             return 0;
         });
     }
 
     /// <summary>Prints an address with a key, and another one whenever the user presses Enter.</summary>
-    private static async Task OfferKeysAsync(Shell shell, DashboardServer server)
+    private static async Task PrintLoginUrlsAsync(Shell shell, DashboardServer server)
     {
-        await TellAsync(shell, $"Open this address in a browser. It works once:\n\n    {server.NewEntry()}\n\nThe dashboard ends with this command: press Ctrl+C.");
+        await PrintAsync(shell, $"Open this address in a browser. It works once:\n\n    {server.NewLoginUrl()}\n\nThe dashboard ends with this command: press Ctrl+C.");
         if (!shell.InputIsTerminal)
             return;
-        await TellAsync(shell, "For another browser, press Enter.");
+        await PrintAsync(shell, "For another browser, press Enter.");
         using var input = new StreamReader(shell.OpenInput());
         while (await input.ReadLineAsync() is not null)
-            await TellAsync(shell, $"    {server.NewEntry()}");
+            await PrintAsync(shell, $"    {server.NewLoginUrl()}");
     }
 
-    private static async Task TellAsync(Shell shell, string text)
+    private static async Task PrintAsync(Shell shell, string text)
     {
         await shell.Out.WriteLineAsync(text);
         await shell.Out.FlushAsync();
     }
 
-    private static DaemonDoor Door(EngineClient client) => new(
+    private static DaemonClient CreateDaemonClient(EngineClient client) => new(
         client.Address.Url,
         (method, path, body, stop) => client.OpenAsync(method, path, body, stop),
-        async (path, body, stop) => (await client.TakeAsync(path, body, stop)).Stream);
+        async (path, body, stop) => (await client.HijackAsync(path, body, stop)).Stream);
 
     private static ApiException? Translate(Exception failure) => failure switch
     {
@@ -99,10 +99,10 @@ internal static class DashboardCommand
                     $"is required too: {TlsFiles.CertificateFlag} and {TlsFiles.KeyFlag} belong together"));
         if (password is not null)
             options = options with { Password = InputFile.ReadText(At(password)).TrimEnd('\r', '\n') };
-        if (options.Password is { Length: < ShortestPassword })
+        if (options.Password is { Length: < MinPasswordLength })
             problems.Add(
                 new("--password-file",
-                    $"{password} holds a password of {options.Password.Length} characters: use {ShortestPassword} or more"));
+                    $"{password} holds a password of {options.Password.Length} characters: use {MinPasswordLength} or more"));
         if (!IPAddress.IsLoopback(options.Listen.Address) && (files.Certificate is null || password is null))
             problems.Add(new("--listen", $"other hosts can reach {options.Listen}, so {TlsFiles.CertificateFlag}, {TlsFiles.KeyFlag} and --password-file are required: without them, everybody there could read and change the cluster"));
         return problems.Count == 0 ? options : throw new CommandException(string.Join('\n', problems));

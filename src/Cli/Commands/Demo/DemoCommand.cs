@@ -17,12 +17,12 @@ internal static class DemoCommand
 {
     private const string Stack = "hello";
     private const string ServiceName = "hello_web";
-    private const int UsualPort = 8080;
+    private const int DefaultPort = 8080;
 
     internal static Command Create(Shell shell)
     {
-        var port = Flags.Whole("--port", "Port of the web page (default 8080, or the next free one)");
-        var demo = new Command("demo", "Run a demo stack on this host; 'demo down' removes it").Does(
+        var port = Flags.Integer("--port", "Port of the web page (default 8080, or the next free one)");
+        var demo = new Command("demo", "Run a demo stack on this host; 'demo down' removes it").WithAction(
             shell, [port], async (call, stop) => await UpAsync(call, call.Get(port), stop));
         demo.Subcommands.Add(DemoDown.Create(shell));
         return demo;
@@ -41,7 +41,7 @@ internal static class DemoCommand
         try
         {
             var host = new DemoHost(shell.Time);
-            var running = await DemoHost.AnswersAsync(client, stop);
+            var running = await DemoHost.IsRespondingAsync(client, stop);
             var port = await PortAsync(inside, wanted, running, stop);
             await shell.Out.WriteLineAsync($"Web page:  http://localhost:{port}/");
             await shell.Out.WriteLineAsync($"Connect:   export ORCH_HOST=unix://{DemoHost.Socket}\n");
@@ -49,7 +49,7 @@ internal static class DemoCommand
             if (!running)
             {
                 started = true;
-                await SayAsync(shell, $"Starting a daemon in {DemoHost.DataRoot} and {DemoHost.ExecRoot} (log: {DemoHost.LogFile})");
+                await PrintAsync(shell, $"Starting a daemon in {DemoHost.DataRoot} and {DemoHost.ExecRoot} (log: {DemoHost.LogFile})");
                 await host.StartAsync(client, stop);
             }
             var code = await DeployAsync(inside, port, stop);
@@ -57,18 +57,18 @@ internal static class DemoCommand
                 return code;
             await FetchAsync(shell, port, stop);
             await ScaleAsync(inside, 5, stop);
-            await SayAsync(shell, Next(port));
+            await PrintAsync(shell, Next(port));
             return 0;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && started)
         {
-            await SayAsync(shell, "\nInterrupted: removing the demo");
+            await PrintAsync(shell, "\nInterrupted: removing the demo");
             await DemoDown.RunAsync(inside, CancellationToken.None);
             throw;
         }
     }
 
-    private static async Task SayAsync(Shell shell, string text)
+    private static async Task PrintAsync(Shell shell, string text)
     {
         await shell.Out.WriteLineAsync(text);
         await shell.Out.FlushAsync(CancellationToken.None);
@@ -85,14 +85,14 @@ internal static class DemoCommand
             if (used is > 0 && (wanted is null || wanted == used))
                 return used.Value;
         }
-        var first = wanted ?? UsualPort;
+        var first = wanted ?? DefaultPort;
         if (DemoHost.IsFree(first))
             return first;
         for (var port = first + 1; port <= 65535; port++)
         {
             if (!DemoHost.IsFree(port))
                 continue;
-            await SayAsync(call.Shell, $"Port {first} is in use; using {port}");
+            await PrintAsync(call.Shell, $"Port {first} is in use; using {port}");
             return port;
         }
         throw new CommandException($"no port from {first} to 65535 is free");
@@ -104,7 +104,7 @@ internal static class DemoCommand
         var info = await call.Client.GetAsync<InfoReply>("/info", stop);
         if (info.Swarm.LocalNodeState != LocalNodeState.Active)
         {
-            await SayAsync(shell, "Initializing a swarm on this host");
+            await PrintAsync(shell, "Initializing a swarm on this host");
             await call.Client.SendAsync<SwarmInitRequest, string>(
                 HttpMethod.Post, "/swarm/init", new SwarmInitRequest { ListenAddr = "0.0.0.0:2377" }, stop);
         }
@@ -122,7 +122,7 @@ internal static class DemoCommand
             Time = shell.Time,
             IsTerminal = shell.IsTerminal,
         };
-        await SayAsync(shell, "Deploying the stack 'hello'");
+        await PrintAsync(shell, "Deploying the stack 'hello'");
         return await StackDeploy.RunAsync(call, await StackFiles.ReadAsync(at, [path]), Stack,
             new StackImages(call, "never", sendsCredentials: false), new(), stop);
     }
@@ -134,7 +134,7 @@ internal static class DemoCommand
             stop);
         if (have.Count > 0)
             return;
-        await SayAsync(call.Shell, $"Building the image {BaseImage.Name} from this host's busybox");
+        await PrintAsync(call.Shell, $"Building the image {BaseImage.Name} from this host's busybox");
         using var body = new ByteArrayContent(await BaseImage.ArchiveAsync(stop))
         {
             Headers = { ContentType = new MediaTypeHeaderValue("application/x-tar") },
@@ -159,7 +159,7 @@ internal static class DemoCommand
                 var page = await http.GetStringAsync(new Uri($"http://localhost:{port}/"), stop);
                 var line = page.Split('\n').FirstOrDefault(l => l.Contains("<h1>", StringComparison.Ordinal)) ?? page;
                 if (seen.Add(line))
-                    await SayAsync(shell, $"GET http://localhost:{port}/ -> {line.Replace("<h1>", "", StringComparison.Ordinal).Replace("</h1>", "", StringComparison.Ordinal)}");
+                    await PrintAsync(shell, $"GET http://localhost:{port}/ -> {line.Replace("<h1>", "", StringComparison.Ordinal).Replace("</h1>", "", StringComparison.Ordinal)}");
             }
             catch (HttpRequestException e)
             {
@@ -173,11 +173,11 @@ internal static class DemoCommand
 
     private static async Task ScaleAsync(Invocation call, ulong replicas, CancellationToken stop)
     {
-        await SayAsync(call.Shell, $"Scaling {ServiceName} to {replicas}");
+        await PrintAsync(call.Shell, $"Scaling {ServiceName} to {replicas}");
         var service = await call.ServiceAsync(ServiceName, stop);
-        var wait = new ServiceWait(call);
-        await wait.NoteAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
-        await ServiceUpdate.SendAsync(
+        var wait = new ServiceWaiter(call);
+        await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
+        await ServiceUpdateCommand.SendAsync(
             call, service, service.Spec with { Mode = new ServiceMode { Replicated = new ReplicatedMode { Replicas = replicas } } }, stop);
         if (await wait.RunAsync([service.Id.Value], stop) is { } reason)
             throw new CommandException(reason);

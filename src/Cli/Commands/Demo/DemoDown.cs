@@ -13,7 +13,7 @@ internal static class DemoDown
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
 
     internal static Command Create(Shell shell) =>
-        new Command("down", "Remove the demo: processes, networks, mounts and files").Does(shell, [], async (call, stop) =>
+        new Command("down", "Remove the demo: processes, networks, mounts and files").WithAction(shell, [], async (call, stop) =>
     {
         if (!Environment.IsPrivilegedProcess)
             throw new CommandException("removing the demo needs root: sudo ./orch demo down");
@@ -31,7 +31,7 @@ internal static class DemoDown
     {
         var teardown = new InstanceTeardown(DemoHost.Roots, TeardownExtent.Everything);
         TeardownCommand.Check(teardown);
-        if (await DemoHost.AnswersAsync(call.Client, stop))
+        if (await DemoHost.IsRespondingAsync(call.Client, stop))
             await LeaveAsync(call, stop);
         await new DemoHost(call.Shell.Time).StopAsync(stop);
         foreach (var file in ((string[])[DemoHost.Example, DemoHost.LogFile]).Where(Path.Exists))
@@ -51,7 +51,7 @@ internal static class DemoDown
             foreach (var change in await StackCommands.RemoveAsync(call, "hello", both.Token))
                 await call.Shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
             await call.Shell.Out.FlushAsync(both.Token);
-            await StackCommands.GoneAsync(call, "hello", both.Token);
+            await StackCommands.WaitUntilGoneAsync(call, "hello", both.Token);
             await call.Client.SendAsync(HttpMethod.Post, "/swarm/leave?force=1", both.Token);
         }
         catch (EngineException e)

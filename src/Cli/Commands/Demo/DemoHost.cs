@@ -26,7 +26,7 @@ internal sealed class DemoHost(TimeProvider time)
 
     internal static bool LeftAnything => Directory.Exists(DataRoot) || Directory.Exists(ExecRoot);
 
-    internal static async Task<bool> AnswersAsync(EngineClient client, CancellationToken stop)
+    internal static async Task<bool> IsRespondingAsync(EngineClient client, CancellationToken stop)
     {
         if (!File.Exists(Socket))
             return false;
@@ -58,7 +58,7 @@ internal sealed class DemoHost(TimeProvider time)
             WorkingDirectory = "/",
         };
         using var process = Process.Start(start) ?? throw new CommandException("the daemon cannot be started");
-        await new DaemonStart("the daemon", () => !process.HasExited, LogFile, time).AnswersAsync(client, stop);
+        await new DaemonStartWaiter("the daemon", () => !process.HasExited, LogFile, time).WaitUntilReadyAsync(client, stop);
     }
 
     /// <summary>Sends SIGTERM to the daemon, and SIGKILL if it does not end in time.</summary>

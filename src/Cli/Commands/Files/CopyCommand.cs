@@ -27,7 +27,7 @@ internal static class CopyCommand
             "Suppress progress output during copy. Progress output is automatically suppressed if no terminal is attached");
         var source = new Argument<string>("CONTAINER:SRC_PATH|SRC_PATH|-") { Arity = ArgumentArity.ExactlyOne };
         var destination = new Argument<string>("DEST_PATH|-|CONTAINER:DEST_PATH") { Arity = ArgumentArity.ExactlyOne };
-        return new Command("cp", "Copy files/folders between a container and the local filesystem").Does(
+        return new Command("cp", "Copy files/folders between a container and the local filesystem").WithAction(
             shell, [archive, follow, quiet, source, destination], async (call, stop) =>
         {
             var (from, to) = (Parse(call.Get(source)), Parse(call.Get(destination)));

@@ -36,7 +36,7 @@ internal static class CopyIn
         var isDirectory = status.Kind == FileKind.Directory;
         if (CopyPlan.EndsAsDirectory(source) && !isDirectory)
             throw new CommandException($"{source} is not a directory");
-        var plan = CopyPlan.Of(new CopyEnd(source, true, isDirectory), end);
+        var plan = CopyPlan.Create(new CopyEnd(source, true, isDirectory), end);
         // "dir/." and "." mean the content of a directory without the directory itself.
         var contentOnly = isDirectory && (source == "." || source.EndsWith("/.", StringComparison.Ordinal));
         var content = new TarContent(

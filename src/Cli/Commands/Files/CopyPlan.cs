@@ -11,7 +11,7 @@ internal sealed record CopyPlan(string Directory, string? TopName)
 {
     /// <summary>Follows the rules of cp, as docker does (moby pkg/archive/copy.go, PrepareArchiveCopy).</summary>
     /// <exception cref="CommandException">The source cannot be copied to this destination.</exception>
-    internal static CopyPlan Of(CopyEnd source, CopyEnd destination)
+    internal static CopyPlan Create(CopyEnd source, CopyEnd destination)
     {
         var (folder, name) = Split(destination.Path);
         if (destination is { Exists: true, IsDirectory: true })

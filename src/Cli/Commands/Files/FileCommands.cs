@@ -12,7 +12,7 @@ internal static class FileCommands
     {
         var name = Flags.One("CONTAINER");
         return new Command("diff", "Inspect changes to files or directories on a container's filesystem")
-            .Does(shell, [name], async (call, stop) =>
+            .WithAction(shell, [name], async (call, stop) =>
         {
             var changes = await call.Client.GetAsync<IReadOnlyList<FilesystemChange>>(
                 $"/containers/{EngineClient.Name(call.Get(name))}/changes", stop);
@@ -26,7 +26,7 @@ internal static class FileCommands
     {
         var output = Flags.Text("--output", "Write to a file, instead of STDOUT", "string", "-o");
         var name = Flags.One("CONTAINER");
-        return new Command("export", "Export a container's filesystem as a tar archive").Does(shell, [output, name], async (call, stop) =>
+        return new Command("export", "Export a container's filesystem as a tar archive").WithAction(shell, [output, name], async (call, stop) =>
         {
             await SavedArchive.WriteAsync(
                 call, call.Get(output),
@@ -44,7 +44,7 @@ internal static class FileCommands
         var container = Flags.One("CONTAINER");
         var image = new Argument<string?>("REPOSITORY[:TAG]") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("commit", "Create a new image from a container's changes")
-            .Does(shell, [author, change, message, pause, container, image], async (call, stop) =>
+            .WithAction(shell, [author, change, message, pause, container, image], async (call, stop) =>
         {
             var query = EngineClient.Query(
                 "/commit",

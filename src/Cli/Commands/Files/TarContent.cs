@@ -25,7 +25,7 @@ internal sealed class TarContent(IProgress<long>? progress, string path, string 
         using var parent = FileOps.OpenDirectory(Path.GetDirectoryName(path) ?? "/");
         var counted = new CountingStream(stream, progress);
         var buffered = new BufferedStream(counted, 64 * 1024);
-        new ArchiveWriter(buffered, new SeenIds(null), cancellationToken)
+        new ArchiveWriter(buffered, new OwnerMapper(null), cancellationToken)
             .Write(parent, path == "/" ? "." : Path.GetFileName(path), name);
         buffered.Flush();
         Written = counted.Count;

@@ -6,7 +6,7 @@ namespace Orchestrator.Cli.Commands.Files;
 /// <param name="what">The beginning of the line.</param>
 internal sealed class TransferMeter(Shell shell, string what) : IProgress<long>, IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RedrawInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock guard = new();
     private long drawn = shell.Time.GetTimestamp();
@@ -16,7 +16,7 @@ internal sealed class TransferMeter(Shell shell, string what) : IProgress<long>,
     {
         lock (guard)
         {
-            if (!shell.ErrorRedraws || shell.Time.GetElapsedTime(drawn) < Pause)
+            if (!shell.ErrorRedraws || shell.Time.GetElapsedTime(drawn) < RedrawInterval)
                 return;
             (drawn, isShown) = (shell.Time.GetTimestamp(), true);
             shell.Error.Raw.Write($"\r\e[K{what} {Humanized.Size(value)}");

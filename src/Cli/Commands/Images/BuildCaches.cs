@@ -21,9 +21,9 @@ internal sealed class BuildCaches : IAsyncDisposable
         var images = from.Where(text => !text.Contains('=')).SelectMany(text => text.Split(',', StringSplitOptions.RemoveEmptyEntries));
         Query.Add(("cachefrom", BuildSettings.List(images)));
         foreach (var text in from.Where(text => text.Contains('=')))
-            Add(CachePlace.From, text, problems);
+            Add(CacheLocation.From, text, problems);
         foreach (var text in to)
-            Add(CachePlace.To, text, problems);
+            Add(CacheLocation.To, text, problems);
         if (problems.Count > 0)
             throw new CommandException(string.Join('\n', problems.Select(p => $"--{p}")));
     }
@@ -75,27 +75,27 @@ internal sealed class BuildCaches : IAsyncDisposable
 
     private void Add(string flag, string text, List<Problem> problems)
     {
-        var fields = CachePlace.Fields(text);
-        if (CachePlace.Read(flag, fields.GetValueOrDefault("type"), fields, problems) is not { } place)
+        var fields = CacheLocation.Fields(text);
+        if (CacheLocation.Read(flag, fields.GetValueOrDefault("type"), fields, problems) is not { } location)
             return;
-        if (place.Kind != CacheKind.Folder)
+        if (location.Kind != CacheKind.Folder)
         {
             Query.Add((flag, text));
             return;
         }
 
-        var folder = new CacheFolder(Path.GetFullPath(place.Name, call.Shell.Folder), fields.GetValueOrDefault("tag", "latest"))
+        var folder = new CacheFolder(Path.GetFullPath(location.Name, call.Shell.Folder), fields.GetValueOrDefault("tag", "latest"))
         {
             Resets = fields.GetValueOrDefault("reset") is "true" or "1",
         };
-        if (flag == CachePlace.To)
+        if (flag == CacheLocation.To)
         {
-            exports.Add(($"orch-build-cache:{Guid.NewGuid():N}", folder, place.IsOptional));
-            Query.Add((flag, $"type=local,dest={exports[^1].Image},mode={(place.HasAllStages ? "max" : "min")}"));
+            exports.Add(($"orch-build-cache:{Guid.NewGuid():N}", folder, location.IsOptional));
+            Query.Add((flag, $"type=local,dest={exports[^1].Image},mode={(location.HasAllStages ? "max" : "min")}"));
         }
-        else if (Directory.Exists(folder.Root) && (place.Digest.Length > 0 ? place.Digest : folder.Find()) is { } digest)
+        else if (Directory.Exists(folder.Root) && (location.Digest.Length > 0 ? location.Digest : folder.Find()) is { } digest)
         {
-            var name = $"folder {place.Name}"; // no stage or image has a space in its name
+            var name = $"folder {location.Name}"; // no stage or image has a space in its name
             Folders[name] = folder.Root;
             Query.Add((flag, $"type=local,src={name},digest={digest}"));
         }

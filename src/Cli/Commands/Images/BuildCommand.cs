@@ -23,16 +23,16 @@ internal static class BuildCommand
         var quiet = Flags.Quiet("Suppress the build output and print image ID on success");
         var iidFile = Flags.Text("--iidfile", "Write the image ID to the file");
         var compress = Flags.Switch("--compress", "Compress the build context using gzip");
-        var output = Flags.List("--output", BuildResult.Words, "stringArray", "-o");
+        var output = Flags.List("--output", BuildOutputTarget.Words, "stringArray", "-o");
         var progress = Flags.Text(
             "--progress", "Set type of progress output: auto, plain and tty are the same, quiet prints only the image ID");
         var (settings, extras) = (new BuildSettings(), new BuildExtrasFlags());
         var folder = Flags.One("PATH|URL|-");
-        var build = new Command("build", "Build an image from a Dockerfile").Does(
+        var build = new Command("build", "Build an image from a Dockerfile").WithAction(
             shell, [file, tag, arg, label, target, noCache, pull, quiet, iidFile, compress, output, progress, .. settings.All,
                 .. extras.All, folder], async (call, stop) =>
         {
-            var results = (call.Get(output) ?? []).Select(BuildResult.Parse).ToList();
+            var results = (call.Get(output) ?? []).Select(BuildOutputTarget.Parse).ToList();
             var keepsImage = results.Count == 0 || results.Exists(r => r.KeepsImage);
             if (results.Find(r => r.Type is "local" or "tar") is { } files && settings.Platforms(call).Skip(1).Any())
                 throw new CommandException($"--output type={files.Type} writes the files for one platform: name one with --platform");
@@ -46,7 +46,7 @@ internal static class BuildCommand
                 else if (shell.Environment.TryGetValue(text, out var value))
                     args[text] = value;
             }
-            var wish = new ComposeBuild
+            var requested = new ComposeBuild
             {
                 Context = call.Get(folder),
                 At = default,
@@ -62,16 +62,16 @@ internal static class BuildCommand
             };
             // With an archive on standard output, the progress must not be there.
             var usesOutput = results.Exists(r => r is { Destination: null, KeepsImage: false });
-            var says = isQuiet ? TerminalWriter.Discard : usesOutput ? shell.Error : shell.Out;
+            var progressOutput = isQuiet ? TerminalWriter.Discard : usesOutput ? shell.Error : shell.Out;
             await using var caches = extras.Caches(call);
-            var source = await BuildSource.FindAsync(call, wish, extras.Inputs(call, caches), call.Get(compress), stop);
+            var source = await BuildSource.FindAsync(call, requested, extras.Inputs(call, caches), call.Get(compress), stop);
             using var body = source.Body;
-            var id = await SendAsync(call, wish, source, [.. settings.Query(call), .. caches.Query], says, stop);
+            var id = await SendAsync(call, requested, source, [.. settings.Query(call), .. caches.Query], progressOutput, stop);
             if (id is null)
                 return 1;
             await caches.SaveAsync(stop);
             foreach (var result in results)
-                await result.WriteAsync(call, id, wish.Tags, stop);
+                await result.WriteAsync(call, id, requested.Tags, stop);
             // An earlier build may have given the same image a name.
             if (!keepsImage && (await call.Client.GetJsonAsync($"/images/{id}/json", stop)).GetProperty("RepoTags").GetArrayLength() == 0)
                 await call.Client.SendAsync(HttpMethod.Delete, $"/images/{id}", stop);
@@ -81,7 +81,7 @@ internal static class BuildCommand
                 await shell.Out.WriteLineAsync(id);
             return 0;
         });
-        build.Subcommands.Add(WatchCommands.Create(shell));
+        build.Subcommands.Add(BuildWatchCommands.Create(shell));
         return build;
     }
 
@@ -100,7 +100,7 @@ internal static class BuildCommand
     {
         var query = EngineClient.Query("/build",
         [
-            (BuildExtras.Mark, source.Glance?.Mark),
+            (BuildExtras.Mark, source.Fingerprint?.Hash),
             .. build.Tags.Select(t => ("t", (string?)t)),
             .. build.Platforms.Select(p => ("platform", (string?)p)),
             ("dockerfile", source.Dockerfile),
@@ -115,9 +115,9 @@ internal static class BuildCommand
             .. settings,
             ("classic", "0"),
         ]);
-        var logins = RegistryHeader.Of(
+        var logins = RegistryHeader.From(
             await call.Logins().AllAsync(warning => call.Shell.Error.WriteLine($"WARNING: {warning}"), stop));
-        await using var quick = await SendLittleAsync(call, query, source, logins, stop);
+        await using var quick = await TrySendSmallOrCachedAsync(call, query, source, logins, stop);
         if (quick is not null)
             return await ProgressStream.WriteAsync(quick, output, stop);
         using var response = await call.Client.OpenAsync(HttpMethod.Post, query, source.Body, stop, logins);
@@ -127,12 +127,12 @@ internal static class BuildCommand
     /// <summary>
     /// Starts the build if the files are few, or if the daemon still has them from an earlier build. Null: they have to be sent.
     /// </summary>
-    private static async Task<Stream?> SendLittleAsync(
+    private static async Task<Stream?> TrySendSmallOrCachedAsync(
         Invocation call, string query, BuildSource source, RegistryHeader logins, CancellationToken stop)
     {
-        if (source is { Glance.IsSmall: true, Body: BuildContext few })
+        if (source is { Fingerprint.IsSmall: true, Body: BuildContextArchive few })
             return await call.Client.PostAsync(query, few.ToArray(stop), logins, stop);
-        if (source.Glance?.Mark is null)
+        if (source.Fingerprint?.Hash is null)
             return null;
         try
         {

@@ -88,9 +88,9 @@ internal sealed class BuildExtrasFlags
         if (!File.Exists(path))
             throw new CommandException($"--secret {text}: there is no file {path}");
         using var content = File.OpenRead(path);
-        return InputFile.ReadUpTo(content, (int)BuildInputs.MostSecretBytes + 1) is { LongLength: <= BuildInputs.MostSecretBytes } bytes
+        return InputFile.ReadUpTo(content, (int)BuildInputs.MaxSecretBytes + 1) is { LongLength: <= BuildInputs.MaxSecretBytes } bytes
             ? bytes
-            : throw new CommandException($"--secret {text}: {path} is larger than {BuildInputs.MostSecretBytes} bytes");
+            : throw new CommandException($"--secret {text}: {path} is larger than {BuildInputs.MaxSecretBytes} bytes");
     }
 
     /// <summary>The source of a secret: a file or a variable.</summary>

@@ -6,7 +6,7 @@ namespace Orchestrator.Cli.Commands.Images;
 /// <summary>The inputs of a build besides its context, each by name. Flags and stack files fill them by the same rules.</summary>
 internal sealed class BuildInputs
 {
-    internal const long MostSecretBytes = 500 * 1024; // BuildKit's limit
+    internal const long MaxSecretBytes = 500 * 1024; // BuildKit's limit
 
     internal Dictionary<string, byte[]> Secrets { get; } = new(StringComparer.Ordinal);
 

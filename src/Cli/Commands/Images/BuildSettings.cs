@@ -43,7 +43,7 @@ internal sealed class BuildSettings
     [
         addHost, allow, attest, cgroupParent, cpuPeriod, cpuQuota, cpuShares, cpusetCpus, cpusetMems, forceRm, isolation, memory,
         memorySwap, network, platform, provenance, rm, sbom,
-        securityOpt, shmSize, squash, ulimit, IdleFlags.ContentTrust,
+        securityOpt, shmSize, squash, ulimit, NoOpFlags.ContentTrust,
     ];
 
     /// <summary>The parameters of the build request. The daemon checks them.</summary>
@@ -61,7 +61,7 @@ internal sealed class BuildSettings
         ("memory", Bytes(call, memory)),
         ("memswap", call.Get(memorySwap) == "-1" ? "-1" : Bytes(call, memorySwap)),
         ("networkmode", call.Get(network)),
-        .. Statements(call),
+        .. Attestations(call),
         ("securityopt", List(call.Get(securityOpt))),
         ("shmsize", Bytes(call, shmSize)),
         ("squash", call.Get(squash) ? "1" : null),
@@ -83,22 +83,22 @@ internal sealed class BuildSettings
     internal IEnumerable<string> Platforms(Invocation call) => (call.Get(platform) ?? []).SelectMany(p => p.Split(','));
 
     /// <summary>The attestations that the image gets. As with buildx, a multi-platform image gets a provenance attestation.</summary>
-    private IEnumerable<(string Name, string? Value)> Statements(Invocation call)
+    private IEnumerable<(string Name, string? Value)> Attestations(Invocation call)
     {
-        string? said = null;
+        string? attestedProvenance = null;
         foreach (var text in call.Get(attest) ?? [])
         {
             var fields = text.Split(',');
             var type = fields.FirstOrDefault(f => f.StartsWith("type=", StringComparison.Ordinal))?["type=".Length..]
                 ?? throw new CommandException($"--attest {text}: write type=provenance and its parameters");
             if (type == "provenance")
-                said = string.Join(',', fields);
+                attestedProvenance = string.Join(',', fields);
             else
                 yield return ("sbom", text);
         }
 
         yield return ("sbom", call.Get(sbom));
-        yield return ("provenance", call.Get(provenance) ?? said ?? "mode=min,inline-only=true");
+        yield return ("provenance", call.Get(provenance) ?? attestedProvenance ?? "mode=min,inline-only=true");
     }
 
     internal static string? List(IEnumerable<string>? given) =>

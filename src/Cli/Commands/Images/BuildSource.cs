@@ -16,7 +16,7 @@ internal sealed record BuildSource
     public HttpContent? Body { get; private init; }
 
     /// <summary>Null: the files are not those of one folder.</summary>
-    public ContextGlance? Glance { get; private init; }
+    public ContextFingerprint? Fingerprint { get; private init; }
 
     public string? Url { get; private init; }
     public required string Dockerfile { get; init; }
@@ -50,8 +50,8 @@ internal sealed record BuildSource
         var extras = text is null && secrets.Count == 0 && folders.Count == 0
             ? null
             : new BuildExtras { Dockerfile = text, Secrets = secrets, Folders = [.. folders.Keys] };
-        var body = new BuildContext(context, name, extras, folders.Values, outside) { Compresses = compresses };
-        return source with { Dockerfile = name, Body = body, Glance = body.Glance(call.Now, stop) };
+        var body = new BuildContextArchive(context, name, extras, folders.Values, outside) { Compresses = compresses };
+        return source with { Dockerfile = name, Body = body, Fingerprint = body.Fingerprint(call.Now, stop) };
     }
 
     /// <summary>The path within the context. If the file is somewhere else, also its text and its path on this host.</summary>

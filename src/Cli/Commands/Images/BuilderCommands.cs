@@ -17,16 +17,16 @@ internal static class BuilderCommands
         var filter = Flags.List("--filter", "Provide filter values (e.g. \"until=24h\")", "filter");
         var force = Flags.Switch("--force", "Do not prompt for confirmation", "-f");
         var reserved = Flags.Text("--reserved-space", "Amount of disk space always allowed to keep for cache", "bytes", "--keep-storage");
-        var most = Flags.Text("--max-used-space", "Maximum amount of disk space allowed to keep for cache", "bytes");
+        var max = Flags.Text("--max-used-space", "Maximum amount of disk space allowed to keep for cache", "bytes");
         var free = Flags.Text("--min-free-space", "Target amount of free disk space after pruning", "bytes");
-        return new Command("prune", "Remove build cache").Does(shell, [all, filter, force, reserved, most, free], async (call, stop) =>
+        return new Command("prune", "Remove build cache").WithAction(shell, [all, filter, force, reserved, max, free], async (call, stop) =>
         {
             (string, string?)[] limits =
-                [("reserved-space", Bytes(call, reserved)), ("max-used-space", Bytes(call, most)), ("min-free-space", Bytes(call, free))];
+                [("reserved-space", Bytes(call, reserved)), ("max-used-space", Bytes(call, max)), ("min-free-space", Bytes(call, free))];
             var what = limits.Any(l => l.Item2 is not null)
                 ? "the build cache that does not fit into these limits"
                 : "all build cache that no build uses now";
-            if (!call.Get(force) && !await Consent.IsGivenAsync(call, $"WARNING! This will remove {what}.", stop))
+            if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, $"WARNING! This will remove {what}.", stop))
                 return 0;
             var pruned = await Pruning.BuildCacheAsync(call, Flags.Filters(call.Get(filter)), stop, limits);
             await pruned.WriteAsync(call);

@@ -47,7 +47,7 @@ internal sealed record CacheFolder(string Root, string Tag)
             throw new IOException("the daemon's archive has no index");
         manifest["annotations"] = new JsonObject { [TagKey] = Tag };
         var all = new JsonArray([.. Descriptors(Index).Where(d => !HasTag(d)).Append(manifest).Select(d => d.DeepClone())]);
-        WholeFile.Replace(Index, Encoding.UTF8.GetBytes($$"""{"schemaVersion":2,"manifests":{{all.ToJsonString()}}}"""), suffix: partial);
+        AtomicFile.Replace(Index, Encoding.UTF8.GetBytes($$"""{"schemaVersion":2,"manifests":{{all.ToJsonString()}}}"""), suffix: partial);
         if (Resets)
             DeleteUnused();
     }

@@ -31,7 +31,7 @@ internal sealed class ContextFolder
 
     private void Walk(string below, ContextVisitor visit, CancellationToken stop)
     {
-        FileTree.DemandDepth(below);
+        FileTree.EnsureStackSpace(below);
         foreach (var name in FileTree.Names(Path.Combine(Top, below)).Select(n => Path.Combine(below, n)).Order(StringComparer.Ordinal))
         {
             stop.ThrowIfCancellationRequested();

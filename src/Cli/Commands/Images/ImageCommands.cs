@@ -15,7 +15,7 @@ internal static class ImageCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "image", "Manage images",
-        BuildCommand.Create(shell), History(shell), Import(shell), InspectCommand.Of(shell, "image", "images"), Load(shell),
+        BuildCommand.Create(shell), History(shell), Import(shell), InspectCommand.For(shell, "image", "images"), Load(shell),
         List(shell, "ls").Also("list"), Prune(shell), TransferCommands.Pull(shell), TransferCommands.Push(shell), Remove(shell, "rm")
             .Also("remove"), Save(shell), Tag(shell));
 
@@ -28,7 +28,7 @@ internal static class ImageCommands
         var (filter, format, noTrunc, quiet) = (Flags.Filter(), Flags.Format(), Flags.NoTrunc(), Flags.Quiet("Only show image IDs"));
         var reference = new Argument<string?>("REPOSITORY[:TAG]") { Arity = ArgumentArity.ZeroOrOne };
         return new Command(name, "List images")
-            .Does(shell, [all, digests, filter, format, noTrunc, platform, quiet, tree, reference], async (call, stop) =>
+            .WithAction(shell, [all, digests, filter, format, noTrunc, platform, quiet, tree, reference], async (call, stop) =>
         {
             if (call.Get(tree) && new Option[] { digests, format, noTrunc, quiet }.FirstOrDefault(call.Has) is { } other)
                 throw new CommandException($"{other.Name} is not supported with --tree");
@@ -45,7 +45,7 @@ internal static class ImageCommands
                 return 0;
             }
 
-            var rows = images.OrderByDescending(i => i.Created).SelectMany(ImageRow.Of).ToList();
+            var rows = images.OrderByDescending(i => i.Created).SelectMany(ImageRow.From).ToList();
             if (call.Get(quiet))
                 rows = [.. rows.DistinctBy(r => r.Image.Id)];
             var listing = ImageRow.Listing(call.Get(noTrunc), call.Now);
@@ -62,7 +62,7 @@ internal static class ImageCommands
         var noPrune = Flags.Switch("--no-prune", "Do not delete untagged parents");
         var platform = PlatformFlag.One("Remove only the given platform variant.");
         var names = Flags.Several("IMAGE");
-        return new Command(name, "Remove one or more images").Does(shell, [force, noPrune, platform, names], (call, stop) =>
+        return new Command(name, "Remove one or more images").WithAction(shell, [force, noPrune, platform, names], (call, stop) =>
             call.RemoveEachAsync(call.Get(names), call.Get(force), async image =>
             {
                 using var response = await call.Client.OpenAsync(
@@ -84,7 +84,7 @@ internal static class ImageCommands
         var source = Flags.One("SOURCE_IMAGE[:TAG]");
         var target = Flags.One("TARGET_IMAGE[:TAG]");
         return new Command("tag", "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE")
-            .Does(shell, [source, target], async (call, stop) =>
+            .WithAction(shell, [source, target], async (call, stop) =>
         {
             var (repository, tag) = Split(call.Get(target));
             await call.Client.SendAsync(HttpMethod.Post,
@@ -109,18 +109,18 @@ internal static class ImageCommands
         var platform = PlatformFlag.One("Show history for the given platform.");
         var name = Flags.One("IMAGE");
         return new Command("history", "Show the history of an image")
-            .Does(shell, [format, human, noTrunc, platform, quiet, name], async (call, stop) =>
+            .WithAction(shell, [format, human, noTrunc, platform, quiet, name], async (call, stop) =>
         {
             var items = await call.Client.GetAsync<IReadOnlyList<ImageHistoryItem>>(
                 EngineClient.Query($"/images/{EngineClient.Name(call.Get(name))}/history", [.. PlatformFlag.Query(call, platform)]), stop);
-            var (whole, now) = (call.Get(noTrunc), call.Now);
+            var (untruncated, now) = (call.Get(noTrunc), call.Now);
             var listing = new Listing<ImageHistoryItem>(
                 [
-                    new("ID", "IMAGE", i => Texts.Id(i.Id, whole)),
+                    new("ID", "IMAGE", i => CellFormat.Id(i.Id, untruncated)),
                     new("CreatedSince", call.Get(human) ? "CREATED" : "CREATED AT", i => call.Get(human)
                         ? Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(i.Created), now)
                         : $"{DateTimeOffset.FromUnixTimeSeconds(i.Created):yyyy-MM-dd'T'HH:mm:ss'Z'}"),
-                    new("CreatedBy", "CREATED BY", i => !whole && i.CreatedBy.Length > 45 ? i.CreatedBy[..44] + "…" : i.CreatedBy),
+                    new("CreatedBy", "CREATED BY", i => !untruncated && i.CreatedBy.Length > 45 ? i.CreatedBy[..44] + "…" : i.CreatedBy),
                     new("Size", "SIZE",
                         i => call.Get(human) ? Humanized.Size(i.Size) : i.Size.ToString(System.Globalization.CultureInfo.InvariantCulture)),
                     new("Comment", "COMMENT", i => i.Comment),
@@ -137,7 +137,7 @@ internal static class ImageCommands
         var platform = PlatformFlag.One("Save only the given platform(s).");
         var names = Flags.Several("IMAGE");
         return new Command("save", "Save one or more images to a tar archive (streamed to STDOUT by default)")
-            .Does(shell, [output, platform, names], async (call, stop) =>
+            .WithAction(shell, [output, platform, names], async (call, stop) =>
         {
             var path = EngineClient.Query(
                 "/images/get", [.. call.Get(names).Select(n => ("names", (string?)n)), .. PlatformFlag.Query(call, platform)]);
@@ -151,7 +151,7 @@ internal static class ImageCommands
         var input = Flags.Text("--input", "Read from tar archive file, instead of STDIN", "string", "-i");
         var platform = PlatformFlag.One("Load only the given platform(s).");
         var quiet = Flags.Quiet("Suppress the load output");
-        return new Command("load", "Load an image from a tar archive or STDIN").Does(shell, [input, platform, quiet], async (call, stop) =>
+        return new Command("load", "Load an image from a tar archive or STDIN").WithAction(shell, [input, platform, quiet], async (call, stop) =>
         {
             await using var archive = Open(call, call.Get(input) ?? "-");
             using var response = await call.Client.OpenAsync(
@@ -171,7 +171,7 @@ internal static class ImageCommands
         var source = Flags.One("file|-");
         var name = new Argument<string?>("REPOSITORY[:TAG]") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("import", "Import the contents from a tarball to create a filesystem image")
-            .Does(shell, [change, message, platform, source, name], async (call, stop) =>
+            .WithAction(shell, [change, message, platform, source, name], async (call, stop) =>
         {
             if (call.Get(source).Contains("://", StringComparison.Ordinal))
                 throw new CommandException($"'{call.Get(source)}' is a URL: only files and '-' can be imported");
@@ -191,9 +191,9 @@ internal static class ImageCommands
         var all = Flags.Switch("--all", "Remove all unused images, not just dangling ones", "-a");
         var force = Flags.Switch("--force", "Do not prompt for confirmation", "-f");
         var filter = Flags.List("--filter", "Provide filter values (e.g. \"until=<timestamp>\")", "filter");
-        return new Command("prune", "Remove unused images").Does(shell, [all, force, filter], async (call, stop) =>
+        return new Command("prune", "Remove unused images").WithAction(shell, [all, force, filter], async (call, stop) =>
         {
-            if (!call.Get(force) && !await Consent.IsGivenAsync(call, $"WARNING! This will remove all {(call.Get(all) ? "images without at least one container associated to them" : "dangling images")}.", stop))
+            if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, $"WARNING! This will remove all {(call.Get(all) ? "images without at least one container associated to them" : "dangling images")}.", stop))
                 return 0;
             var filters = Flags.Filters(call.Get(filter), ("dangling", call.Get(all) ? "false" : "true"));
             var pruned = await Pruning.ImagesAsync(call, filters, stop);

@@ -10,7 +10,7 @@ internal sealed record ImageRow(ImageSummary Image, string Repository, string Ta
     private const string None = "<none>";
 
     /// <summary>One row per tag. An image without tags has one row too.</summary>
-    internal static IEnumerable<ImageRow> Of(ImageSummary image)
+    internal static IEnumerable<ImageRow> From(ImageSummary image)
     {
         var tags = image.RepoTags.Where(t => t != "<none>:<none>").ToList();
         foreach (var tag in tags)
@@ -32,12 +32,12 @@ internal sealed record ImageRow(ImageSummary Image, string Repository, string Ta
 
     internal static Listing<ImageRow> Listing(bool noTrunc, DateTimeOffset now) => new(
         [
-            new("ID", "IMAGE ID", r => Texts.Id(r.Image.Id, noTrunc)),
+            new("ID", "IMAGE ID", r => CellFormat.Id(r.Image.Id, noTrunc)),
             new("Repository", "REPOSITORY", r => r.Repository),
             new("Tag", "TAG", r => r.Tag),
             new("Digest", "DIGEST", r => r.Digest),
             new("CreatedSince", "CREATED", r => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created), now)),
-            new("CreatedAt", "CREATED AT", r => Texts.Time(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created))),
+            new("CreatedAt", "CREATED AT", r => CellFormat.Time(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created))),
             new("Size", "SIZE", r => Humanized.Size(r.Image.Size)),
             new("Containers", "CONTAINERS",
                 r => r.Image.Containers < 0 ? "N/A" : r.Image.Containers.ToString(CultureInfo.InvariantCulture)),

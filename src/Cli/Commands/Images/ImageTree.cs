@@ -12,10 +12,10 @@ internal static class ImageTree
         var lines = new List<IReadOnlyList<string>> { (string[])["IMAGE", "ID", "DISK USAGE", "EXTRA"] };
         foreach (var image in images)
         {
-            var names = ImageRow.Of(image)
+            var names = ImageRow.From(image)
                 .Select(r => r.Tag == "<none>" ? r.Repository == "<none>" ? "<untagged>" : r.Repository : $"{r.Repository}:{r.Tag}")
                 .ToList();
-            var (id, size, used) = (Texts.Id(image.Id, noTrunc: false), Humanized.Size(image.Size), image.Containers > 0 ? "U" : "");
+            var (id, size, used) = (CellFormat.Id(image.Id, noTrunc: false), Humanized.Size(image.Size), image.Containers > 0 ? "U" : "");
             lines.AddRange(names.Select(name => (IReadOnlyList<string>)[name, id, size, used]));
             var parts = (image.Manifests ?? []).Where(m => m.ImageData is not null).ToList();
             if (parts.Count < 2)
@@ -29,7 +29,7 @@ internal static class ImageTree
 
     private static IReadOnlyList<string> Row(ImageManifestSummary part, bool isLast) =>
     [
-        $"{(isLast ? "└─" : "├─")} {Name(part.ImageData!.Platform)}", Texts.Id(part.Id, noTrunc: false), Humanized.Size(part.Size.Total),
+        $"{(isLast ? "└─" : "├─")} {Name(part.ImageData!.Platform)}", CellFormat.Id(part.Id, noTrunc: false), Humanized.Size(part.Size.Total),
         part.ImageData.Containers.Count > 0 ? "U" : "",
     ];
 

@@ -31,7 +31,7 @@ internal static class ProgressStream
     {
         string? id = null;
         var layers = isTerminal ? new TransferLines(to) : null;
-        await foreach (var line in JsonLines.ReadAsync(stream, stop))
+        await foreach (var line in JsonStreamReader.ReadAsync(stream, stop))
         {
             if (line.TryGetProperty("errorDetail", out var detail) && detail.ValueKind == JsonValueKind.Object
                 && detail.TryGetProperty("message", out var message))

@@ -21,7 +21,7 @@ internal sealed class TransferLines(TerminalWriter to)
 
         // ECMA-48: CUU moves up, EL clears the line, CUD moves down. The cursor rests below the last layer.
         var up = layers.Count - at;
-        await to.Raw.WriteAsync($"\e[{up}A\r\e[K{Cut(ShownText.Clean($"{layer}: {status}{Bar(current, total)}"))}\e[{up}B\r");
+        await to.Raw.WriteAsync($"\e[{up}A\r\e[K{Cut(DisplayText.Clean($"{layer}: {status}{Bar(current, total)}"))}\e[{up}B\r");
     }
 
     /// <summary>Later output goes below these lines, which are not redrawn any longer.</summary>

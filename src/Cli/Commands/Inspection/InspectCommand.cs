@@ -16,19 +16,19 @@ internal static class InspectCommand
     /// <summary>In the order in which docker searches them.</summary>
     private static readonly Kind[] Kinds =
     [
-        new("container", "/containers/{0}/json", Typed.Of<ContainerInspect>, null),
-        new("image", "/images/{0}/json", Typed.Of<ImageInspect>, null),
-        new("network", "/networks/{0}", Typed.Of<Network>, null),
-        new("volume", "/volumes/{0}", Typed.Of<Volume>, null),
-        new("node", "/nodes/{0}", Typed.Of<Node>, (_, json, _) => Task.FromResult(NodeText.Write(EscapedJson.Read<Node>(json)))),
-        new("service", "/services/{0}?insertDefaults=true", Typed.Of<Service>, ServiceAsync),
-        new("task", "/tasks/{0}", Typed.Of<ServiceTask>, null),
-        new("secret", "/secrets/{0}", Typed.Of<Secret>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Secret>(json)))),
-        new("config", "/configs/{0}", Typed.Of<Config>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Config>(json)))),
-        new("plugin", "/plugins/{0}/json", Typed.Of<InstalledPlugin>, null),
+        new("container", "/containers/{0}/json", TypedJson.From<ContainerInspect>, null),
+        new("image", "/images/{0}/json", TypedJson.From<ImageInspect>, null),
+        new("network", "/networks/{0}", TypedJson.From<Network>, null),
+        new("volume", "/volumes/{0}", TypedJson.From<Volume>, null),
+        new("node", "/nodes/{0}", TypedJson.From<Node>, (_, json, _) => Task.FromResult(NodeText.Write(EscapedJson.Read<Node>(json)))),
+        new("service", "/services/{0}?insertDefaults=true", TypedJson.From<Service>, ServiceAsync),
+        new("task", "/tasks/{0}", TypedJson.From<ServiceTask>, null),
+        new("secret", "/secrets/{0}", TypedJson.From<Secret>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Secret>(json)))),
+        new("config", "/configs/{0}", TypedJson.From<Config>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Config>(json)))),
+        new("plugin", "/plugins/{0}/json", TypedJson.From<InstalledPlugin>, null),
     ];
 
-    internal static Command Of(Shell shell, string kind, string plural)
+    internal static Command For(Shell shell, string kind, string plural)
     {
         var what = Kinds.First(k => k.Name == kind);
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
@@ -46,7 +46,7 @@ internal static class InspectCommand
             "image" => [format, platform, names],
             _ => [format, names],
         };
-        return new Command("inspect", $"Display detailed information on one or more {plural}").Does(shell, parts, async (call, stop) =>
+        return new Command("inspect", $"Display detailed information on one or more {plural}").WithAction(shell, parts, async (call, stop) =>
         {
             async Task<(Kind, JsonElement)> FindOneAsync(string name) => await FindAsync(
                 call, [Asked()], kind == "node" && name == "self"
@@ -78,7 +78,7 @@ internal static class InspectCommand
         var type = Flags.Text("--type", $"Only inspect objects of the given type ({known})");
         var size = Size();
         var names = Flags.Several("NAME|ID");
-        return new Command("inspect", "Return low-level information on any object").Does(shell, [format, size, type, names], (call, stop) =>
+        return new Command("inspect", "Return low-level information on any object").WithAction(shell, [format, size, type, names], (call, stop) =>
         {
             var wanted = call.Get(type);
             var kinds = wanted is null ? Kinds : [.. Kinds.Where(k => k.Name == wanted)];
@@ -153,7 +153,7 @@ internal static class InspectCommand
     /// <param name="Type">Gives a template the names of all fields, also of those that the JSON omits. Null: the JSON has all
     /// fields.</param>
     /// <param name="Pretty">The text of <c>--pretty</c>; null for kinds without this flag.</param>
-    private sealed record Kind(string Name, string Path, Func<JsonElement, Typed>? Type, PrettyText? Pretty);
+    private sealed record Kind(string Name, string Path, Func<JsonElement, TypedJson>? Type, PrettyText? Pretty);
 
     private delegate Task<string> PrettyText(Invocation call, JsonElement json, CancellationToken stop);
 

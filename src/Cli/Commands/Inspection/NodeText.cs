@@ -33,7 +33,7 @@ internal static class NodeText
         if (node.Status.Conditions.Count > 0)
             Line("Conditions:");
         foreach (var condition in node.Status.Conditions)
-            Line(ShownText.Clean($" {condition.Type} since {condition.Since:u}: {condition.Message}"));
+            Line(DisplayText.Clean($" {condition.Type} since {condition.Since:u}: {condition.Message}"));
         if (node.ManagerStatus is { } manager)
         {
             Line("Manager Status:");

@@ -7,9 +7,9 @@ internal static class LabCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "lab", "Run a cluster of several hosts on this machine, and test how it handles failures",
-        LabUpCommand.Up(shell), LabUpCommand.Down(shell), LabLookCommands.List(shell), LabExecCommand.Create(shell),
-        LabLookCommands.Env(shell),
+        LabUpCommand.Up(shell), LabUpCommand.Down(shell), LabInfoCommands.List(shell), LabExecCommand.Create(shell),
+        LabInfoCommands.Env(shell),
         LabPowerCommands.Cut(shell), LabPowerCommands.Heal(shell), LabPowerCommands.Stop(shell), LabPowerCommands.Start(shell),
         LabPowerCommands.Restart(shell),
-        LabLookCommands.Logs(shell), LabLookCommands.Load(shell));
+        LabInfoCommands.Logs(shell), LabInfoCommands.Load(shell));
 }

@@ -8,11 +8,11 @@ namespace Orchestrator.Cli.Commands.Lab;
 internal static class LabEtc
 {
     /// <summary>Writes the files, and returns where each is mounted in the host.</summary>
-    internal static ImmutableArray<(string Source, string Target)> Write(LabPlace place, LabState state, string host)
+    internal static ImmutableArray<(string Source, string Target)> Write(LabPaths paths, LabState state, string host)
     {
-        var folder = Path.Combine(place.HostFolder(host), "etc");
+        var folder = Path.Combine(paths.HostFolder(host), "etc");
         Directory.CreateDirectory(folder);
-        Directory.CreateDirectory(place.Data(host));
+        Directory.CreateDirectory(paths.Data(host));
         var binds = ImmutableArray.CreateBuilder<(string, string)>();
         Add("hosts", Hosts(state));
         Add("hostname", host + "\n");
@@ -21,7 +21,7 @@ internal static class LabEtc
             Add("resolv.conf", File.ReadAllText("/etc/resolv.conf"));
         // This machine's own daemon keeps its state there. In a host, the host's data folder covers it.
         if (Directory.Exists(DaemonOptions.DefaultDataRoot))
-            binds.Add((place.Data(host), DaemonOptions.DefaultDataRoot));
+            binds.Add((paths.Data(host), DaemonOptions.DefaultDataRoot));
         return binds.ToImmutable();
 
         void Add(string name, string content)
@@ -40,6 +40,6 @@ internal static class LabEtc
         var text = new StringBuilder("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n");
         foreach (var host in state.Hosts)
             text.Append(host.Address).Append(' ').Append(host.Name).Append('\n');
-        return text.Append(state.Gateway).Append(' ').Append(LabPlace.Switch).Append('\n').ToString();
+        return text.Append(state.Gateway).Append(' ').Append(LabPaths.Switch).Append('\n').ToString();
     }
 }

@@ -28,18 +28,18 @@ internal static class LabExecCommand
             Arity = ArgumentArity.ZeroOrMore, Description = "The command to run (default: a shell)",
         };
         return new Command("exec", "Run a command in a host, or in 'switch', which is outside the cluster and can reach all hosts")
-            .Does(shell, flags.With(host, words), async (call, _) =>
+            .WithAction(shell, flags.With(host, words), async (call, _) =>
         {
-            var (place, state) = flags.Read(call);
+            var (paths, state) = flags.Read(call);
             var name = call.Get(host);
-            var holder = name == LabPlace.Switch ? state.Switch : state.Host(name).Holder;
+            var holder = name == LabPaths.Switch ? state.Switch : state.Host(name).Holder;
             if (holder is null || !holder.Process.IsAlive)
                 throw new CommandException($"{name} is powered off: start it with 'orch lab start {name}'");
-            // CommandWords inserts a -- before HOST, so the caller's own -- is the first word here.
+            // ArgumentNormalizer inserts a -- before HOST, so the caller's own -- is the first word here.
             var command = call.Get(words);
             if (command is ["--", ..])
                 command = command[1..];
-            return await RunAsync(holder.Process, new LabGroups(place.Cgroup, shell.Time).Of(name), new LabEntry
+            return await RunAsync(holder.Process, new LabCgroups(paths.Cgroup, shell.Time).ForHost(name), new LabProcessSpec
             {
                 Arguments = command.Length > 0 ? [.. command] : [shell.Environment.GetValueOrDefault("SHELL") ?? "/bin/sh"],
                 Environment = LabProgram.Environment(shell.Environment),
@@ -48,7 +48,7 @@ internal static class LabExecCommand
         });
     }
 
-    private static async Task<int> RunAsync(ProcessMark host, LabGroups groups, LabEntry entry, Shell shell)
+    private static async Task<int> RunAsync(ProcessIdentity host, LabCgroups groups, LabProcessSpec entry, Shell shell)
     {
         shell.KeepsSignals = true;
         var terminal = ConsoleMode.IsTerminal(Input);
@@ -68,7 +68,7 @@ internal static class LabExecCommand
             }
 
             if (terminal)
-                ConsoleMode.GiveForeground(Input, program.Pid);
+                ConsoleMode.SetForeground(Input, program.Pid);
             // The wait blocks in the kernel, so it has a thread of its own.
             var status = await Task.Factory.StartNew(
                 () => terminal
@@ -79,7 +79,7 @@ internal static class LabExecCommand
         finally
         {
             if (terminal)
-                ConsoleMode.GiveForeground(Input, ConsoleMode.OwnGroup);
+                ConsoleMode.SetForeground(Input, ConsoleMode.OwnGroup);
             foreach (var registration in registrations)
                 registration.Dispose();
             program.PidFd.Dispose();

@@ -7,14 +7,14 @@ namespace Orchestrator.Cli.Commands.Lab;
 internal sealed class LabFile : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
-    private readonly LabPlace place;
-    private readonly FileStream held;
-    private readonly Lock turn = new();
+    private readonly LabPaths paths;
+    private readonly FileStream lockFile;
+    private readonly Lock guard = new();
 
-    private LabFile(LabPlace place, FileStream held, LabState? current)
+    private LabFile(LabPaths paths, FileStream held, LabState? current)
     {
-        this.place = place;
-        this.held = held;
+        this.paths = paths;
+        this.lockFile = held;
         Current = current;
     }
 
@@ -22,12 +22,12 @@ internal sealed class LabFile : IDisposable
     internal LabState? Current { get; private set; }
 
     /// <summary>Waits until no other command holds the file.</summary>
-    internal static async Task<LabFile> OpenAsync(LabPlace place, TimeProvider time, CancellationToken stop)
+    internal static async Task<LabFile> OpenAsync(LabPaths paths, TimeProvider time, CancellationToken stop)
     {
-        var lease = await HoldAsync(place, time, stop);
+        var lease = await LockAsync(paths, time, stop);
         try
         {
-            return new LabFile(place, lease, Read(place));
+            return new LabFile(paths, lease, Read(paths));
         }
         catch
         {
@@ -37,50 +37,50 @@ internal sealed class LabFile : IDisposable
     }
 
     /// <summary>The same for <c>lab down</c>, which also works if the file cannot be read: <see cref="Current"/> is null then.</summary>
-    internal static async Task<LabFile> OpenUnreadAsync(LabPlace place, TimeProvider time, CancellationToken stop)
+    internal static async Task<LabFile> OpenEvenIfCorruptAsync(LabPaths paths, TimeProvider time, CancellationToken stop)
     {
-        var lease = await HoldAsync(place, time, stop);
+        var lease = await LockAsync(paths, time, stop);
         LabState? state;
         try
         {
-            state = Read(place);
+            state = Read(paths);
         }
         catch (CommandException)
         {
             state = null;
         }
 
-        return new LabFile(place, lease, state);
+        return new LabFile(paths, lease, state);
     }
 
-    private static async Task<FileStream> HoldAsync(LabPlace place, TimeProvider time, CancellationToken stop)
+    private static async Task<FileStream> LockAsync(LabPaths paths, TimeProvider time, CancellationToken stop)
     {
-        LabFolder.RefuseForeign(place);
-        Directory.CreateDirectory(place.Root);
+        LabFolder.RefuseForeign(paths);
+        Directory.CreateDirectory(paths.Root);
         try
         {
-            return await FileLock.WaitAsync(place.LockFile, Timeout, time, stop);
+            return await FileLock.WaitAsync(paths.LockFile, Timeout, time, stop);
         }
-        catch (IOException e) when (File.Exists(place.LockFile))
+        catch (IOException e) when (File.Exists(paths.LockFile))
         {
             throw new CommandException(
-                $"another 'orch lab' command has been changing lab '{place.Name}' for {Timeout.TotalMinutes:F0} minutes: {e.Message}");
+                $"another 'orch lab' command has been changing lab '{paths.Name}' for {Timeout.TotalMinutes:F0} minutes: {e.Message}");
         }
     }
 
     /// <summary>The state as of this boot; null if there is no lab.</summary>
     /// <exception cref="CommandException">The file cannot be read.</exception>
-    internal static LabState? Read(LabPlace place)
+    internal static LabState? Read(LabPaths paths)
     {
-        if (!File.Exists(place.StateFile))
+        if (!File.Exists(paths.StateFile))
             return null;
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(place.StateFile), LabJson.Default.LabState)?.In(Boot());
+            return JsonSerializer.Deserialize(File.ReadAllBytes(paths.StateFile), LabJson.Default.LabState)?.In(Boot());
         }
         catch (JsonException e)
         {
-            throw new CommandException($"{place.StateFile} cannot be read: {e.Message}; remove the lab with 'orch lab down --name {place.Name}', which does not need the file");
+            throw new CommandException($"{paths.StateFile} cannot be read: {e.Message}; remove the lab with 'orch lab down --name {paths.Name}', which does not need the file");
         }
     }
 
@@ -88,26 +88,26 @@ internal sealed class LabFile : IDisposable
 
     internal void Change(Func<LabState, LabState> change)
     {
-        lock (turn)
+        lock (guard)
             Write(change(Current ?? throw new InvalidOperationException("there is no lab to change")));
     }
 
     internal void Write(LabState state)
     {
-        lock (turn)
+        lock (guard)
         {
-            Directory.CreateDirectory(place.Folder);
-            WholeFile.Replace(place.StateFile, JsonSerializer.SerializeToUtf8Bytes(state, LabJson.Default.LabState));
+            Directory.CreateDirectory(paths.Folder);
+            AtomicFile.Replace(paths.StateFile, JsonSerializer.SerializeToUtf8Bytes(state, LabJson.Default.LabState));
             Current = state;
         }
     }
 
     /// <summary>Deletes the lock file too, after the lab has been removed.</summary>
-    internal void Forget()
+    internal void DeleteLockFile()
     {
         Current = null;
-        File.Delete(place.LockFile);
+        File.Delete(paths.LockFile);
     }
 
-    public void Dispose() => held.Dispose();
+    public void Dispose() => lockFile.Dispose();
 }

@@ -6,16 +6,16 @@ namespace Orchestrator.Cli.Commands.Lab;
 internal static partial class LabFolder
 {
     /// <exception cref="CommandException">The folder has files, and no lab has created it.</exception>
-    internal static void RefuseForeign(LabPlace place)
+    internal static void RefuseForeign(LabPaths lab)
     {
-        if (!Directory.Exists(place.Folder) || Directory.Exists(Path.Combine(place.HostFolder(LabPlace.Switch), "etc")))
+        if (!Directory.Exists(lab.Folder) || Directory.Exists(Path.Combine(lab.HostFolder(LabPaths.Switch), "etc")))
             return;
-        var hosts = Path.Combine(place.Folder, "hosts");
-        var paths = Directory.EnumerateFileSystemEntries(place.Folder)
+        var hosts = Path.Combine(lab.Folder, "hosts");
+        var paths = Directory.EnumerateFileSystemEntries(lab.Folder)
             .Concat(Directory.Exists(hosts) ? Directory.EnumerateFileSystemEntries(hosts) : []);
-        if (paths.FirstOrDefault(path => !OwnPath().IsMatch(Path.GetRelativePath(place.Folder, path))) is { } foreign)
+        if (paths.FirstOrDefault(path => !OwnPath().IsMatch(Path.GetRelativePath(lab.Folder, path))) is { } foreign)
             throw new CommandException(
-                $"{place.Folder} is not the folder of a lab, because it has {foreign}: choose another --name or --root");
+                $"{lab.Folder} is not the folder of a lab, because it has {foreign}: choose another --name or --root");
     }
 
     /// <summary>The paths of a lab that is half created or half deleted. <see cref="Linux.FileTree"/> gives folders random names.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Cli.Commands.Images;
 namespace Orchestrator.Cli.Commands.Lab;
 
 /// <summary>Loads images into the lab's hosts, which cannot reach a registry.</summary>
-internal sealed class LabImages(LabPlace place, Shell shell)
+internal sealed class LabImages(LabPaths paths, Shell shell)
 {
     /// <summary>Opens an archive in the format of <c>image save</c>. Called once for each host.</summary>
     internal delegate Task<Stream> Source(CancellationToken stop);
@@ -51,8 +51,8 @@ internal sealed class LabImages(LabPlace place, Shell shell)
 
     internal async Task LoadAsync(IEnumerable<string> hosts, Source source, CancellationToken stop)
     {
-        var said = await Task.WhenAll(hosts.Select(async host => (host, await LoadAsync(host, source, stop))));
-        foreach (var (host, text) in said)
+        var results = await Task.WhenAll(hosts.Select(async host => (host, await LoadAsync(host, source, stop))));
+        foreach (var (host, text) in results)
         {
             foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
                 await shell.Out.WriteLineAsync($"{host}: {line}");
@@ -63,7 +63,7 @@ internal sealed class LabImages(LabPlace place, Shell shell)
 
     private async Task<string> LoadAsync(string host, Source source, CancellationToken stop)
     {
-        using var client = new EngineClient(new EngineAddress(place.Socket(host), "lab"));
+        using var client = new EngineClient(new EngineAddress(paths.Socket(host), "lab"));
         await using var archive = await source(stop);
         using var body = new StreamContent(archive) { Headers = { ContentType = new MediaTypeHeaderValue("application/x-tar") } };
         using var response = await client.OpenAsync(HttpMethod.Post, EngineClient.Query("/images/load", ("quiet", "1")), body, stop);

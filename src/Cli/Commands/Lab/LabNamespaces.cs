@@ -9,14 +9,14 @@ internal static class LabNamespaces
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The namespaces of a process, as the links in <c>/proc/PID/ns</c> name them. Empty if the process has ended.</summary>
-    internal static IEnumerable<string> Of(int pid) =>
+    internal static IEnumerable<string> ForProcess(int pid) =>
         Kinds.Select(kind => Link($"/proc/{pid}/ns/{kind}")).OfType<string>();
 
     /// <summary>The processes that are in any of these namespaces.</summary>
     internal static IReadOnlySet<int> Inside(IEnumerable<(string Host, string Namespace)> namespaces)
     {
         var wanted = namespaces.Select(n => n.Namespace).ToHashSet(StringComparer.Ordinal);
-        return wanted.Count == 0 ? new HashSet<int>() : Processes().Where(pid => Of(pid).Any(wanted.Contains)).ToHashSet();
+        return wanted.Count == 0 ? new HashSet<int>() : Processes().Where(pid => ForProcess(pid).Any(wanted.Contains)).ToHashSet();
     }
 
     /// <summary>Waits until none of the processes is in these namespaces. Returns a message for each that still is.</summary>
@@ -31,7 +31,7 @@ internal static class LabNamespaces
         var began = time.GetTimestamp();
         while (true)
         {
-            var inside = before.SelectMany(pid => Of(pid).Where(wanted.ContainsKey).Take(1).Select(ns => (pid, ns))).ToList();
+            var inside = before.SelectMany(pid => ForProcess(pid).Where(wanted.ContainsKey).Take(1).Select(ns => (pid, ns))).ToList();
             if (inside.Count == 0)
                 return [];
             if (time.GetElapsedTime(began) > Timeout)

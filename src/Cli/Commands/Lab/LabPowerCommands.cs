@@ -11,14 +11,14 @@ internal static class LabPowerCommands
         var flags = new LabFlags();
         var hosts = Hosts("HOST", ArgumentArity.ZeroOrMore);
         return new Command("start", "Power hosts on; without names, all that are off")
-            .Does(shell, flags.With(hosts), (call, stop) => flags.ChangeAsync(call, async (file, rig, _) =>
+            .WithAction(shell, flags.With(hosts), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var state = file.Current!;
             var names = call.Get(hosts) is { Length: > 0 } given
                 ? [.. given.Select(h => state.Host(h).Name)]
                 : state.Hosts.Where(h => h.Holder?.Process.IsAlive != true).Select(h => h.Name).ToArray();
-            await rig.EnsureSwitchAsync(stop);
-            await Task.WhenAll(names.Select(n => rig.PowerOnAsync(n, stop)).ToList());
+            await controller.EnsureSwitchAsync(stop);
+            await Task.WhenAll(names.Select(n => controller.PowerOnAsync(n, stop)).ToList());
             await PrintAsync(shell, names);
         }, stop));
     }
@@ -28,10 +28,10 @@ internal static class LabPowerCommands
         var flags = new LabFlags();
         var hosts = Hosts("HOST", ArgumentArity.OneOrMore);
         return new Command("stop", "Power hosts off: all their processes end at once, their disks are kept")
-            .Does(shell, flags.With(hosts), (call, stop) => flags.ChangeAsync(call, async (file, rig, _) =>
+            .WithAction(shell, flags.With(hosts), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var names = call.Get(hosts).Select(h => file.Current!.Host(h).Name).ToArray();
-            await Task.WhenAll(names.Select(n => rig.PowerOffAsync(n, stop)).ToList());
+            await Task.WhenAll(names.Select(n => controller.PowerOffAsync(n, stop)).ToList());
             await PrintAsync(shell, names);
         }, stop));
     }
@@ -43,21 +43,21 @@ internal static class LabPowerCommands
         var crash = Flags.Switch(
             "--kill", "Kill all these daemons at once (SIGKILL), as a crash would, instead of restarting them one by one");
         return new Command("restart", "Restart hosts' daemons; containers keep running")
-            .Does(shell, flags.With(crash, hosts), (call, stop) => flags.ChangeAsync(call, async (file, rig, _) =>
+            .WithAction(shell, flags.With(crash, hosts), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var names = call.Get(hosts).Select(h => file.Current!.Host(h).Name).ToArray();
             if (call.Get(crash))
             {
-                await Task.WhenAll(names.Select(n => rig.StopDaemonAsync(n, 9, stop)).ToList());
-                await Task.WhenAll(names.Select(n => rig.StartDaemonAsync(n, stop)).ToList());
+                await Task.WhenAll(names.Select(n => controller.StopDaemonAsync(n, 9, stop)).ToList());
+                await Task.WhenAll(names.Select(n => controller.StartDaemonAsync(n, stop)).ToList());
                 await PrintAsync(shell, names);
                 return;
             }
 
             foreach (var name in names)
             {
-                await rig.StopDaemonAsync(name, 15, stop);
-                await rig.StartDaemonAsync(name, stop);
+                await controller.StopDaemonAsync(name, 15, stop);
+                await controller.StartDaemonAsync(name, stop);
                 await PrintAsync(shell, [name]);
             }
         }, stop));
@@ -69,7 +69,7 @@ internal static class LabPowerCommands
         var host = Flags.One("HOST");
         var from = Flags.List("--from", "Disconnect only from this host; may be repeated", "HOST");
         return new Command("cut", "Disconnect a host from the network: packets from and to it are dropped without an error")
-            .Does(shell, flags.With(from, host), (call, stop) => flags.ChangeAsync(call, async (file, rig, _) =>
+            .WithAction(shell, flags.With(from, host), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var state = file.Current!;
             var name = state.Host(call.Get(host)).Name;
@@ -79,7 +79,7 @@ internal static class LabPowerCommands
             var cuts = others.Count == 0
                 ? LabCutPlan.Add(state.Cuts, new LabCut(name, null))
                 : others.Aggregate(state.Cuts, (all, other) => LabCutPlan.Add(all, new LabCut(name, other)));
-            await rig.CutAsync(cuts);
+            await controller.CutAsync(cuts);
             await PrintAsync(shell, [name]);
         }, stop));
     }
@@ -89,11 +89,11 @@ internal static class LabPowerCommands
         var flags = new LabFlags();
         var host = new Argument<string?>("HOST") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("heal", "Reconnect a host, or all hosts")
-            .Does(shell, flags.With(host), (call, stop) => flags.ChangeAsync(call, async (file, rig, _) =>
+            .WithAction(shell, flags.With(host), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var state = file.Current!;
             var name = call.Get(host) is { } given ? state.Host(given).Name : null;
-            await rig.CutAsync(LabCutPlan.Heal(state.Cuts, name));
+            await controller.CutAsync(LabCutPlan.Heal(state.Cuts, name));
             if (name is not null)
                 await PrintAsync(shell, [name]);
         }, stop));

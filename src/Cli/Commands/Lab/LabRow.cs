@@ -19,7 +19,7 @@ internal sealed record LabRow(string Host, string Address, string State, string 
         ["Host", "Address", "State", "Role", "Status", "Cuts"]);
 
     /// <param name="node">The host as a node of the cluster; null if it is not a member, or no manager could be asked.</param>
-    internal static LabRow Of(LabHostState host, IReadOnlyList<LabCut> cuts, Node? node) => new(
+    internal static LabRow From(LabHostState host, IReadOnlyList<LabCut> cuts, Node? node) => new(
         host.Name,
         host.Address,
         host.Holder?.Process.IsAlive != true ? "stopped" : host.Daemon?.IsAlive != true ? "no daemon" : "running",

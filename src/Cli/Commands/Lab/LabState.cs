@@ -62,13 +62,13 @@ internal sealed record LabHostState
     /// <summary>Null if the host is powered off.</summary>
     public LabHolder? Holder { get; init; }
 
-    public ProcessMark? Daemon { get; init; }
+    public ProcessIdentity? Daemon { get; init; }
 }
 
 /// <summary>A process that holds a host's namespaces.</summary>
 /// <param name="Namespaces">As <c>/proc/PID/ns</c> names them, such as <c>net:[4026532008]</c>. They identify processes that stay in the
 /// namespaces after the holder has ended.</param>
-internal sealed record LabHolder(ProcessMark Process, ImmutableArray<string> Namespaces);
+internal sealed record LabHolder(ProcessIdentity Process, ImmutableArray<string> Namespaces);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, WriteIndented = true)]
 [JsonSerializable(typeof(LabState))]

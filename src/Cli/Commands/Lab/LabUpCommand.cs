@@ -11,53 +11,53 @@ internal static class LabUpCommand
     {
         var flags = new LabFlags();
         var hosts = new Argument<int>("HOSTS") { Description = "Number of hosts" };
-        var managers = Flags.Whole("--managers", "Number of hosts that are managers (default 3, or 1 if there are fewer than three hosts)");
+        var managers = Flags.Integer("--managers", "Number of hosts that are managers (default 3, or 1 if there are fewer than three hosts)");
         var subnet = Flags.Text(
             "--subnet", $"Subnet of the hosts (default {LabUpPlan.DefaultSubnet}); labs are isolated, so several can use the same", "CIDR");
         var load = Flags.List("--load",
             "Load this image into every host, from an archive or by name from this machine's daemon; may be repeated", "FILE|IMAGE");
         var bare = Flags.Switch("--bare", "Do not load the image busybox:latest, which is made from this machine's busybox");
-        var apart = Flags.Switch("--apart", "Do not join the hosts to a cluster: run 'swarm init' and 'swarm join' yourself");
+        var noJoin = Flags.Switch("--apart", "Do not join the hosts to a cluster: run 'swarm init' and 'swarm join' yourself");
         var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default it trusts only the lab's network");
         var arguments = Flags.List(
             "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
-        return new Command("up", "Start hosts on this machine and join them to one cluster").Does(
-            shell, flags.With(hosts, managers, subnet, load, bare, apart, noFirewall, arguments), async (call, stop) =>
+        return new Command("up", "Start hosts on this machine and join them to one cluster").WithAction(
+            shell, flags.With(hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments), async (call, stop) =>
         {
-            var place = flags.Place(call);
-            if (call.Get(apart) && call.Has(managers))
+            var paths = flags.Paths(call);
+            if (call.Get(noJoin) && call.Has(managers))
                 throw new CommandException("--managers cannot be used with --apart: hosts outside a cluster have no roles");
-            var plan = LabUpPlan.Make(place, new(call.Get(hosts))
+            var plan = LabUpPlan.Make(paths, new(call.Get(hosts))
             {
                 Managers = call.Get(managers), Subnet = call.Get(subnet), DaemonArguments = call.Get(arguments) ?? [],
                 Firewall = !call.Get(noFirewall),
             }, LabFile.Boot());
-            using var file = await LabFile.OpenAsync(place, shell.Time, stop);
+            using var file = await LabFile.OpenAsync(paths, shell.Time, stop);
             if (file.Current is { } have)
             {
                 throw new CommandException(have.Complete
-                    ? $"lab '{place.Name}' is already running with {have.Hosts.Length} hosts: list them with 'orch lab ls', or remove them with 'orch lab down'"
-                    : $"lab '{place.Name}' is incomplete: remove it first with 'orch lab down --name {place.Name}'");
+                    ? $"lab '{paths.Name}' is already running with {have.Hosts.Length} hosts: list them with 'orch lab ls', or remove them with 'orch lab down'"
+                    : $"lab '{paths.Name}' is incomplete: remove it first with 'orch lab down --name {paths.Name}'");
             }
 
-            var rig = new LabRig(file, place, shell);
+            var controller = new LabController(file, paths, shell);
             try
             {
                 file.Write(plan);
-                await RaiseAsync(
-                    call, file, rig, place, new UpOptions(call.Get(load) ?? [], Busybox: !call.Get(bare), Cluster: !call.Get(apart)), stop);
+                await BringUpAsync(
+                    call, file, controller, paths, new UpOptions(call.Get(load) ?? [], Busybox: !call.Get(bare), Cluster: !call.Get(noJoin)), stop);
             }
             catch (Exception failed)
             {
-                await SayAsync(
+                await PrintAsync(
                     shell, failed is OperationCanceledException ? "\nInterrupted: removing the lab" : "Failed: removing the lab");
-                var left = await rig.TakeDownAsync(CancellationToken.None);
+                var left = await controller.TakeDownAsync(CancellationToken.None);
                 foreach (var what in left)
                     await shell.Error.WriteLineAsync($"could not be removed: {what}");
                 throw;
             }
 
-            await SayAsync(shell, Next(place));
+            await PrintAsync(shell, Next(paths));
             return 0;
         });
     }
@@ -66,41 +66,41 @@ internal static class LabUpCommand
     {
         var flags = new LabFlags();
         return new Command("down", "Remove a lab: processes, namespaces, networks, cgroups and files")
-            .Does(shell, flags.With(), async (call, stop) =>
+            .WithAction(shell, flags.With(), async (call, stop) =>
         {
-            var place = flags.Place(call);
-            var groups = new LabGroups(place.Cgroup, shell.Time);
-            if (!Directory.Exists(place.Folder) && !groups.Exist)
+            var paths = flags.Paths(call);
+            var groups = new LabCgroups(paths.Cgroup, shell.Time);
+            if (!Directory.Exists(paths.Folder) && !groups.Exist)
             {
-                await shell.Out.WriteLineAsync($"There is no lab '{place.Name}'.");
+                await shell.Out.WriteLineAsync($"There is no lab '{paths.Name}'.");
                 return 0;
             }
 
-            using var file = await LabFile.OpenUnreadAsync(place, shell.Time, stop);
-            var left = await new LabRig(file, place, shell).TakeDownAsync(stop);
+            using var file = await LabFile.OpenEvenIfCorruptAsync(paths, shell.Time, stop);
+            var left = await new LabController(file, paths, shell).TakeDownAsync(stop);
             foreach (var what in left)
                 await shell.Error.WriteLineAsync($"could not be removed: {what}");
             if (left.Count > 0)
                 return 1;
-            await shell.Out.WriteLineAsync($"Removed lab '{place.Name}'.");
+            await shell.Out.WriteLineAsync($"Removed lab '{paths.Name}'.");
             return 0;
         });
     }
 
-    private static async Task RaiseAsync(
-        Invocation call, LabFile file, LabRig rig, LabPlace place, UpOptions options, CancellationToken stop)
+    private static async Task BringUpAsync(
+        Invocation call, LabFile file, LabController controller, LabPaths paths, UpOptions options, CancellationToken stop)
     {
         var shell = call.Shell;
         var state = file.Current!;
-        await SayAsync(shell, $"Starting lab '{place.Name}': {state.Hosts.Length} {(state.Hosts.Length == 1 ? "host" : "hosts")} on {state.Subnet}, in {place.Folder}");
-        await rig.EnsureSwitchAsync(stop);
+        await PrintAsync(shell, $"Starting lab '{paths.Name}': {state.Hosts.Length} {(state.Hosts.Length == 1 ? "host" : "hosts")} on {state.Subnet}, in {paths.Folder}");
+        await controller.EnsureSwitchAsync(stop);
         await AllAsync(state.Hosts.Select(async host =>
         {
-            await rig.PowerOnAsync(host.Name, stop);
-            await SayAsync(shell, $"{host.Name} is up: {host.Address}");
+            await controller.PowerOnAsync(host.Name, stop);
+            await PrintAsync(shell, $"{host.Name} is up: {host.Address}");
         }));
         var names = state.Hosts.Select(h => h.Name).ToList();
-        var images = new LabImages(place, shell);
+        var images = new LabImages(paths, shell);
         if (options.Busybox && File.Exists("/bin/busybox"))
         {
             var archive = await BaseImage.ArchiveAsync(stop);
@@ -115,23 +115,23 @@ internal static class LabUpCommand
         }
 
         if (options.Cluster)
-            await new LabJoining(place, file.Current!, shell).FormAsync(stop);
+            await new LabClusterJoiner(paths, file.Current!, shell).FormAsync(stop);
         file.Change(s => s with { Complete = true });
     }
 
     /// <summary>Waits for all tasks even if one fails, so that none of them creates something while the lab is being removed.</summary>
     private static async Task AllAsync(IEnumerable<Task> tasks) => await Task.WhenAll(tasks.ToList());
 
-    private static async Task SayAsync(Shell shell, string text)
+    private static async Task PrintAsync(Shell shell, string text)
     {
         await shell.Out.WriteLineAsync(text);
         await shell.Out.FlushAsync(CancellationToken.None);
     }
 
-    private static string Next(LabPlace place)
+    private static string Next(LabPaths paths)
     {
-        var flags = (place.Name == LabPlace.DefaultName ? "" : $" --name {place.Name}")
-            + (place.Root == LabPlace.DefaultRoot ? "" : $" --root {place.Root}");
+        var flags = (paths.Name == LabPaths.DefaultName ? "" : $" --name {paths.Name}")
+            + (paths.Root == LabPaths.DefaultRoot ? "" : $" --root {paths.Root}");
         return $"""
 
             Ready.

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Commands.Lab;
 
 /// <summary>The lab that the user requests from <c>lab up</c>.</summary>
-internal sealed record LabWish(int Hosts)
+internal sealed record LabRequest(int Hosts)
 {
     public int? Managers { get; init; }
     public string? Subnet { get; init; }
@@ -18,7 +18,7 @@ internal sealed record LabWish(int Hosts)
 internal static class LabUpPlan
 {
     internal const string DefaultSubnet = "192.168.200.0/24";
-    internal const int MostHosts = 50;
+    internal const int MaxHosts = 50;
     private const int FirstHost = 11;
 
     /// <summary>The address of a host by its number: host1 has .11, host2 has .12, and so on.</summary>
@@ -34,16 +34,16 @@ internal static class LabUpPlan
     internal static int DefaultManagers(int hosts) => hosts < 3 ? 1 : 3;
 
     /// <exception cref="CommandException">The request has problems. The message lists them all, one per line.</exception>
-    internal static LabState Make(LabPlace place, LabWish wish, string boot)
+    internal static LabState Make(LabPaths paths, LabRequest request, string boot)
     {
-        var hosts = wish.Hosts;
-        var problems = place.Check(hosts).ToList();
-        if (hosts is < 1 or > MostHosts)
-            problems.Add($"a lab can have 1 to {MostHosts} hosts, not {hosts}");
-        var managers = wish.Managers ?? DefaultManagers(hosts);
+        var hosts = request.Hosts;
+        var problems = paths.Check(hosts).ToList();
+        if (hosts is < 1 or > MaxHosts)
+            problems.Add($"a lab can have 1 to {MaxHosts} hosts, not {hosts}");
+        var managers = request.Managers ?? DefaultManagers(hosts);
         if (managers < 1 || (hosts >= 1 && managers > hosts))
             problems.Add($"--managers {managers} must be from 1 to the number of hosts");
-        var subnet = wish.Subnet ?? DefaultSubnet;
+        var subnet = request.Subnet ?? DefaultSubnet;
         if (!AddressText.TryReadNetwork(subnet, out var network) || network.BaseAddress.AddressFamily != AddressFamily.InterNetwork)
             problems.Add($"--subnet '{subnet}' is not an IPv4 network such as {DefaultSubnet}");
         else if (network.PrefixLength < 8 || FirstHost + hosts > (1L << (32 - network.PrefixLength)) - 1)
@@ -52,11 +52,11 @@ internal static class LabUpPlan
             throw new CommandException(string.Join('\n', problems));
         return new LabState
         {
-            Name = place.Name,
+            Name = paths.Name,
             Boot = boot,
             Subnet = network.ToString(),
-            DaemonArguments = [.. wish.DaemonArguments],
-            Firewall = wish.Firewall,
+            DaemonArguments = [.. request.DaemonArguments],
+            Firewall = request.Firewall,
             Hosts =
             [
                 .. Enumerable.Range(1, hosts).Select(i => new LabHostState

@@ -10,7 +10,7 @@ internal static class ContainerLogs
     {
         var flags = new LogFlags();
         var name = Flags.One("CONTAINER");
-        return new Command("logs", "Fetch the logs of a container").Does(shell, [.. flags.All, name], async (call, stop) =>
+        return new Command("logs", "Fetch the logs of a container").WithAction(shell, [.. flags.All, name], async (call, stop) =>
         {
             var path = flags.Path(call, $"/containers/{EngineClient.Name(call.Get(name))}/logs", details: false);
             using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
@@ -19,7 +19,7 @@ internal static class ContainerLogs
                 && await IsTerminalAsync(call, call.Get(name), stop))
                 await stream.CopyToAsync(shell.RawOut, stop);
             else
-                await LogFrames.CopyAsync(
+                await LogDemultiplexer.CopyAsync(
                     stream, async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
             return 0;
         });

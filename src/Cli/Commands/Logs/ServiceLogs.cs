@@ -18,7 +18,7 @@ internal static class ServiceLogs
         var noResolve = Flags.Switch("--no-resolve", "Do not map IDs to Names in output");
         var noTaskIds = Flags.Switch("--no-task-ids", "Do not include task IDs in output");
         var name = Flags.One("SERVICE|TASK");
-        return new Command("logs", "Fetch the logs of a service or task").Does(
+        return new Command("logs", "Fetch the logs of a service or task").WithAction(
             shell, [.. flags.All, raw, noTrunc, noResolve, noTaskIds, name], async (call, stop) =>
         {
             var (resource, id, tty) = await FindAsync(call, call.Get(name), stop);
@@ -34,7 +34,7 @@ internal static class ServiceLogs
             {
                 NoResolve = call.Get(noResolve), NoTrunc = call.Get(noTrunc), NoTaskIds = call.Get(noTaskIds),
             };
-            await LogFrames.CopyAsync(stream, async (kind, text) =>
+            await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
             {
                 var to = kind == 2 ? shell.RawError : shell.RawOut;
                 await to.WriteAsync(call.Get(raw) ? text : await names.PrefixAsync(text, flags.Timestamps(call), stop), stop);
@@ -100,7 +100,7 @@ internal sealed class LogNames(Invocation call)
             .ToDictionary(p => p[0], p => Uri.UnescapeDataString(p[1]), StringComparer.Ordinal);
         var (taskId, nodeId, serviceId) = (pairs.GetValueOrDefault(Prefix + "task.id", ""), pairs.GetValueOrDefault(Prefix + "node.id", ""),
             pairs.GetValueOrDefault(Prefix + "service.id", ""));
-        var shortId = Texts.Id(taskId, NoTrunc);
+        var shortId = CellFormat.Id(taskId, NoTrunc);
         if (NoResolve)
             return $"{serviceId}.{shortId}@{nodeId}";
         try
@@ -108,7 +108,7 @@ internal sealed class LogNames(Invocation call)
             var task = await call.Client.GetAsync<ServiceTask>($"/tasks/{taskId}", stop);
             var node = await call.Client.GetAsync<Node>($"/nodes/{nodeId}", stop);
             var service = await call.ServiceAsync(serviceId, stop);
-            return $"{service.Spec.Name}.{TaskPlace.Of(task)}{(NoTaskIds ? "" : "." + shortId)}@{node.Description?.Hostname ?? nodeId}";
+            return $"{service.Spec.Name}.{TaskSlotKey.From(task)}{(NoTaskIds ? "" : "." + shortId)}@{node.Description?.Hostname ?? nodeId}";
         }
         catch (EngineException e) when (e.Status == 404)
         {

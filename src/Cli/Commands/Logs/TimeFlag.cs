@@ -12,7 +12,7 @@ internal static class TimeFlag
             return null;
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out _))
             return text;
-        if (Durations.Parse(text) is { Error: null } duration)
+        if (GoDurations.Parse(text) is { Error: null } duration)
             return Seconds(now - duration.Value);
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
             ? Seconds(time)

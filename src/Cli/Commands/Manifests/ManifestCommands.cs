@@ -30,14 +30,14 @@ internal static class ManifestCommands
 
     private static async Task<ListedManifest> AskAsync(Invocation call, string image, CancellationToken stop) =>
         await call.Client.GetAsync<ListedManifest>(
-            $"/orch/manifests/{EngineClient.Name(Name(image))}", stop, RegistryHeader.Of(await call.CredentialsAsync(image, stop)));
+            $"/orch/manifests/{EngineClient.Name(Name(image))}", stop, RegistryHeader.From(await call.CredentialsAsync(image, stop)));
 
     private static Command Add(Shell shell)
     {
         var amend = Flags.Switch("--amend", "Amend an existing manifest list", "-a");
         var (list, manifests) = (Flags.One("MANIFEST_LIST"), Flags.Several("MANIFEST"));
         return new Command("create", "Create a local manifest list for annotating and pushing to a registry")
-            .Does(shell, [amend, Insecure(), list, manifests], async (call, stop) =>
+            .WithAction(shell, [amend, Insecure(), list, manifests], async (call, stop) =>
         {
             var name = Name(call.Get(list));
             var before = call.Drafts().Find(name);
@@ -67,7 +67,7 @@ internal static class ManifestCommands
         var features = Flags.List("--os-features", "Set operating system feature", "strings");
         var (list, manifest) = (Flags.One("MANIFEST_LIST"), Flags.One("MANIFEST"));
         return new Command("annotate", "Add additional information to a local image manifest")
-            .Does(shell, [architecture, os, features, version, variant, list, manifest], (call, _) =>
+            .WithAction(shell, [architecture, os, features, version, variant, list, manifest], (call, _) =>
         {
             var (draft, source) = (call.Draft(call.Get(list)), Name(call.Get(manifest)));
             if (draft.Manifests.All(m => m.Source != source))
@@ -96,7 +96,7 @@ internal static class ManifestCommands
         var first = Flags.One("MANIFEST_LIST|MANIFEST");
         var second = new Argument<string?>("MANIFEST") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("inspect", "Display an image manifest, or manifest list")
-            .Does(shell, [Insecure(), verbose, first, second], async (call, stop) =>
+            .WithAction(shell, [Insecure(), verbose, first, second], async (call, stop) =>
         {
             var (named, image) = (call.Get(first), call.Get(second));
             var isVerbose = call.Get(verbose);
@@ -109,7 +109,7 @@ internal static class ManifestCommands
 
             if (call.Drafts().Find(Name(named)) is { } draft)
                 return await WriteAsync(
-                    shell, isVerbose ? new JsonArray([.. draft.Manifests.Select(Entry)]) : Json(ManifestIndex.Of(draft).Text));
+                    shell, isVerbose ? new JsonArray([.. draft.Manifests.Select(Entry)]) : Json(ManifestIndex.Build(draft).Text));
             var manifest = await AskAsync(call, named, stop);
             var content = Json(manifest.Content ?? []);
             if (!isVerbose)
@@ -133,13 +133,13 @@ internal static class ManifestCommands
     {
         var purge = Flags.Switch("--purge", "Remove the local manifest list after push", "-p");
         var list = Flags.One("MANIFEST_LIST");
-        return new Command("push", "Push a manifest list to a repository").Does(shell, [Insecure(), purge, list], async (call, stop) =>
+        return new Command("push", "Push a manifest list to a repository").WithAction(shell, [Insecure(), purge, list], async (call, stop) =>
         {
             var draft = call.Draft(call.Get(list));
             if (draft.Manifests.FirstOrDefault(m => m.Os.Length == 0 || m.Architecture.Length == 0) is { } incomplete)
                 throw new CommandException($"manifest {incomplete.Source} must have an OS and Architecture to be pushed to a registry: set them with \"orch manifest annotate\"");
             var pushed = await call.Client.SendAsync<ManifestList, CreatedReply>(
-                HttpMethod.Put, $"/orch/manifests/{EngineClient.Name(draft.Name)}", draft, stop, RegistryHeader.Of(
+                HttpMethod.Put, $"/orch/manifests/{EngineClient.Name(draft.Name)}", draft, stop, RegistryHeader.From(
                     await call.CredentialsAsync(draft.Name, stop)));
             await shell.Out.WriteLineAsync(pushed.Id);
             if (call.Get(purge))
@@ -151,7 +151,7 @@ internal static class ManifestCommands
     private static Command Remove(Shell shell)
     {
         var lists = Flags.Several("MANIFEST_LIST");
-        return new Command("rm", "Delete one or more manifest lists from local storage").Does(shell, [lists], (call, _) =>
+        return new Command("rm", "Delete one or more manifest lists from local storage").WithAction(shell, [lists], (call, _) =>
         {
             foreach (var name in call.Get(lists))
                 call.Drafts().Remove(call.Draft(name).Name);

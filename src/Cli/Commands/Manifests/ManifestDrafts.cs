@@ -16,7 +16,7 @@ internal sealed class ManifestDrafts(ClientConfig config)
     internal void Save(ManifestList list)
     {
         Directory.CreateDirectory(Folder);
-        WholeFile.Replace(PathOf(list.Name), ModelJson.Write(list));
+        AtomicFile.Replace(PathOf(list.Name), ModelJson.Write(list));
     }
 
     internal void Remove(string name) => File.Delete(PathOf(name));

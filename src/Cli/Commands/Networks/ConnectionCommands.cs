@@ -15,11 +15,11 @@ internal static class ConnectionCommands
         var linkLocal = Flags.List("--link-local-ip", "Add a link-local address for the container", "strings");
         var link = Flags.List("--link", "Add link to another container", "list");
         var option = Flags.List("--driver-opt", "driver options for the network", "strings");
-        var priority = Flags.Whole(
+        var priority = Flags.Integer(
             "--gw-priority", "Highest gw-priority provides the default gateway. Accepts positive and negative values.");
         var (network, container) = (Flags.One("NETWORK"), Flags.One("CONTAINER"));
         return new Command("connect", "Connect a container to a network")
-            .Does(shell, [alias, option, priority, ip, ip6, link, linkLocal, network, container], async (call, stop) =>
+            .WithAction(shell, [alias, option, priority, ip, ip6, link, linkLocal, network, container], async (call, stop) =>
         {
             await call.Client.SendAsync(
                 HttpMethod.Post, $"/networks/{EngineClient.Name(call.Get(network))}/connect",
@@ -50,7 +50,7 @@ internal static class ConnectionCommands
         var force = Flags.Switch("--force", "Force the container to disconnect from a network", "-f");
         var (network, container) = (Flags.One("NETWORK"), Flags.One("CONTAINER"));
         return new Command("disconnect", "Disconnect a container from a network")
-            .Does(shell, [force, network, container], async (call, stop) =>
+            .WithAction(shell, [force, network, container], async (call, stop) =>
         {
             await call.Client.SendAsync(
                 HttpMethod.Post, $"/networks/{EngineClient.Name(call.Get(network))}/disconnect",

@@ -12,26 +12,26 @@ internal static class NetworkCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "network", "Manage networks", ConnectionCommands.Connect(shell), Add(shell), ConnectionCommands.Disconnect(shell),
-        InspectCommand.Of(shell, "network", "networks"), List(shell), Prune(shell), Remove(shell));
+        InspectCommand.For(shell, "network", "networks"), List(shell), Prune(shell), Remove(shell));
 
     private static Listing<Network> Listing(bool noTrunc) => new(
         [
-            new("ID", "NETWORK ID", n => Texts.Id(n.Id.Value, noTrunc)),
+            new("ID", "NETWORK ID", n => CellFormat.Id(n.Id.Value, noTrunc)),
             new("Name", "NAME", n => n.Name),
             new("Driver", "DRIVER", n => n.Driver),
             new("Scope", "SCOPE", n => n.Scope),
             new("IPv4", "IPV4", n => n.EnableIpv4 ? "true" : "false"),
             new("IPv6", "IPV6", n => n.EnableIpv6 ? "true" : "false"),
             new("Internal", "INTERNAL", n => n.Internal ? "true" : "false"),
-            new("Labels", "LABELS", n => Texts.Labels(n.Labels)),
-            new("CreatedAt", "CREATED AT", n => Texts.Time(n.Created)),
+            new("Labels", "LABELS", n => CellFormat.Labels(n.Labels)),
+            new("CreatedAt", "CREATED AT", n => CellFormat.Time(n.Created)),
         ],
         ["ID", "Name", "Driver", "Scope"]);
 
     private static Command List(Shell shell)
     {
         var (filter, format, noTrunc, quiet) = (Flags.Filter(), Flags.Format(), Flags.NoTrunc(), Flags.Quiet("Only display network IDs"));
-        return new Command("ls", "List networks").Also("list").Does(shell, [filter, format, noTrunc, quiet], async (call, stop) =>
+        return new Command("ls", "List networks").Also("list").WithAction(shell, [filter, format, noTrunc, quiet], async (call, stop) =>
         {
             var networks = await call.Client.GetAsync<IReadOnlyList<Network>>(
                 EngineClient.Query("/networks", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
@@ -57,7 +57,7 @@ internal static class NetworkCommands
         var configOnly = Flags.Switch("--config-only", "Create a configuration only network");
         var configFrom = Flags.Text("--config-from", "The network from which to copy the configuration", "network");
         var name = Flags.One("NETWORK");
-        return new Command("create", "Create a network").Does(
+        return new Command("create", "Create a network").WithAction(
             shell, [attachable, configFrom, configOnly, driver, ingress, inside, .. subnets.All, ipv4, ipv6, label, option, scope, name],
             async (call, stop) =>
         {
@@ -90,10 +90,10 @@ internal static class NetworkCommands
     {
         var filter = Flags.List("--filter", "Provide filter values (e.g. \"until=<timestamp>\")", "filter");
         var force = Flags.Switch("--force", "Do not prompt for confirmation", "-f");
-        return new Command("prune", "Remove all unused networks").Does(shell, [filter, force], async (call, stop) =>
+        return new Command("prune", "Remove all unused networks").WithAction(shell, [filter, force], async (call, stop) =>
         {
             if (!call.Get(force)
-                && !await Consent.IsGivenAsync(
+                && !await Confirmation.ConfirmAsync(
                     call, "WARNING! This will remove all custom networks not used by at least one container.", stop))
                 return 0;
             await (await Pruning.NetworksAsync(call, Flags.Filters(call.Get(filter)), stop)).WriteAsync(call);
@@ -105,7 +105,7 @@ internal static class NetworkCommands
     {
         var force = Flags.Switch("--force", "Do not error if the network does not exist", "-f");
         var names = Flags.Several("NETWORK");
-        return new Command("rm", "Remove one or more networks").Also("remove").Does(shell, [force, names], (call, stop) =>
+        return new Command("rm", "Remove one or more networks").Also("remove").WithAction(shell, [force, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 try

@@ -13,9 +13,9 @@ namespace Orchestrator.Cli.Commands.Nodes;
 internal static class NodeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "node", "Manage Swarm nodes", List(shell), InspectCommand.Of(shell, "node", "nodes"), Tasks(shell), NodeAddCommand.Create(shell),
+        "node", "Manage Swarm nodes", List(shell), InspectCommand.For(shell, "node", "nodes"), Tasks(shell), NodeAddCommand.Create(shell),
         Update(shell), Remove(shell),
-        Turn(shell, "promote", NodeRole.Manager), Turn(shell, "demote", NodeRole.Worker));
+        ChangeRole(shell, "promote", NodeRole.Manager), ChangeRole(shell, "demote", NodeRole.Worker));
 
     private static Listing<Node> Listing(string self) => new(
         [
@@ -25,23 +25,23 @@ internal static class NodeCommands
             new("Hostname", "HOSTNAME", n => n.Description?.Hostname ?? ""),
             new("Status", "STATUS", n => n.Status.State.ToString()),
             new("Availability", "AVAILABILITY", n => n.Spec.Availability.ToString()),
-            new("ManagerStatus", "MANAGER STATUS", n => n.ManagerStatus is { } m ? Manages(m) : ""),
+            new("ManagerStatus", "MANAGER STATUS", n => n.ManagerStatus is { } m ? ManagerStatusText(m) : ""),
             new("EngineVersion", "ENGINE VERSION",
-                n => n.ManagerStatus?.Seen is { Release.Length: > 0 } seen ? seen.Release : n.Description?.Engine.EngineVersion ?? ""),
+                n => n.ManagerStatus?.GossipStatus is { Release.Length: > 0 } seen ? seen.Release : n.Description?.Engine.EngineVersion ?? ""),
             new("Conditions", "CONDITIONS",
                 n => string.Join(',', n.Status.Conditions.Select(c => c.Type).Distinct(StringComparer.Ordinal))),
         ],
         ["IDShown", "Hostname", "Status", "Availability", "ManagerStatus", "EngineVersion"]);
 
-    private static string Manages(ManagerStatus manager) =>
-        manager is { Seen.State: SightState.Leaving, Reachability: Reachability.Reachable }
+    private static string ManagerStatusText(ManagerStatus manager) =>
+        manager is { GossipStatus.State: MemberState.Leaving, Reachability: Reachability.Reachable }
             ? "Leaving"
             : manager.Leader ? "Leader" : manager.Reachability.ToString();
 
     private static Command List(Shell shell)
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
-        return new Command("ls", "List nodes in the swarm").Also("list").Does(shell, [filter, format, quiet], async (call, stop) =>
+        return new Command("ls", "List nodes in the swarm").Also("list").WithAction(shell, [filter, format, quiet], async (call, stop) =>
         {
             var nodes = await call.Client.GetAsync<IReadOnlyList<Node>>(
                 EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
@@ -65,7 +65,7 @@ internal static class NodeCommands
         var (filter, format, noTrunc, quiet) = (Flags.Filter(), Flags.Format(), Flags.NoTrunc(), Flags.Quiet("Only display task IDs"));
         var noResolve = Flags.Switch("--no-resolve", "Do not map IDs to Names");
         var names = new Argument<string[]>("NODE") { Arity = ArgumentArity.ZeroOrMore };
-        return new Command("ps", "List tasks running on one or more nodes, defaults to current node").Does(
+        return new Command("ps", "List tasks running on one or more nodes, defaults to current node").WithAction(
             shell, [filter, format, noTrunc, noResolve, quiet, names], async (call, stop) =>
         {
             var ids = new List<string>();
@@ -87,7 +87,7 @@ internal static class NodeCommands
         var add = Flags.List("--label-add", "Add or update a node label (key=value)", "list");
         var remove = Flags.List("--label-rm", "Remove a node label if exists", "list");
         var name = Flags.One("NODE");
-        return new Command("update", "Update a node").Does(shell, [availability, role, add, remove, name], async (call, stop) =>
+        return new Command("update", "Update a node").WithAction(shell, [availability, role, add, remove, name], async (call, stop) =>
         {
             var gone = call.Get(remove) ?? [];
             await ChangeAsync(call, call.Get(name), node =>
@@ -126,7 +126,7 @@ internal static class NodeCommands
         var ssh = NodeAddCommand.SshOptions();
         var names = Flags.Several("NODE");
         return new Command("rm", "Remove one or more nodes from the swarm").Also("remove")
-            .Does(shell, [force, wipe, ssh, names], (call, stop) =>
+            .WithAction(shell, [force, wipe, ssh, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 if (call.Get(wipe))
@@ -141,13 +141,13 @@ internal static class NodeCommands
             }));
     }
 
-    private static Command Turn(Shell shell, string verb, NodeRole role)
+    private static Command ChangeRole(Shell shell, string verb, NodeRole role)
     {
         var names = Flags.Several("NODE");
         return new Command(verb, role == NodeRole.Manager
             ? "Promote one or more nodes to manager in the swarm"
             : "Demote one or more nodes from manager in the swarm")
-            .Does(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
+            .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 if (!await ChangeAsync(call, name, node => node.Spec.Role == role ? null : node.Spec with { Role = role }, stop))
                     await call.Shell.Out.WriteLineAsync($"Node {name} is already a {(role == NodeRole.Manager ? "manager" : "worker")}.");

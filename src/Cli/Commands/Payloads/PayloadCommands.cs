@@ -15,7 +15,7 @@ internal static class PayloadCommands
         Create(shell, "secret", "Create a secret from a file or STDIN as content",
             static spec => spec, static (path, spec, call, stop) =>
                 call.Client.SendAsync<SecretSpec, CreatedReply>(HttpMethod.Post, path, spec, stop)),
-        InspectCommand.Of(shell, "secret", "secrets"),
+        InspectCommand.For(shell, "secret", "secrets"),
         List(shell, "secret", static (call, path, stop) => call.Client.GetAsync<IReadOnlyList<Secret>>(path, stop)),
         Remove(shell, "secret"));
 
@@ -24,7 +24,7 @@ internal static class PayloadCommands
         Create(shell, "config", "Create a config from a file or STDIN",
             static spec => new ConfigSpec { Name = spec.Name, Labels = spec.Labels, Data = spec.Data, Templating = spec.Templating },
             static (path, spec, call, stop) => call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, path, spec, stop)),
-        InspectCommand.Of(shell, "config", "configs"),
+        InspectCommand.For(shell, "config", "configs"),
         List(shell, "config", static (call, path, stop) => call.Client.GetAsync<IReadOnlyList<Config>>(path, stop)),
         Remove(shell, "config"));
 
@@ -37,7 +37,7 @@ internal static class PayloadCommands
             new("Name", "NAME", p => p.Content.Name),
             new("CreatedAt", "CREATED", p => Humanized.Ago(p.CreatedAt, now)),
             new("UpdatedAt", "UPDATED", p => Humanized.Ago(p.UpdatedAt, now)),
-            new("Labels", "LABELS", p => Texts.Labels(p.Content.Labels)),
+            new("Labels", "LABELS", p => CellFormat.Labels(p.Content.Labels)),
         ];
         if (secret)
             columns.Add(new("Driver", "DRIVER", p => (p as Secret)?.Spec.Driver?.Name ?? ""));
@@ -48,7 +48,7 @@ internal static class PayloadCommands
         Shell shell, string noun, Func<Invocation, string, CancellationToken, Task<IReadOnlyList<T>>> get) where T : StoredPayload
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
-        return new Command("ls", $"List {noun}s").Also("list").Does(shell, [filter, format, quiet], async (call, stop) =>
+        return new Command("ls", $"List {noun}s").Also("list").WithAction(shell, [filter, format, quiet], async (call, stop) =>
         {
             var all = await get(
                 call, EngineClient.Query($"/{noun}s", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
@@ -71,7 +71,7 @@ internal static class PayloadCommands
         var name = Flags.One(noun.ToUpperInvariant());
         var file = new Argument<string?>("FILE|-") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("create", what)
-            .Does(shell, noun == "secret" ? [driver, label, templating, name, file] : [label, templating, name, file], async (call, stop) =>
+            .WithAction(shell, noun == "secret" ? [driver, label, templating, name, file] : [label, templating, name, file], async (call, stop) =>
         {
             if (noun == "secret" && call.Has(driver))
                 throw new CommandException("--driver is not supported: orch stores secrets itself, so give a file or '-' for stdin");
@@ -108,7 +108,7 @@ internal static class PayloadCommands
     private static Command Remove(Shell shell, string noun)
     {
         var names = Flags.Several(noun.ToUpperInvariant());
-        return new Command("rm", $"Remove one or more {noun}s").Also("remove").Does(shell, [names], (call, stop) =>
+        return new Command("rm", $"Remove one or more {noun}s").Also("remove").WithAction(shell, [names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 await call.Client.SendAsync(HttpMethod.Delete, $"/{noun}s/{EngineClient.Name(name)}", stop);

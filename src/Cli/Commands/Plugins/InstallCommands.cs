@@ -21,7 +21,7 @@ internal static class InstallCommands
         var remote = Flags.One("PLUGIN");
         var settings = new Argument<string[]>("KEY=VALUE") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("install", "Install a plugin")
-            .Does(shell, [alias, disable, IdleFlags.ContentTrust, grant, remote, settings], async (call, stop) =>
+            .WithAction(shell, [alias, disable, NoOpFlags.ContentTrust, grant, remote, settings], async (call, stop) =>
         {
             var name = call.Get(alias) is { Length: > 0 } given
                 ? RegistryCalls.Name(given).Familiar
@@ -56,14 +56,14 @@ internal static class InstallCommands
         var name = Flags.One("PLUGIN");
         var remote = new Argument<string?>("REMOTE") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("upgrade", "Upgrade an existing plugin")
-            .Does(shell, [IdleFlags.ContentTrust, grant, skip, name, remote], async (call, stop) =>
+            .WithAction(shell, [NoOpFlags.ContentTrust, grant, skip, name, remote], async (call, stop) =>
         {
             var plugin = await call.Client.GetAsync<InstalledPlugin>(PluginCommands.PathOf(call.Get(name)) + "/json", stop);
             if (plugin.Enabled)
                 throw new CommandException("the plugin must be disabled before upgrading");
             var (old, next) = (RegistryCalls.Name(plugin.PluginReference), RegistryCalls.Name(call.Get(remote) ?? plugin.PluginReference));
             await call.Shell.Out.WriteLineAsync($"Upgrading plugin {plugin.Name} from {old.Familiar} to {next.Familiar}");
-            if (!call.Get(skip) && next != old && !await Consent.AskAsync(call, "Plugin images do not match, are you sure?", stop))
+            if (!call.Get(skip) && next != old && !await Confirmation.AskAsync(call, "Plugin images do not match, are you sure?", stop))
                 throw new CommandException("plugin upgrade has been cancelled");
             await GetAsync(call, PluginCommands.PathOf(plugin.Name) + "/upgrade", new(next.Familiar, call.Get(grant), default), stop);
             await call.Shell.Out.WriteLineAsync($"Upgraded plugin {plugin.Name} to {next.Familiar}");
@@ -74,15 +74,15 @@ internal static class InstallCommands
     private static Option<bool> Grant() => Flags.Switch("--grant-all-permissions", "Grant all permissions necessary to run the plugin");
 
     /// <summary>Makes the daemon get a plugin, after the user has granted what the plugin asks for.</summary>
-    private static async Task GetAsync(Invocation call, string path, Wanted wanted, CancellationToken stop)
+    private static async Task GetAsync(Invocation call, string path, InstallRequest wanted, CancellationToken stop)
     {
-        var credentials = RegistryHeader.Of(await call.CredentialsAsync(wanted.Remote, stop));
+        var credentials = RegistryHeader.From(await call.CredentialsAsync(wanted.Remote, stop));
         var asked = await call.Client.GetAsync<IReadOnlyList<PluginPrivilege>>(
             EngineClient.Query("/plugins/privileges", ("remote", wanted.Remote)), stop, credentials);
         if (!wanted.Granted && asked.Count > 0)
         {
             var list = string.Concat(asked.Select(p => ControlCharacters.Escape($" - {p.Name}: [{string.Join(' ', p.Value)}]") + "\n"));
-            if (!await Consent.AskAsync(call,
+            if (!await Confirmation.AskAsync(call,
                 $"Plugin \"{wanted.Remote}\" is requesting the following privileges:\n{list}Do you grant the above permissions?", stop))
                 throw new CommandException($"permission denied while installing plugin {wanted.Remote}");
         }
@@ -99,5 +99,5 @@ internal static class InstallCommands
     /// <param name="Remote">The plugin's name in its registry.</param>
     /// <param name="Granted">Whether the user grants all permissions without being asked.</param>
     /// <param name="More">A further parameter of the call.</param>
-    private readonly record struct Wanted(string Remote, bool Granted, (string Name, string? Value) More);
+    private readonly record struct InstallRequest(string Remote, bool Granted, (string Name, string? Value) More);
 }

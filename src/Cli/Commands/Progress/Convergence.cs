@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Commands.Progress;
 
 /// <summary>The state of a service that a command waits for.</summary>
-public enum Outcome
+public enum ConvergenceState
 {
     Waiting,
     Running,
@@ -13,13 +13,13 @@ public enum Outcome
 
 /// <summary>The progress of one service. <c>Text</c> is the line that the user sees.</summary>
 /// <param name="Blocked">A task is waiting for a suitable node, which may never appear. The text has the reason.</param>
-internal sealed record ServiceProgress(string Name, Outcome Outcome, string Text, string? Reason, bool Blocked);
+internal sealed record ServiceProgress(string Name, ConvergenceState Outcome, string Text, string? Reason, bool Blocked);
 
 /// <summary>The state of the wait for a service.</summary>
 /// <param name="Before">Tasks that had ended before the wait began. Their failures do not count.</param>
 /// <param name="BlockedFor">How long a task of the service has been waiting for a suitable node.</param>
 /// <param name="Grace">The maximum of that time.</param>
-internal sealed record WaitSoFar(IReadOnlySet<TaskId> Before, TimeSpan BlockedFor, TimeSpan Grace)
+internal sealed record WaitState(IReadOnlySet<TaskId> Before, TimeSpan BlockedFor, TimeSpan Grace)
 {
     /// <summary>The user asked for the rollback, so it is not a failure.</summary>
     public bool IsRollback { get; init; }
@@ -39,25 +39,25 @@ internal static class Convergence
     /// <summary>
     /// This many rejections of a task count as a failure, because further attempts would be rejected for the same reason.
     /// </summary>
-    private const int Refusals = 2;
+    private const int MaxRejections = 2;
 
     /// <param name="tasks">The tasks of the service's current spec, of every state.</param>
-    internal static ServiceProgress Judge(Service service, IReadOnlyList<ServiceTask> tasks, WaitSoFar wait)
+    internal static ServiceProgress Evaluate(Service service, IReadOnlyList<ServiceTask> tasks, WaitState wait)
     {
         var (before, blockedFor, grace) = wait;
         var name = service.Spec.Name;
         var update = service.UpdateStatus;
         if (update is { IsPaused: true, State: { } paused })
-            return new(name, Outcome.Failed, update.Message ?? paused.ToWireName(),
+            return new(name, ConvergenceState.Failed, update.Message ?? paused.ToWireName(),
                 $"{name}: {update.Message ?? "the update failed"}", false);
         if (update is { State: UpdateState.RollbackCompleted } && !wait.IsRollback)
-            return new(name, Outcome.Failed, "update failed, rolled back", $"{name}: the update failed and was rolled back", false);
+            return new(name, ConvergenceState.Failed, "update failed, rolled back", $"{name}: the update failed and was rolled back", false);
 
-        var want = Want(service, tasks);
+        var desired = DesiredCount(service, tasks);
         var job = service.Spec.Mode.IsJob;
         if (service.JobStatus is { } run)
             tasks = [.. tasks.Where(t => t.JobIteration == run.JobIteration)];
-        var slots = tasks.GroupBy(t => TaskPlace.Of(t) is { Length: > 0 } place ? place : t.Id.Value).ToList();
+        var slots = tasks.GroupBy(t => TaskSlotKey.From(t) is { Length: > 0 } slotKey ? slotKey : t.Id.Value).ToList();
         var policy = service.Spec.TaskTemplate.RestartPolicy ?? new RestartPolicy();
         ulong running = 0, finished = 0;
         string? waiting = null;
@@ -72,34 +72,34 @@ internal static class Convergence
                 && (job || policy.Condition != RestartCondition.Any))
                 finished++;
             else if (update is not { IsInProgress: true } && Failure(slot, live, before, policy) is { } failure)
-                return new(name, Outcome.Failed, $"{running}/{want} running, failed: {failure}", $"{name}.{slot.Key}: {failure}", false);
+                return new(name, ConvergenceState.Failed, $"{running}/{desired} running, failed: {failure}", $"{name}.{slot.Key}: {failure}", false);
             blocked ??= live.Find(t => t.Status.State == TaskState.Pending && !string.IsNullOrEmpty(t.Status.Err));
             waiting ??= live.Where(t => t.Status.State != TaskState.Running).Select(State).FirstOrDefault()
                 ?? slot.Where(t => !before.Contains(t.Id) && Ended(t) && !(job && t.Status.State == TaskState.Complete))
                     .OrderByDescending(t => t.Status.Timestamp).Select(State).FirstOrDefault();
         }
         var count = job
-            ? $"{finished}/{want} completed, {running} running"
-            : finished > 0 ? $"{running}/{want} running, {finished} finished" : $"{running}/{want} running";
+            ? $"{finished}/{desired} completed, {running} running"
+            : finished > 0 ? $"{running}/{desired} running, {finished} finished" : $"{running}/{desired} running";
         // While old tasks still serve, the new ones that run are a progress, not all that runs.
-        if (update is { State: UpdateState.Updating } && !job && running + finished < want)
-            count = $"{running}/{want} updated";
+        if (update is { State: UpdateState.Updating } && !job && running + finished < desired)
+            count = $"{running}/{desired} updated";
         if (update is { State: UpdateState.RollbackStarted } && !wait.IsRollback)
-            return new(name, Outcome.Waiting, $"rolling back, {count}: {update.Message}", null, false);
-        if (!job && running + finished >= want && update is { IsInProgress: true })
-            return new(name, Outcome.Waiting, $"{count}, verifying that they keep running", null, false);
-        if ((job ? finished : running + finished) >= want)
-            return new(name, Outcome.Running, count, null, false);
+            return new(name, ConvergenceState.Waiting, $"rolling back, {count}: {update.Message}", null, false);
+        if (!job && running + finished >= desired && update is { IsInProgress: true })
+            return new(name, ConvergenceState.Waiting, $"{count}, verifying that they keep running", null, false);
+        if ((job ? finished : running + finished) >= desired)
+            return new(name, ConvergenceState.Running, count, null, false);
         var held = UpdateWaitMessage.Parse(update?.Message);
         if (update is { State: UpdateState.Updating } && held is not null)
             waiting = held;
         if (blocked is not null && blockedFor > grace && (update is not { IsInProgress: true } || held is not null))
-            return new(name, Outcome.Failed, $"{count}, no suitable node: {blocked.Status.Err}",
-                $"{name}.{TaskPlace.Of(blocked)}: {blocked.Status.Err}", true);
-        return new(name, Outcome.Waiting, waiting is null ? count : $"{count}, {waiting}", null, blocked is not null);
+            return new(name, ConvergenceState.Failed, $"{count}, no suitable node: {blocked.Status.Err}",
+                $"{name}.{TaskSlotKey.From(blocked)}: {blocked.Status.Err}", true);
+        return new(name, ConvergenceState.Waiting, waiting is null ? count : $"{count}, {waiting}", null, blocked is not null);
     }
 
-    private static ulong Want(Service service, IReadOnlyList<ServiceTask> tasks) => service.Spec.Mode.IsGlobal
+    private static ulong DesiredCount(Service service, IReadOnlyList<ServiceTask> tasks) => service.Spec.Mode.IsGlobal
         ? service.ServiceStatus?.DesiredTasks ?? (ulong)tasks.Where(t => t.DesiredState <= TaskState.Running).Select(t => t.NodeId)
             .Distinct().Count()
         : service.Spec.Mode.ReplicatedJob?.TotalCompletions ?? service.Spec.Mode.Replicated?.Replicas ?? 1;
@@ -116,18 +116,18 @@ internal static class Convergence
         var attempts = policy.MaxAttempts ?? 0;
         var noMore = live.Count == 0
             && (policy.Condition == RestartCondition.None || (attempts > 0 && (ulong)ended.Count > attempts));
-        var refused = ended.Count(t => t.Status.State == TaskState.Rejected) >= Refusals;
+        var refused = ended.Count(t => t.Status.State == TaskState.Rejected) >= MaxRejections;
         var again = ended.Count >= CrashLoop;
         if (!noMore && !refused && !again)
             return null;
-        return noMore ? Why(ended[0]) : $"{Why(ended[0])} ({ended.Count} times; orch keeps trying)";
+        return noMore ? FailureReason(ended[0]) : $"{FailureReason(ended[0])} ({ended.Count} times; orch keeps trying)";
     }
 
     /// <summary>The error of the newest task that failed since the wait began, also of an older spec; null if none failed.</summary>
     internal static string? Cause(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> before) =>
-        tasks.Where(t => Ended(t) && !before.Contains(t.Id)).MaxBy(t => t.Status.Timestamp) is { } task ? Why(task) : null;
+        tasks.Where(t => Ended(t) && !before.Contains(t.Id)).MaxBy(t => t.Status.Timestamp) is { } task ? FailureReason(task) : null;
 
-    internal static string Why(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
+    internal static string FailureReason(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
         : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"
         : task.Status.Message ?? "the task failed";
 

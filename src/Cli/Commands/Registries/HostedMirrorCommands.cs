@@ -18,9 +18,9 @@ internal static class HostedMirrorCommands
         var address = Flags.Text("--address", "Ask here instead of at the registry's own address", "http(s)://host[:port]");
         var registry = new Argument<string>("REGISTRY") { Description = "As images name it, such as docker.io or registry.example:5000" };
         return new Command("add", "Mirror a registry. Every node then gets its images through the cluster")
-            .Does(shell, [address, registry], async (call, stop) =>
+            .WithAction(shell, [address, registry], async (call, stop) =>
         {
-            var mirror = new RegistryMirror { Registry = RegistryNames.Of(call.Get(registry)), Address = call.Get(address) ?? "" };
+            var mirror = new RegistryMirror { Registry = RegistryNames.Parse(call.Get(registry)), Address = call.Get(address) ?? "" };
             await ChangeAsync(call, mirrors => mirrors.Where(m => m.Registry != mirror.Registry).Append(mirror), stop);
             return 0;
         });
@@ -29,7 +29,7 @@ internal static class HostedMirrorCommands
     private static Command List(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("ls", "List the mirrored registries").Also("list").Does(shell, [format], async (call, stop) =>
+        return new Command("ls", "List the mirrored registries").Also("list").WithAction(shell, [format], async (call, stop) =>
         {
             var spec = (await call.Client.GetAsync<RegistryStatus>(Route, stop)).Spec;
             await call.WriteAsync(Listing, spec?.Mirrors ?? [], call.Get(format));
@@ -41,11 +41,11 @@ internal static class HostedMirrorCommands
     {
         var registries = Flags.Several("REGISTRY");
         return new Command("rm", "End mirrors. The images that they have fetched stay until \"orch registry rm\"").Also("remove")
-            .Does(shell, [registries], (call, stop) => call.EachAsync(call.Get(registries), async registry =>
+            .WithAction(shell, [registries], (call, stop) => call.EachAsync(call.Get(registries), async registry =>
         {
             await ChangeAsync(
-                call, mirrors => mirrors.Any(m => m.Registry == RegistryNames.Of(registry))
-                    ? mirrors.Where(m => m.Registry != RegistryNames.Of(registry))
+                call, mirrors => mirrors.Any(m => m.Registry == RegistryNames.Parse(registry))
+                    ? mirrors.Where(m => m.Registry != RegistryNames.Parse(registry))
                     : throw new CommandException($"the cluster's registry does not mirror {registry}"), stop);
             await call.Shell.Out.WriteLineAsync(registry);
         }));

@@ -19,7 +19,7 @@ internal static class HostedTokenCommands
         var repositories = Flags.Text("--repository", "Allow only this repository, or a folder such as team/*", "name");
         var note = new Argument<string?>("NAME") { Arity = ArgumentArity.ZeroOrOne, Description = "A note about its use" };
         return new Command("create", "Create a token and print it. It is shown only once")
-            .Does(shell, [push, repositories, note], async (call, stop) =>
+            .WithAction(shell, [push, repositories, note], async (call, stop) =>
         {
             var wanted = new RegistryToken
             {
@@ -35,7 +35,7 @@ internal static class HostedTokenCommands
     private static Command List(Shell shell)
     {
         var (format, quiet) = (Flags.Format(), Flags.Quiet("Only show IDs"));
-        return new Command("ls", "List tokens").Also("list").Does(shell, [format, quiet], async (call, stop) =>
+        return new Command("ls", "List tokens").Also("list").WithAction(shell, [format, quiet], async (call, stop) =>
         {
             var tokens = await call.Client.GetAsync<IReadOnlyList<RegistryToken>>(Route, stop);
             await call.WriteAsync(Listing(call.Now), tokens, call.FormatOf(null, format, quiet));
@@ -47,7 +47,7 @@ internal static class HostedTokenCommands
     {
         var ids = Flags.Several("TOKEN");
         return new Command("rm", "Remove tokens. Their bearers can no longer log in").Also("remove")
-            .Does(shell, [ids], (call, stop) => call.EachAsync(call.Get(ids), async id =>
+            .WithAction(shell, [ids], (call, stop) => call.EachAsync(call.Get(ids), async id =>
         {
             await call.Client.SendAsync(HttpMethod.Delete, $"{Route}/{EngineClient.Name(id)}", stop);
             await call.Shell.Out.WriteLineAsync(id);

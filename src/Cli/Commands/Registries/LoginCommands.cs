@@ -13,9 +13,9 @@ internal static class LoginCommands
         var password = Flags.Text("--password", "Password or Personal Access Token (PAT)", "string", "-p");
         var fromInput = Flags.Switch("--password-stdin", "Take the Password or Personal Access Token (PAT) from stdin");
         var server = new Argument<string?>("SERVER") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("login", "Authenticate to a registry").Does(shell, [user, password, fromInput, server], async (call, stop) =>
+        return new Command("login", "Authenticate to a registry").WithAction(shell, [user, password, fromInput, server], async (call, stop) =>
         {
-            var domain = RegistryNames.Of(call.Get(server));
+            var domain = RegistryNames.Parse(call.Get(server));
             if (call.Get(fromInput) && call.Has(password))
                 throw new CommandException("--password and --password-stdin are mutually exclusive");
             if (call.Get(fromInput) && string.IsNullOrEmpty(call.Get(user)))
@@ -25,7 +25,7 @@ internal static class LoginCommands
             var credentials = await AskAsync(call, domain, call.Get(user), call.Get(password), call.Get(fromInput), stop);
             var reply = await call.Client.SendAsync<RegistryAuth, RegistryLoginReply>(HttpMethod.Post, "/auth", credentials, stop);
             var logins = call.Logins();
-            if (!await logins.KeepAsync(domain, credentials, stop))
+            if (!await logins.StoreAsync(domain, credentials, stop))
             {
                 await shell.Error.WriteLineAsync(
                     $"\nWARNING! Your credentials are stored unencrypted in '{logins.FilePath}'.\nConfigure a credential helper (credsStore or credHelpers in that file) to remove this warning.\n");
@@ -38,11 +38,11 @@ internal static class LoginCommands
     internal static Command LogOut(Shell shell)
     {
         var server = new Argument<string?>("SERVER") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("logout", "Log out from a registry").Does(shell, [server], async (call, stop) =>
+        return new Command("logout", "Log out from a registry").WithAction(shell, [server], async (call, stop) =>
         {
-            var domain = RegistryNames.Of(call.Get(server));
+            var domain = RegistryNames.Parse(call.Get(server));
             await shell.Out.WriteLineAsync($"Removing login credentials for {RegistryNames.KeyOf(domain)}");
-            await call.Logins().ForgetAsync(domain, stop);
+            await call.Logins().EraseAsync(domain, stop);
             return 0;
         });
     }
@@ -78,6 +78,6 @@ internal static class LoginCommands
     private static async Task<string> TypedAsync(Invocation call, string question, bool isShown)
     {
         await call.Shell.Error.WriteAsync(question);
-        return isShown ? (Console.ReadLine() ?? "").Trim() : await Terminals.HiddenLine.ReadAsync(call.Shell);
+        return isShown ? (Console.ReadLine() ?? "").Trim() : await Terminals.PasswordPrompt.ReadAsync(call.Shell);
     }
 }

@@ -9,15 +9,15 @@ namespace Orchestrator.Cli.Commands.Registries;
 /// <summary><c>orch search</c></summary>
 internal static class SearchCommand
 {
-    private const int LongestDescription = 45;
+    private const int MaxDescriptionLength = 45;
 
     internal static Command Create(Shell shell)
     {
         var (filter, format, noTrunc) = (Flags.Filter(), Flags.Format(), Flags.NoTrunc());
-        var limit = Flags.Whole("--limit", "Max number of search results");
+        var limit = Flags.Integer("--limit", "Max number of search results");
         var term = Flags.One("TERM");
         return new Command("search", "Search Docker Hub for images, or another registry with a search service: HOST/TERM")
-            .Does(shell, [filter, format, limit, noTrunc, term], async (call, stop) =>
+            .WithAction(shell, [filter, format, limit, noTrunc, term], async (call, stop) =>
         {
             var slash = call.Get(term).IndexOf('/');
             var registry = slash > 0 ? call.Get(term)[..slash] + "/any" : "any";
@@ -25,12 +25,12 @@ internal static class SearchCommand
                 EngineClient.Query(
                     "/images/search", ("term", call.Get(term)), ("limit", call.Get(limit)?.ToString(CultureInfo.InvariantCulture)),
                     ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))),
-                stop, RegistryHeader.Of(await call.CredentialsAsync(registry, stop)));
-            var whole = call.Get(noTrunc);
+                stop, RegistryHeader.From(await call.CredentialsAsync(registry, stop)));
+            var untruncated = call.Get(noTrunc);
             var listing = new Listing<ImageSearchResult>(
                 [
                     new("Name", "NAME", r => r.Name),
-                    new("Description", "DESCRIPTION", r => Short(r.Description.ReplaceLineEndings(" "), whole)),
+                    new("Description", "DESCRIPTION", r => Short(r.Description.ReplaceLineEndings(" "), untruncated)),
                     new("StarCount", "STARS", r => r.StarCount.ToString(CultureInfo.InvariantCulture)),
                     new("IsOfficial", "OFFICIAL", r => r.IsOfficial ? "[OK]" : ""),
                     new("IsAutomated", "AUTOMATED", r => r.IsAutomated ? "[OK]" : ""),
@@ -41,6 +41,6 @@ internal static class SearchCommand
         });
     }
 
-    private static string Short(string text, bool whole) =>
-        whole || text.Length <= LongestDescription ? text : text[..(LongestDescription - 1)] + "…";
+    private static string Short(string text, bool untruncated) =>
+        untruncated || text.Length <= MaxDescriptionLength ? text : text[..(MaxDescriptionLength - 1)] + "…";
 }

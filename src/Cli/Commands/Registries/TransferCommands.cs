@@ -15,7 +15,7 @@ internal static class TransferCommands
         var platform = Flags.Text("--platform", "Pull the image for this platform, such as linux/arm64; all: for every one that it has");
         var image = Flags.One("NAME[:TAG|@DIGEST]");
         return new Command("pull", "Download an image from a registry")
-            .Does(shell, [all, quiet, platform, IdleFlags.ContentTrust, image], async (call, stop) =>
+            .WithAction(shell, [all, quiet, platform, NoOpFlags.ContentTrust, image], async (call, stop) =>
         {
             var name = RegistryCalls.Name(call.Get(image));
             if (call.Get(all) && IsTagged(call.Get(image)))
@@ -36,7 +36,7 @@ internal static class TransferCommands
         var quiet = Flags.Quiet("Suppress verbose output");
         var image = Flags.One("NAME[:TAG]");
         return new Command("push", "Upload an image to a registry")
-            .Does(shell, [all, platform, quiet, IdleFlags.ContentTrust, image], async (call, stop) =>
+            .WithAction(shell, [all, platform, quiet, NoOpFlags.ContentTrust, image], async (call, stop) =>
         {
             var name = RegistryCalls.Name(call.Get(image));
             if (name.Digest is not null)
@@ -49,7 +49,7 @@ internal static class TransferCommands
                 HttpMethod.Post,
                 EngineClient.Query($"/images/{EngineClient.Name(name.Repository)}/push",
                     [("tag", call.Get(all) ? null : name.Tag), .. PlatformFlag.Query(call, platform)]),
-                null, stop, RegistryHeader.Of(await call.CredentialsAsync(call.Get(image), stop)));
+                null, stop, RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop)));
             await ProgressStream.WriteAsync(response, call.Get(quiet) ? TerminalWriter.Discard : call.Shell.Out, stop, call.Shell.Redraws);
             if (call.Get(quiet))
                 await call.Shell.Out.WriteLineAsync(call.Get(all) ? name.Repository : name.Canonical);
@@ -65,7 +65,7 @@ internal static class TransferCommands
         var path = EngineClient.Query(
             "/images/create", ("fromImage", name.Repository), ("tag", allTags ? null : name.Digest ?? name.Tag), ("platform", platform));
         using var response = await call.Client.OpenAsync(
-            HttpMethod.Post, path, null, stop, RegistryHeader.Of(await call.CredentialsAsync(image, stop)));
+            HttpMethod.Post, path, null, stop, RegistryHeader.From(await call.CredentialsAsync(image, stop)));
         await ProgressStream.WriteAsync(response, output, stop, call.Shell.Redraws && ReferenceEquals(output, call.Shell.Out));
     }
 

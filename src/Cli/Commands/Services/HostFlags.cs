@@ -45,9 +45,9 @@ internal sealed class HostFlags(string add)
             UtsMode = call.Get(uts) ?? old.UtsMode,
             CgroupnsMode = call.Get(cgroupns) ?? old.CgroupnsMode,
             CpusetCpus = call.Get(cpusetCpus) ?? old.CpusetCpus,
-            CpuShares = FlagValues.Whole(call, cpuShares) ?? old.CpuShares,
+            CpuShares = FlagValues.Integer(call, cpuShares) ?? old.CpuShares,
             MemorySwap = call.Get(memorySwap) == "-1" ? -1 : FlagValues.Parse(call, memorySwap, ByteSizes.Parse) ?? old.MemorySwap,
-            MemorySwappiness = FlagValues.Whole(call, swappiness) ?? old.MemorySwappiness,
+            MemorySwappiness = FlagValues.Integer(call, swappiness) ?? old.MemorySwappiness,
             OomKillDisable = call.Has(oomKillDisable) ? call.Get(oomKillDisable) : old.OomKillDisable,
         };
     }

@@ -40,10 +40,10 @@ internal sealed class RolloutFlags
         return old with
         {
             Parallelism = FlagValues.Count(call, parallelism) ?? old.Parallelism,
-            Delay = FlagValues.Parse(call, delay, Durations.Parse) ?? old.Delay,
+            Delay = FlagValues.Parse(call, delay, GoDurations.Parse) ?? old.Delay,
             FailureAction = FlagValues.OneOf(call, action, "pause", "continue", "rollback") ?? old.FailureAction,
             MaxFailureRatio = Ratio(call) ?? old.MaxFailureRatio,
-            Monitor = FlagValues.Parse(call, monitor, Durations.Parse) ?? old.Monitor,
+            Monitor = FlagValues.Parse(call, monitor, GoDurations.Parse) ?? old.Monitor,
             Order = FlagValues.OneOf(call, order, "start-first", "stop-first") ?? old.Order,
         };
     }

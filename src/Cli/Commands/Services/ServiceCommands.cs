@@ -12,13 +12,13 @@ internal static class ServiceCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "service", "Manage Swarm services",
-        ServiceCreate.Create(shell), List(shell), Tasks(shell), InspectCommand.Of(shell, "service", "services"), Scale(shell),
-        ServiceLogs.Create(shell), ServiceUpdate.Create(shell), ServiceRollback.Create(shell), Remove(shell));
+        ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
+        ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell));
 
     private static Command List(Shell shell)
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
-        return new Command("ls", "List services").Also("list").Does(shell, [filter, format, quiet], async (call, stop) =>
+        return new Command("ls", "List services").Also("list").WithAction(shell, [filter, format, quiet], async (call, stop) =>
         {
             var services = await call.ServicesAsync(Flags.Filters(call.Get(filter)), stop);
             await call.WriteAsync(ServiceRow.Listing(noTrunc: false), [.. services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal)],
@@ -33,7 +33,7 @@ internal static class ServiceCommands
         var noResolve = Flags.Switch("--no-resolve", "Do not map IDs to Names");
         var names = Flags.Several("SERVICE");
         return new Command("ps", "List the tasks of one or more services")
-            .Does(shell, [filter, format, noTrunc, noResolve, quiet, names], async (call, stop) =>
+            .WithAction(shell, [filter, format, noTrunc, noResolve, quiet, names], async (call, stop) =>
         {
             var found = new List<string>();
             var code = await call.EachAsync(call.Get(names), async name => found.Add((await call.ServiceAsync(name, stop)).Id.Value));
@@ -53,30 +53,30 @@ internal static class ServiceCommands
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var pairs = Flags.Several("SERVICE=REPLICAS");
-        return new Command("scale", "Scale one or multiple replicated services").Does(shell, [detach, pairs], async (call, stop) =>
+        return new Command("scale", "Scale one or multiple replicated services").WithAction(shell, [detach, pairs], async (call, stop) =>
         {
-            var wants = call.Get(pairs).Select(Want).ToList();
-            var wait = new ServiceWait(call);
+            var wants = call.Get(pairs).Select(ParseScale).ToList();
+            var wait = new ServiceWaiter(call);
             var ids = new List<string>();
             var code = await call.EachAsync(wants.Select(w => w.Name), async name =>
             {
                 var service = await call.ServiceAsync(name, stop);
                 if (service.Spec.Mode.IsGlobal)
                     throw new EngineException(400, $"{name}: scale can only be used with replicated or replicated-job mode", []);
-                await wait.NoteAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
+                await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
                 var replicas = wants.First(w => w.Name == name).Replicas;
                 var spec = service.Spec with { Mode = ServiceFlags.Scaled(service.Spec.Mode, replicas) };
-                await ServiceUpdate.SendAsync(call, service, spec, stop);
+                await ServiceUpdateCommand.SendAsync(call, service, spec, stop);
                 ids.Add(service.Id.Value);
                 await call.Shell.Out.WriteLineAsync($"{name} scaled to {replicas}");
             });
             if (call.Get(detach) || ids.Count == 0)
                 return code;
-            return Math.Max(code, await wait.EndAsync(ids, "orch service ls", stop));
+            return Math.Max(code, await wait.WaitAsync(ids, "orch service ls", stop));
         });
     }
 
-    private static (string Name, ulong Replicas) Want(string pair)
+    private static (string Name, ulong Replicas) ParseScale(string pair)
     {
         var equals = pair.IndexOf('=');
         if (equals <= 0)
@@ -90,7 +90,7 @@ internal static class ServiceCommands
     private static Command Remove(Shell shell)
     {
         var names = Flags.Several("SERVICE");
-        return new Command("rm", "Remove one or more services").Also("remove").Does(shell, [names], (call, stop) =>
+        return new Command("rm", "Remove one or more services").Also("remove").WithAction(shell, [names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 await call.Client.SendAsync(HttpMethod.Delete, $"/services/{EngineClient.Name(name)}", stop);

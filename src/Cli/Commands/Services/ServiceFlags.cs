@@ -104,7 +104,7 @@ internal sealed class ServiceFlags(string add)
     {
         var task = spec.TaskTemplate;
         var container = task.ContainerSpec ?? new ContainerSpec();
-        var grace = FlagValues.Parse(call, stopGrace, Durations.Parse);
+        var grace = FlagValues.Parse(call, stopGrace, GoDurations.Parse);
         container = container with
         {
             User = call.Get(user) ?? container.User,
@@ -126,7 +126,7 @@ internal sealed class ServiceFlags(string add)
             CapabilityAdd = Capabilities(container.CapabilityAdd, container.CapabilityDrop, call.Get(capAdd), call.Get(capDrop)),
             CapabilityDrop = Capabilities(container.CapabilityDrop, container.CapabilityAdd, call.Get(capDrop), call.Get(capAdd)),
             DnsConfig = Dns(call, container.DnsConfig),
-            OomScoreAdj = FlagValues.Whole(call, oomScore) ?? container.OomScoreAdj,
+            OomScoreAdj = FlagValues.Integer(call, oomScore) ?? container.OomScoreAdj,
             ReadOnly = call.Has(readOnly) ? call.Get(readOnly) : container.ReadOnly,
             Init = call.Has(init) ? call.Get(init) : container.Init,
             Tty = call.Has(tty) ? call.Get(tty) : container.Tty,
@@ -224,7 +224,7 @@ internal sealed class ServiceFlags(string add)
         {
             NanoCpus = FlagValues.Parse(call, limitCpu, CpuAmounts.Parse) ?? limits.NanoCpus,
             MemoryBytes = FlagValues.Parse(call, limitMemory, ByteSizes.Parse) ?? limits.MemoryBytes,
-            Pids = FlagValues.Whole(call, limitPids) ?? limits.Pids,
+            Pids = FlagValues.Integer(call, limitPids) ?? limits.Pids,
         };
         reservations = reservations with
         {
@@ -250,9 +250,9 @@ internal sealed class ServiceFlags(string add)
                 "any" => RestartCondition.Any,
                 _ => old.Condition,
             },
-            Delay = FlagValues.Parse(call, restartDelay, Durations.Parse) ?? old.Delay,
+            Delay = FlagValues.Parse(call, restartDelay, GoDurations.Parse) ?? old.Delay,
             MaxAttempts = FlagValues.Count(call, restartMax) ?? old.MaxAttempts,
-            Window = FlagValues.Parse(call, restartWindow, Durations.Parse) ?? old.Window,
+            Window = FlagValues.Parse(call, restartWindow, GoDurations.Parse) ?? old.Window,
         };
     }
 

@@ -8,13 +8,13 @@ internal static class ServiceRow
 {
     internal static Listing<Service> Listing(bool noTrunc) => new(
         [
-            new("ID", "ID", s => Texts.Id(s.Id.Value, noTrunc)),
+            new("ID", "ID", s => CellFormat.Id(s.Id.Value, noTrunc)),
             new("Name", "NAME", s => s.Spec.Name),
             new("Mode", "MODE", s => Mode(s.Spec.Mode)),
             new("Replicas", "REPLICAS", Replicas),
-            new("Image", "IMAGE", s => Texts.Image(s.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc)),
-            new("Ports", "PORTS", s => Texts.IngressPorts(s.Endpoint.Ports)),
-            new("Labels", "LABELS", s => Texts.Labels(s.Spec.Labels)),
+            new("Image", "IMAGE", s => CellFormat.Image(s.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc)),
+            new("Ports", "PORTS", s => CellFormat.IngressPorts(s.Endpoint.Ports)),
+            new("Labels", "LABELS", s => CellFormat.Labels(s.Spec.Labels)),
         ],
         ["ID", "Name", "Mode", "Replicas", "Image", "Ports"]);
 
@@ -28,7 +28,7 @@ internal static class ServiceRow
 
     internal static string Replicas(Service service)
     {
-        var most = service.Spec.TaskTemplate.Placement?.MaxReplicas is > 0 and var m ? $" (max {m} per node)" : "";
+        var maxPerNode = service.Spec.TaskTemplate.Placement?.MaxReplicas is > 0 and var m ? $" (max {m} per node)" : "";
         var status = service.ServiceStatus;
         if (service.Spec.Mode.IsJob)
         {
@@ -37,6 +37,6 @@ internal static class ServiceRow
         }
 
         var done = status?.CompletedTasks is > 0 and var d ? $" ({d} completed)" : "";
-        return $"{status?.RunningTasks ?? 0}/{status?.DesiredTasks ?? service.Spec.Mode.Replicated?.Replicas ?? 1}{done}{most}";
+        return $"{status?.RunningTasks ?? 0}/{status?.DesiredTasks ?? service.Spec.Mode.Replicated?.Replicas ?? 1}{done}{maxPerNode}";
     }
 }

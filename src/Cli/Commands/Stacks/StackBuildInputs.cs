@@ -5,26 +5,26 @@ using Orchestrator.Cli.Compose.Syntax;
 namespace Orchestrator.Cli.Commands.Stacks;
 
 /// <summary>The secrets, agents and folders of a service's build, as this host has them.</summary>
-/// <param name="Obstacles">
+/// <param name="Blockers">
 /// The blockers in the file, and the inputs that this host lacks. They matter only if the image has no other source.
 /// </param>
-internal sealed record StackBuildInputs(BuildInputs Inputs, IReadOnlyList<BuildObstacle> Obstacles)
+internal sealed record StackBuildInputs(BuildInputs Inputs, IReadOnlyList<BuildBlocker> Blockers)
 {
     internal static StackBuildInputs Find(Invocation call, ComposeFile file, string service, ComposeBuild build)
     {
-        var (inputs, obstacles) = (new BuildInputs(), build.Obstacles.ToList());
-        foreach (var (name, context, at) in build.Contexts.Where(c => !obstacles.Exists(o => o.At == c.At)).ToList())
-            Note(at, $"additional_contexts.{name}", inputs.AddContext(call, name, context!));
+        var (inputs, blockers) = (new BuildInputs(), build.Blockers.ToList());
+        foreach (var (name, context, at) in build.Contexts.Where(c => !blockers.Exists(o => o.At == c.At)).ToList())
+            AddBlocker(at, $"additional_contexts.{name}", inputs.AddContext(call, name, context!));
         foreach (var (name, socket, at) in build.Agents)
-            Note(at, $"ssh.{name}", inputs.AddAgent(call, name, socket));
+            AddBlocker(at, $"ssh.{name}", inputs.AddAgent(call, name, socket));
         foreach (var secret in build.Secrets)
-            Note(secret.At, $"secrets.{secret.Source}", AddSecret(inputs, secret, file));
-        return new(inputs, obstacles);
+            AddBlocker(secret.At, $"secrets.{secret.Source}", AddSecret(inputs, secret, file));
+        return new(inputs, blockers);
 
-        void Note(Place at, string key, string? problem)
+        void AddBlocker(SourceLocation at, string key, string? problem)
         {
             if (problem is not null)
-                obstacles.Add(new(at, $"services.{service}.build.{key}: {problem}"));
+                blockers.Add(new(at, $"services.{service}.build.{key}: {problem}"));
         }
     }
 
@@ -35,8 +35,8 @@ internal sealed record StackBuildInputs(BuildInputs Inputs, IReadOnlyList<BuildO
             return "the file does not declare it under 'secrets'";
         if (declared.Data is not { } data)
             return "a build cannot read an external secret: declare it with 'file' or 'environment'";
-        if (data.Length > BuildInputs.MostSecretBytes)
-            return $"it is larger than {BuildInputs.MostSecretBytes} bytes";
+        if (data.Length > BuildInputs.MaxSecretBytes)
+            return $"it is larger than {BuildInputs.MaxSecretBytes} bytes";
         inputs.Secrets[secret.File.Name] = data;
         return null;
     }

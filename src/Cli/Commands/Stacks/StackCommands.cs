@@ -17,14 +17,14 @@ internal static class StackCommands
         "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell), Services(
             shell));
 
-    private static string Of(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
+    private static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
 
     private static Command Config(Shell shell)
     {
         var files = Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
         var skip = Flags.Switch("--skip-interpolation", "Skip interpolation and output only merged config");
         return new Command("config", "Outputs the final config file, after doing merges and interpolations")
-            .Does(shell, [files, skip], async (call, stop) =>
+            .WithAction(shell, [files, skip], async (call, stop) =>
         {
             // Outside of a terminal the text is a file, which must keep its meaning.
             await (shell.IsTerminal ? shell.Out : shell.Out.Raw).WriteAsync(call.Get(skip)
@@ -37,7 +37,7 @@ internal static class StackCommands
     private static Command List(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("ls", "List stacks").Also("list").Does(shell, [format], async (call, stop) =>
+        return new Command("ls", "List stacks").Also("list").WithAction(shell, [format], async (call, stop) =>
         {
             var services = await call.ServicesAsync(Flags.Filters(null, ("label", StackSpec.NamespaceLabel)), stop);
             List<StackRow> stacks = [.. services
@@ -55,9 +55,9 @@ internal static class StackCommands
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
         var name = Flags.One("STACK");
-        return new Command("services", "List the services in the stack").Does(shell, [filter, format, quiet, name], async (call, stop) =>
+        return new Command("services", "List the services in the stack").WithAction(shell, [filter, format, quiet, name], async (call, stop) =>
         {
-            var services = await call.ServicesAsync(Flags.Filters(call.Get(filter), ("label", Of(call.Get(name)))), stop);
+            var services = await call.ServicesAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), stop);
             if (services.Count == 0)
             {
                 await shell.Error.WriteLineAsync($"Nothing found in stack: {call.Get(name)}");
@@ -75,9 +75,9 @@ internal static class StackCommands
         var noResolve = Flags.Switch("--no-resolve", "Do not map IDs to Names");
         var name = Flags.One("STACK");
         return new Command("ps", "List the tasks in the stack")
-            .Does(shell, [filter, format, noTrunc, noResolve, quiet, name], async (call, stop) =>
+            .WithAction(shell, [filter, format, noTrunc, noResolve, quiet, name], async (call, stop) =>
         {
-            var rows = await call.TaskRowsAsync(Flags.Filters(call.Get(filter), ("label", Of(call.Get(name)))), call.Get(noResolve), stop);
+            var rows = await call.TaskRowsAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), call.Get(noResolve), stop);
             if (rows.Count == 0)
                 throw new CommandException($"nothing found in stack: {call.Get(name)}");
             await call.WriteAsync(TaskRow.Listing(rows, call.Get(noTrunc), call.Now), rows,
@@ -90,14 +90,14 @@ internal static class StackCommands
     {
         var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
         var names = Flags.Several("STACK");
-        return new Command("rm", "Remove one or more stacks").Also("remove", "down").Does(shell, [detach, names], (call, stop) =>
+        return new Command("rm", "Remove one or more stacks").Also("remove", "down").WithAction(shell, [detach, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 foreach (var change in await RemoveAsync(call, name, stop))
                     await shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
                 await shell.Out.FlushAsync(stop);
                 if (!call.Get(detach))
-                    await GoneAsync(call, name, stop);
+                    await WaitUntilGoneAsync(call, name, stop);
             }));
     }
 
@@ -118,11 +118,11 @@ internal static class StackCommands
     }
 
     /// <summary>Waits until no task of the stack is left running.</summary>
-    internal static async Task GoneAsync(Invocation call, string name, CancellationToken stop)
+    internal static async Task WaitUntilGoneAsync(Invocation call, string name, CancellationToken stop)
     {
-        await using var watch = new ClusterWatch(call.Client, services: null, Flags.Filters(null, ("label", Of(name))));
+        await using var watch = new ClusterWatch(call.Client, services: null, Flags.Filters(null, ("label", NamespaceLabel(name))));
         do
-            await watch.ChangeAsync(Timeout.InfiniteTimeSpan, call.Shell.Time, stop);
+            await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, call.Shell.Time, stop);
         while (watch.Tasks.Any(t => !t.Status.State.IsTerminal()));
     }
 }

@@ -39,7 +39,7 @@ internal static class StackDeploy
         {
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
-        return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").Does(
+        return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
             shell, [files, detach, prune, quiet, resolve, auth, name], async (call, stop) =>
         {
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
@@ -55,11 +55,11 @@ internal static class StackDeploy
     {
         var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
         await images.BuildAsync(file, stack, output, stop);
-        var wait = new ServiceWait(call) { Quiet = options.Quiet };
+        var wait = new ServiceWaiter(call) { Quiet = options.Quiet };
         if (!options.Detach)
-            await wait.NoteAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
+            await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
-        var reply = await PlacedAsync(file, stack, call.Client.SendAsync<StackSpec, StackReply>(
+        var reply = await WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackReply>(
             HttpMethod.Put, $"/orch/stacks/{EngineClient.Name(stack)}", spec, stop, await images.CredentialsAsync(spec, stop)));
         foreach (var warning in reply.Warnings)
             await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
@@ -69,23 +69,23 @@ internal static class StackDeploy
         if (options.Detach)
             return 0;
         List<string> services = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
-        return await wait.EndAsync(services, $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
+        return await wait.WaitAsync(services, $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
     }
 
     /// <summary>Waits for the manager's response to the spec that was made from the file.</summary>
     /// <exception cref="EngineException">
     /// The manager refused the stack. Each problem names the location in the file that causes it.
     /// </exception>
-    internal static async Task<T> PlacedAsync<T>(ComposeFile file, string stack, Task<T> answer)
+    internal static async Task<T> WithLocationsAsync<T>(ComposeFile file, string stack, Task<T> response)
     {
         try
         {
-            return await answer;
+            return await response;
         }
         catch (EngineException refused) when (refused.Problems.Count > 0)
         {
-            var places = new SpecPlaces(file, stack);
-            throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(places.Of)]);
+            var locations = new SpecLocator(file, stack);
+            throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(locations.Locate)]);
         }
     }
 

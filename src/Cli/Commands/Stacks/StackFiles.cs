@@ -8,7 +8,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal static class StackFiles
 {
     /// <summary>Looked for, in this order, when no file is named.</summary>
-    private static readonly string[] Usual = ["compose.yaml", "compose.yml", "stack.yml", "stack.yaml", "docker-compose.yml",
+    private static readonly string[] DefaultNames = ["compose.yaml", "compose.yml", "stack.yml", "stack.yaml", "docker-compose.yml",
         "docker-compose.yaml"];
 
     /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
@@ -33,9 +33,9 @@ internal static class StackFiles
     private static ComposeInputs Inputs(Shell shell, string[]? given)
     {
         string[] paths = given is { Length: > 0 } ? given
-            : Usual.FirstOrDefault(f => File.Exists(Path.Combine(shell.Folder, f))) is { } found ? [found]
+            : DefaultNames.FirstOrDefault(f => File.Exists(Path.Combine(shell.Folder, f))) is { } found ? [found]
             : throw new CommandException(
-                $"no stack file: name one with -c, or run the command in a folder with one of {string.Join(", ", Usual)}");
+                $"no stack file: name one with -c, or run the command in a folder with one of {string.Join(", ", DefaultNames)}");
         return new ComposeInputs
         {
             Files = [.. paths.Select(path => Text(shell, path))],

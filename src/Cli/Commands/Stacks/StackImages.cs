@@ -30,24 +30,24 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             if (service.Build is not { } build)
                 continue;
             var image = StackConversion.ImageOf(service, stack);
-            var (inputs, obstacles) = StackBuildInputs.Find(call, file, service.Name, build);
-            var here = service.Image is null || service.Pull == PullPolicy.Build ? null : await call.OfThisHostAsync(image, stop);
+            var (inputs, blockers) = StackBuildInputs.Find(call, file, service.Name, build);
+            var here = service.Image is null || service.Pull == PullPolicy.Build ? null : await call.FindLocalAsync(image, stop);
             if (service.Image is not null && service.Pull != PullPolicy.Build)
             {
                 if (here is not null
-                    ? obstacles.Count > 0 || !IsBuiltAgain(service, build, here)
+                    ? blockers.Count > 0 || !IsBuiltAgain(service, build, here)
                     : await IsInRegistryAsync(image, service.Pull, stop))
                 {
                     await output.WriteLineAsync($"Using the existing image {image} for service {service.Name}; to build it at every deploy, set pull_policy: build");
                     continue;
                 }
 
-                if (obstacles.Count > 0)
-                    throw new CommandException($"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n{string.Join('\n', obstacles)}");
+                if (blockers.Count > 0)
+                    throw new CommandException($"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n{string.Join('\n', blockers)}");
             }
 
-            if (obstacles.Count > 0)
-                throw new CommandException(string.Join('\n', obstacles));
+            if (blockers.Count > 0)
+                throw new CommandException(string.Join('\n', blockers));
             await output.WriteLineAsync($"Building {image} for service {service.Name}");
             try
             {
@@ -99,7 +99,7 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         foreach (var registry in spec.Services.Select(s => RegistryCalls.Name(s.TaskTemplate.ContainerSpec!.Image).Domain)
             .Distinct(StringComparer.Ordinal))
             all[registry] = await call.Logins().FindAsync(registry, stop);
-        return RegistryHeader.Of(all);
+        return RegistryHeader.From(all);
     }
 
     /// <summary>
@@ -108,7 +108,7 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// image.
     /// </summary>
     private static bool IsBuiltAgain(ComposeService service, ComposeBuild build, ImageInspect here) =>
-        service.Pull == PullPolicy.Unsaid && here.Metadata.LastTagTime > default(DateTimeOffset) && here.Metadata.NotBuiltHere != true
+        service.Pull == PullPolicy.Unspecified && here.Metadata.LastTagTime > default(DateTimeOffset) && here.Metadata.NotBuiltHere != true
         && (build.DockerfileText is not null || File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile")));
 
     private async Task<bool> IsInRegistryAsync(string image, PullPolicy policy, CancellationToken stop)
@@ -117,7 +117,7 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             return false;
         try
         {
-            await call.AskRegistryAsync(image, stop);
+            await call.QueryRegistryAsync(image, stop);
             return true;
         }
         catch (EngineException)
@@ -130,10 +130,10 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     {
         if (policy is PullPolicy.Missing or PullPolicy.Never)
         {
-            var here = await call.OfThisHostAsync(image, stop);
+            var here = await call.FindLocalAsync(image, stop);
             if (here is null && policy == PullPolicy.Never)
                 return new(image);
-            if (here is not null && ImageResolution.Pinned(image, here) is { } pinned)
+            if (here is not null && ImageResolver.Pinned(image, here) is { } pinned)
                 return pinned;
         }
 

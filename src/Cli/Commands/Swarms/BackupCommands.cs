@@ -19,13 +19,13 @@ internal static class BackupCommands
         var secret = new BackupSecretFlags("Seal with this public key, so that only its private key opens the backup");
         var file = Flags.One("FILE");
         return new Command("backup", "Write everything that a new swarm needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output")
-            .Does(shell, [.. secret.All, file], async (call, stop) =>
+            .WithAction(shell, [.. secret.All, file], async (call, stop) =>
         {
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
             var (passphrase, key) = await secret.ReadAsync(call, repeated: true);
-            var backup = await call.Client.AskAsync(
+            var backup = await call.Client.SendRawAsync(
                 HttpMethod.Post, "/orch/swarm/backup", ModelJson.Write(new SwarmBackupRequest { Passphrase = passphrase, Key = key }),
                 static body => body, stop);
             if (path is null)
@@ -45,7 +45,7 @@ internal static class BackupCommands
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
         var file = Flags.One("FILE");
         return new Command("restore", "Continue a swarm from a backup, with this host as its only manager. - means standard input")
-            .Does(shell, [.. secret.All, listen, advertise, dataPath, file], async (call, stop) =>
+            .WithAction(shell, [.. secret.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
             var backup = await ReadAsync(call, call.Get(file)!, stop);
             var (passphrase, key) = await secret.ReadAsync(call, repeated: false);
@@ -75,7 +75,7 @@ internal static class BackupCommands
             return;
         }
 
-        WholeFile.Replace(path, backup, WholeFile.OwnerOnly, $".{Environment.ProcessId}.new");
+        AtomicFile.Replace(path, backup, AtomicFile.OwnerOnly, $".{Environment.ProcessId}.new");
         FileOps.SyncDirectory(Path.GetDirectoryName(path)!);
     }
 

@@ -44,6 +44,6 @@ internal sealed class BackupSecretFlags(string keyHelp)
     private static async Task<string> AskAsync(Invocation call, string question)
     {
         await call.Shell.Error.WriteAsync(question);
-        return await HiddenLine.ReadAsync(call.Shell);
+        return await PasswordPrompt.ReadAsync(call.Shell);
     }
 }

@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Swarms;
 /// <summary><c>orch swarm ca</c></summary>
 internal static class CaCommand
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     internal static Command Create(Shell shell)
     {
@@ -21,7 +21,7 @@ internal static class CaCommand
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the root rotation to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         return new Command("ca", "Display and rotate the root CA")
-            .Does(shell, [rotate, certificate, key, expiry, external, detach, quiet], async (call, stop) =>
+            .WithAction(shell, [rotate, certificate, key, expiry, external, detach, quiet], async (call, stop) =>
         {
             if (call.Has(external))
                 throw new CommandException("--external-ca is not supported: managers issue their nodes' certificates themselves; to use a root of your own, give --ca-cert and --ca-key");
@@ -46,7 +46,7 @@ internal static class CaCommand
                     SigningCaKey = InputFile.ReadText(call.Get(key)!),
                 }
                 : ca with { SigningCaCert = null, SigningCaKey = null, ForceRotate = ca.ForceRotate + 1 };
-            if (FlagValues.Parse(call, expiry, Compose.Values.Durations.Parse) is { } validity)
+            if (FlagValues.Parse(call, expiry, Compose.Values.GoDurations.Parse) is { } validity)
                 ca = ca with { NodeCertExpiry = validity };
             await call.Client.SendAsync(
                 HttpMethod.Post, EngineClient.Query("/swarm/update", ("version", $"{swarm.Version.Index}")),
@@ -88,7 +88,7 @@ internal static class CaCommand
             shown = progress;
             if (!swarm.RootRotationInProgress && certificates == nodes.Count && roots == nodes.Count)
                 return;
-            await Task.Delay(Look, call.Shell.Time, stop);
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
         }
     }
 

@@ -15,7 +15,7 @@ internal static class JoinCommand
         var availability = Flags.Text("--availability", "Availability of the node (active, pause, drain)");
         var managers = Flags.Several("HOST:PORT");
         managers.Description = "Managers of the swarm, tried one after the other; separate them by spaces or commas";
-        return new Command("join", "Join a swarm as a node and/or manager").Does(
+        return new Command("join", "Join a swarm as a node and/or manager").WithAction(
             shell, [token, listen, advertise, dataPath, availability, managers], async (call, stop) =>
         {
             var request = new SwarmJoinRequest

@@ -12,7 +12,7 @@ internal static class JoinTokenCommand
         var rotate = Flags.Switch("--rotate", "Rotate join token");
         var quiet = Flags.Quiet("Only display token");
         var role = Flags.One("worker|manager");
-        return new Command("join-token", "Manage join tokens").Does(shell, [rotate, quiet, role], async (call, stop) =>
+        return new Command("join-token", "Manage join tokens").WithAction(shell, [rotate, quiet, role], async (call, stop) =>
         {
             var wanted = call.Get(role);
             if (wanted is not ("worker" or "manager"))

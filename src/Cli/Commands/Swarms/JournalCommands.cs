@@ -17,16 +17,16 @@ internal static class JournalCommands
         var (from, to) = (Flags.One("FROM"), Flags.One("TO"));
         var dataRoot = Flags.Text("--data-root", $"Data root of the daemon (default {DaemonOptions.DefaultDataRoot})", "path");
         return new Command("copy", $"Copy a stopped manager's journal. FROM and TO are addresses as for 'orch daemon --journal', or {Sqlite} for the file below the data root")
-            .Does(shell, [from, to, dataRoot], async (call, _) =>
+            .WithAction(shell, [from, to, dataRoot], async (call, _) =>
         {
             var root = call.Get(dataRoot) ?? DaemonOptions.DefaultDataRoot;
             var (source, target) = (Server("FROM", call.Get(from)!), Server("TO", call.Get(to)!));
             try
             {
-                var (entries, pieces) = JournalMove.Copy(root, source, target);
+                var (entries, chunks) = JournalMove.Copy(root, source, target);
                 await call.Shell.Out.WriteLineAsync(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"Copied {entries} entries and {pieces} pieces of snapshots, and compared them. From now on, start the daemon {(target is null ? "without --journal" : "with the new --journal")}. The old journal is unchanged, and becomes outdated with the next write."));
+                    $"Copied {entries} entries and {chunks} pieces of snapshots, and compared them. From now on, start the daemon {(target is null ? "without --journal" : "with the new --journal")}. The old journal is unchanged, and becomes outdated with the next write."));
                 return 0;
             }
             catch (DaemonException e)
@@ -38,7 +38,7 @@ internal static class JournalCommands
 
     private static string? Server(string name, string text) =>
         text == Sqlite ? null
-        : JournalMove.Obstacles(text, out var isAddress) is { Count: > 0 } problems ? throw new CommandException(
+        : JournalMove.Problems(text, out var isAddress) is { Count: > 0 } problems ? throw new CommandException(
             $"{name}: {string.Join("; ", problems)}{(isAddress ? "" : $", or {Sqlite}")}")
         : text;
 }

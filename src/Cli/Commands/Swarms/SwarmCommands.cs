@@ -11,7 +11,7 @@ internal static class SwarmCommands
     internal static Command Create(Shell shell) => Flags.Group(
         "swarm", "Manage Swarm",
         Init(shell), JoinCommand.Create(shell), JoinTokenCommand.Create(shell), UnlockCommands.Unlock(shell), UnlockCommands.Key(shell),
-        UpdateCommand.Create(shell),
+        SwarmUpdateCommand.Create(shell),
         CaCommand.Create(shell), BackupCommands.Backup(shell), BackupCommands.Restore(shell), JournalCommands.Create(shell), Inspect(shell),
         Leave(shell));
 
@@ -30,14 +30,14 @@ internal static class SwarmCommands
         var heartbeat = Flags.Text("--dispatcher-heartbeat", "Dispatcher heartbeat period (ns|us|ms|s|m|h)", "duration");
         var history = Flags.Text("--task-history-limit", "Task history retention limit", "int");
         var more = new SwarmSpecFlags();
-        return new Command("init", "Initialize a swarm").Does(
+        return new Command("init", "Initialize a swarm").WithAction(
             shell, [listen, advertise, dataPath, dataPort, pool, mask, availability, force, locked, expiry, heartbeat, history,
                 .. more.All], async (call, stop) =>
         {
             var spec = more.Apply(call, new SwarmSpec());
-            if (FlagValues.Parse(call, expiry, Compose.Values.Durations.Parse) is { } validity)
+            if (FlagValues.Parse(call, expiry, Compose.Values.GoDurations.Parse) is { } validity)
                 spec = spec with { CaConfig = spec.CaConfig with { NodeCertExpiry = validity } };
-            if (FlagValues.Parse(call, heartbeat, Compose.Values.Durations.Parse) is { } period)
+            if (FlagValues.Parse(call, heartbeat, Compose.Values.GoDurations.Parse) is { } period)
                 spec = spec with { Dispatcher = spec.Dispatcher with { HeartbeatPeriod = period } };
             if (FlagValues.Count(call, history) is { } limit)
                 spec = spec with { Orchestration = new SwarmOrchestrationOptions { TaskHistoryRetentionLimit = (long)limit } };
@@ -76,7 +76,7 @@ internal static class SwarmCommands
     private static Command Inspect(Shell shell)
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
-        return new Command("inspect", "Display detailed information on the swarm").Does(shell, [format], async (call, stop) =>
+        return new Command("inspect", "Display detailed information on the swarm").WithAction(shell, [format], async (call, stop) =>
         {
             var swarm = await call.Client.GetJsonAsync("/swarm", stop);
             await call.Shell.Out.WriteLineAsync(call.Get(format) is null or "" or "json"
@@ -89,7 +89,7 @@ internal static class SwarmCommands
     private static Command Leave(Shell shell)
     {
         var force = Flags.Switch("--force", "Force this node to leave the swarm, ignoring warnings", "-f");
-        return new Command("leave", "Leave the swarm").Does(shell, [force], async (call, stop) =>
+        return new Command("leave", "Leave the swarm").WithAction(shell, [force], async (call, stop) =>
         {
             await call.Client.SendAsync(HttpMethod.Post, EngineClient.Query("/swarm/leave", ("force", call.Get(force) ? "1" : null)), stop);
             await call.Shell.Out.WriteLineAsync("Node left the swarm.");

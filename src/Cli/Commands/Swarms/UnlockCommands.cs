@@ -8,7 +8,7 @@ namespace Orchestrator.Cli.Commands.Swarms;
 /// <summary><c>orch swarm unlock</c> and <c>orch swarm unlock-key</c></summary>
 internal static class UnlockCommands
 {
-    internal static Command Unlock(Shell shell) => new Command("unlock", "Unlock swarm").Does(shell, [], async (call, stop) =>
+    internal static Command Unlock(Shell shell) => new Command("unlock", "Unlock swarm").WithAction(shell, [], async (call, stop) =>
     {
         var info = await call.Client.GetAsync<InfoReply>("/info", stop);
         if (info.Swarm.LocalNodeState == LocalNodeState.Inactive)
@@ -24,7 +24,7 @@ internal static class UnlockCommands
     {
         var rotate = Flags.Switch("--rotate", "Rotate unlock key");
         var quiet = Flags.Quiet("Only display token");
-        return new Command("unlock-key", "Manage the unlock key").Does(shell, [rotate, quiet], async (call, stop) =>
+        return new Command("unlock-key", "Manage the unlock key").WithAction(shell, [rotate, quiet], async (call, stop) =>
         {
             if (call.Get(rotate))
             {
@@ -63,7 +63,7 @@ internal static class UnlockCommands
         if (call.Shell.InputIsTerminal)
         {
             await call.Shell.Error.WriteAsync("Please enter unlock key: ");
-            return (await Terminals.HiddenLine.ReadAsync(call.Shell)).Trim();
+            return (await Terminals.PasswordPrompt.ReadAsync(call.Shell)).Trim();
         }
 
         await using var input = call.Shell.OpenInput();

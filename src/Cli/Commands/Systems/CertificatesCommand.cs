@@ -27,7 +27,7 @@ internal static partial class CertificatesCommand
         {
             Description = "How long certificates are valid (default 365)", HelpName = "days", DefaultValueFactory = _ => 365,
         };
-        return new Command("certificates", "Create a CA, and certificates for a daemon and its clients, for the Engine API over TCP").Does(
+        return new Command("certificates", "Create a CA, and certificates for a daemon and its clients, for the Engine API over TCP").WithAction(
             shell, [folder, hosts, clients, days],
             (call, _) => MakeAsync(
                 shell, Path.GetFullPath(call.Get(folder), shell.Folder), call.Get(hosts) ?? [], call.Get(clients) ?? [], call.Get(days)));
@@ -67,20 +67,20 @@ internal static partial class CertificatesCommand
         var problems = Check(folder, hosts, clients, days);
         if (problems.Count > 0)
             throw new CommandException(string.Join('\n', problems));
-        var (now, life) = (shell.Time.GetUtcNow(), TimeSpan.FromDays(days));
+        var (now, validity) = (shell.Time.GetUtcNow(), TimeSpan.FromDays(days));
         Directory.CreateDirectory(folder);
         var authority = Authority(folder, now);
         var quoted = ShellQuoting.Quote(folder);
         if (hosts.Length > 0)
         {
             string[] names = [.. hosts.Select(h => h.Trim('[', ']'))];
-            Issue(Path.Combine(folder, Server), authority, key => authority.IssueFor(TlsFiles.DaemonName, key, names, now, life));
+            Issue(Path.Combine(folder, Server), authority, key => authority.IssueFor(TlsFiles.DaemonName, key, names, now, validity));
             await shell.Out.WriteLineAsync($"For the daemon:  orch daemon -H tcp://0.0.0.0 --tlsverify --tlscacert {quoted}/{Server}/ca.pem --tlscert {quoted}/{Server}/cert.pem --tlskey {quoted}/{Server}/key.pem");
         }
 
         foreach (var client in clients)
         {
-            Issue(Path.Combine(folder, client), authority, key => authority.IssueFor(client, key, [], now, life));
+            Issue(Path.Combine(folder, client), authority, key => authority.IssueFor(client, key, [], now, validity));
             await shell.Out.WriteLineAsync($"For {client}:  export DOCKER_HOST=tcp://{ShellQuoting.Quote(hosts.Length > 0 ? hosts[0] : "HOST")}:2376 DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH={quoted}/{client}");
         }
 

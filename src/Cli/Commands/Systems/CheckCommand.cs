@@ -14,10 +14,10 @@ internal static class CheckCommand
         var dataRoot = Flags.Text(
             "--data-root", $"Data root of the daemon, which need not exist yet (default {DaemonOptions.DefaultDataRoot})", "path");
         return new Command("check", "Check whether this host can run containers, and say how to fix problems")
-            .Does(shell, [dataRoot], async (call, _) =>
+            .WithAction(shell, [dataRoot], async (call, _) =>
         {
             var probe = await HostProber.ReadAsync(Path.GetFullPath(call.Get(dataRoot) ?? DaemonOptions.DefaultDataRoot, shell.Folder));
-            var findings = HostFindings.Of(probe);
+            var findings = HostFindings.From(probe);
             var width = findings.Max(f => f.Subject.Length);
             foreach (var finding in findings)
             {

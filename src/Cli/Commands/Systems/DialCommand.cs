@@ -13,7 +13,7 @@ internal static class DialCommand
         new Command("dial-stdio", "Proxy the stdio stream to the daemon connection. Should not be invoked manually.")
         {
             Hidden = true,
-        }.Does(
+        }.WithAction(
             shell, [], async (call, stop) =>
         {
             using var connection = call.Client.Connect(stop);

@@ -20,7 +20,7 @@ internal static class DiskUsage
         var verbose = Flags.Switch("--verbose", "Show detailed information on space usage", "-v");
         var cluster = Flags.Switch("--cluster", "Show the images, volumes and build cache of every node of the cluster");
         var format = Flags.Format();
-        return new Command("df", "Show disk usage").Does(shell, [format, verbose, cluster], async (call, stop) =>
+        return new Command("df", "Show disk usage").WithAction(shell, [format, verbose, cluster], async (call, stop) =>
         {
             if (call.Get(verbose) && call.Get(format) is { Length: > 0 } asked and not "table")
                 throw new CommandException(
@@ -91,7 +91,7 @@ internal static class DiskUsage
         [new("Node", "NODE", r => r.Node), .. Columns], ["Node", "Type", "TotalCount", "Active", "Size", "Reclaimable"]);
 
     private static string Verbose(DiskUsageReply usage, DateTimeOffset now) =>
-        $"Images space usage:\n\n{Images(now).Render(usage.Images.SelectMany(ImageRow.Of), null)}\n"
+        $"Images space usage:\n\n{Images(now).Render(usage.Images.SelectMany(ImageRow.From), null)}\n"
         + $"Containers space usage:\n\n{Containers(now).Render(usage.Containers, null)}\n"
         + $"Local Volumes space usage:\n\n{Volumes.Render(usage.Volumes, null)}\n"
         + $"Build cache usage: {Humanized.Size4(usage.BuildCache.Where(c => !c.Shared).Sum(c => c.Size))}\n\n{Cache(now).Render(usage.BuildCache, null)}";
@@ -100,7 +100,7 @@ internal static class DiskUsage
         [
             new("Repository", "REPOSITORY", r => r.Repository),
             new("Tag", "TAG", r => r.Tag),
-            new("ID", "IMAGE ID", r => Texts.Id(r.Image.Id, noTrunc: false)),
+            new("ID", "IMAGE ID", r => CellFormat.Id(r.Image.Id, noTrunc: false)),
             new("CreatedSince", "CREATED", r => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created), now)),
             new("VirtualSize", "SIZE", r => Humanized.Size(r.Image.Size)),
             new("SharedSize", "SHARED SIZE", r => Humanized.Size4(Math.Max(r.Image.SharedSize, 0))),
@@ -111,8 +111,8 @@ internal static class DiskUsage
 
     private static Listing<ContainerSummary> Containers(DateTimeOffset now) => new(
         [
-            new("ID", "CONTAINER ID", c => Texts.Id(c.Id, noTrunc: false)),
-            new("Image", "IMAGE", c => Texts.Image(c.Image, noTrunc: false)),
+            new("ID", "CONTAINER ID", c => CellFormat.Id(c.Id, noTrunc: false)),
+            new("Image", "IMAGE", c => CellFormat.Image(c.Image, noTrunc: false)),
             new("Command", "COMMAND", c => $"\"{(c.Command.Length > 20 ? c.Command[..19] + "…" : c.Command)}\""),
             new("LocalVolumes", "LOCAL VOLUMES", c => c.Mounts.Count(m => m.Driver == "local").ToString(CultureInfo.InvariantCulture)),
             new("Size", "SIZE", c => Humanized.Size(c.SizeRw ?? 0)),
@@ -132,7 +132,7 @@ internal static class DiskUsage
 
     private static Listing<BuildCacheRow> Cache(DateTimeOffset now) => new(
         [
-            new("ID", "CACHE ID", c => Texts.Id(c.Id, noTrunc: false)),
+            new("ID", "CACHE ID", c => CellFormat.Id(c.Id, noTrunc: false)),
             new("CacheType", "CACHE TYPE", c => c.Type),
             new("Size", "SIZE", c => Humanized.Size4(c.Size)),
             new("CreatedSince", "CREATED", c => Humanized.Ago(c.CreatedAt, now)),

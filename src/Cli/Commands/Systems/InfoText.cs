@@ -75,8 +75,8 @@ internal static class InfoText
         text.Append($"  Node Address: {swarm.NodeAddr}\n");
         foreach (var manager in swarm.RemoteManagers)
             text.Append($"  Manager Address: {manager.Addr}\n");
-        foreach (var manager in swarm.RemoteManagers.Where(m => m.Seen is not null))
+        foreach (var manager in swarm.RemoteManagers.Where(m => m.GossipStatus is not null))
             text.Append(
-                $"  Manager {manager.NodeId}: {manager.Seen!.State.ToString().ToLowerInvariant()}, release {manager.Seen.Release}\n");
+                $"  Manager {manager.NodeId}: {manager.GossipStatus!.State.ToString().ToLowerInvariant()}, release {manager.GossipStatus.Release}\n");
     }
 }

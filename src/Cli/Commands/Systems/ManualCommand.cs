@@ -10,10 +10,10 @@ internal static class ManualCommand
     {
         var folder = Flags.One("FOLDER");
         return new Command("manual", "Write the manual pages of all commands into a folder, such as /usr/local/share/man/man1")
-            .Does(shell, [folder], async (call, stop) =>
+            .WithAction(shell, [folder], async (call, stop) =>
         {
             var into = Directory.CreateDirectory(Path.GetFullPath(call.Get(folder), shell.Folder)).FullName;
-            foreach (var page in ManualPage.Of(CommandTable.Root([], shell), Release.Version))
+            foreach (var page in ManualPage.Build(CommandTable.Root([], shell), Release.Version))
                 await File.WriteAllTextAsync(Path.Combine(into, page.FileName), page.Text, stop);
             return 0;
         });

@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Commands.Systems;
 internal sealed record ManualPage(string FileName, string Text)
 {
     /// <summary>The pages of a command and of all commands below it, such as <c>orch-service-create.1</c>.</summary>
-    internal static IEnumerable<ManualPage> Of(Command root, string version) => Below(root, "orch", above: null, version);
+    internal static IEnumerable<ManualPage> Build(Command root, string version) => Below(root, "orch", above: null, version);
 
     private static IEnumerable<ManualPage> Below(Command command, string path, string? above, string version)
     {

@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Systems;
 /// <param name="Title">The heading, such as <c>Deleted Volumes:</c>.</param>
 /// <param name="Lines">A line for each removed object.</param>
 /// <param name="Bytes">The disk space that was freed.</param>
-internal sealed record Pruned(string Title, IReadOnlyList<string> Lines, long Bytes)
+internal sealed record PruneSummary(string Title, IReadOnlyList<string> Lines, long Bytes)
 {
     /// <summary>Prints nothing if nothing was removed.</summary>
     internal async Task WriteAsync(Invocation call)
@@ -22,22 +22,22 @@ internal sealed record Pruned(string Title, IReadOnlyList<string> Lines, long By
 /// <summary>The prune calls of the API.</summary>
 internal static class Pruning
 {
-    internal static Task<Pruned> ContainersAsync(
+    internal static Task<PruneSummary> ContainersAsync(
         Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/containers/prune", "Deleted Containers:", "ContainersDeleted", Text), filters, stop);
 
-    internal static Task<Pruned> NetworksAsync(
+    internal static Task<PruneSummary> NetworksAsync(
         Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/networks/prune", "Deleted Networks:", "NetworksDeleted", Text), filters, stop);
 
-    internal static Task<Pruned> VolumesAsync(Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
+    internal static Task<PruneSummary> VolumesAsync(Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/volumes/prune", "Deleted Volumes:", "VolumesDeleted", Text), filters, stop);
 
-    internal static Task<Pruned> ImagesAsync(Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
+    internal static Task<PruneSummary> ImagesAsync(Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/images/prune", "Deleted Images:", "ImagesDeleted", Image), filters, stop);
 
     /// <param name="limits">How much of the cache stays, as parameters of the query.</param>
-    internal static Task<Pruned> BuildCacheAsync(
+    internal static Task<PruneSummary> BuildCacheAsync(
         Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop,
         params (string Name, string? Value)[] limits) =>
         SendAsync(call, new("/build/prune", "Deleted build cache objects:", "CachesDeleted", Text), filters, stop, limits);
@@ -45,7 +45,7 @@ internal static class Pruning
     internal static Task PrintSpaceAsync(Invocation call, long bytes) =>
         call.Shell.Out.WriteLineAsync($"Total reclaimed space: {Humanized.Size4(bytes)}");
 
-    private static async Task<Pruned> SendAsync(
+    private static async Task<PruneSummary> SendAsync(
         Invocation call, PruneCall what, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop,
         params (string Name, string? Value)[] more)
     {
@@ -57,7 +57,7 @@ internal static class Pruning
             ? list.EnumerateArray().Select(line).ToList()
             : [];
         var bytes = json.RootElement.TryGetProperty("SpaceReclaimed", out var space) && space.TryGetInt64(out var number) ? number : 0;
-        return new Pruned(title, deleted, bytes);
+        return new PruneSummary(title, deleted, bytes);
     }
 
     private static string Text(JsonElement item) => item.GetString() ?? "";

@@ -19,7 +19,7 @@ internal static class SystemCommands
     internal static Command Version(Shell shell)
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
-        return new Command("version", "Show the orch version information").Does(shell, [format], async (call, stop) =>
+        return new Command("version", "Show the orch version information").WithAction(shell, [format], async (call, stop) =>
         {
             JsonElement? server = null;
             EngineUnreachableException? unreachable = null;
@@ -93,12 +93,12 @@ internal static class SystemCommands
     internal static Command Info(Shell shell)
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
-        return new Command("info", "Display system-wide information").Does(shell, [format], async (call, stop) =>
+        return new Command("info", "Display system-wide information").WithAction(shell, [format], async (call, stop) =>
         {
             if (call.Get(format) is { Length: > 0 } template)
             {
                 await shell.Out.Raw.WriteLineAsync(Template.Parse(template == "json" ? "{{json .}}" : template)
-                    .Render(Typed.Of<InfoReply>(await call.Client.GetJsonAsync("/info", stop)), shell.TemplateEscape));
+                    .Render(TypedJson.From<InfoReply>(await call.Client.GetJsonAsync("/info", stop)), shell.TemplateEscape));
                 return 0;
             }
             var info = EscapedJson.Read<InfoReply>(await call.Client.GetJsonAsync("/info", stop));
@@ -117,7 +117,7 @@ internal static class SystemCommands
         var audit = Flags.Switch(
             "--audit", "Show who has changed what in the swarm, from its own log. Without --since and --until, the newest 1000 changes");
         return new Command("events", "Get real time events from the server")
-            .Does(shell, [filter, format, since, until, audit], async (call, stop) =>
+            .WithAction(shell, [filter, format, since, until, audit], async (call, stop) =>
         {
             var text = call.Get(format);
             var template = text is null or "" ? null : Template.Parse(text == "json" ? "{{json .}}" : text);
@@ -128,11 +128,11 @@ internal static class SystemCommands
                 ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter)))));
             using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
             await using var stream = await response.Content.ReadAsStreamAsync(stop);
-            await foreach (var line in JsonLines.ReadAsync(stream, stop))
+            await foreach (var line in JsonStreamReader.ReadAsync(stream, stop))
             {
                 await shell.Out.Raw.WriteLineAsync(template is null
-                    ? ControlCharacters.Escape(Words(line.Deserialize(ModelJson.Of<EventMessage>()) ?? new EventMessage()))
-                    : template.Render(Typed.Of<EventMessage>(line), shell.TemplateEscape));
+                    ? ControlCharacters.Escape(Words(line.Deserialize(ModelJson.TypeInfo<EventMessage>()) ?? new EventMessage()))
+                    : template.Render(TypedJson.From<EventMessage>(line), shell.TemplateEscape));
                 await shell.Out.FlushAsync(stop);
             }
             return 0;

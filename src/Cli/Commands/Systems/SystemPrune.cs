@@ -14,19 +14,19 @@ internal static class SystemPrune
         var volumes = Flags.Switch("--volumes", "Prune anonymous volumes");
         var (filter, force) = (Flags.List("--filter", "Provide filter values (e.g. \"label=<key>=<value>\")", "filter"),
             Flags.Switch("--force", "Do not prompt for confirmation", "-f"));
-        return new Command("prune", "Remove unused data").Does(shell, [all, volumes, filter, force], async (call, stop) =>
+        return new Command("prune", "Remove unused data").WithAction(shell, [all, volumes, filter, force], async (call, stop) =>
         {
             var filters = Flags.Filters(call.Get(filter));
             if (call.Get(volumes) && filters.ContainsKey("until"))
                 throw new CommandException("ERROR: The \"until\" filter is not supported with \"--volumes\"");
-            if (!call.Get(force) && !await Consent.IsGivenAsync(call, Warning(new(call.Get(all), call.Get(volumes)), filters), stop))
+            if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, Warning(new(call.Get(all), call.Get(volumes)), filters), stop))
                 return 0;
             var images = new Dictionary<string, IReadOnlyList<string>>(filters, StringComparer.Ordinal)
             {
                 ["dangling"] = [call.Get(all) ? "false" : "true"],
             };
             var bytes = 0L;
-            async Task Finish(Task<Pruned> pruning)
+            async Task Finish(Task<PruneSummary> pruning)
             {
                 var pruned = await pruning;
                 await pruned.WriteAsync(call);

@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Commands.Tasks;
 /// <param name="IsFormer">The row above it is a newer task of the same slot.</param>
 internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool IsFormer)
 {
-    private const int LongestError = 30;
+    private const int MaxErrorLength = 30;
 
     /// <summary>Sorts tasks by service and slot, and within a slot from new to old.</summary>
     internal static IReadOnlyList<TaskRow> Order(
@@ -15,7 +15,7 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
     {
         var rows = new List<TaskRow>();
         var slots = tasks
-            .GroupBy(t => (Service: service(t), t.Slot, Place: TaskPlace.Of(t)))
+            .GroupBy(t => (Service: service(t), t.Slot, Place: TaskSlotKey.From(t)))
             .OrderBy(g => g.Key.Service, StringComparer.Ordinal)
             .ThenBy(g => g.Key.Slot)
             .ThenBy(g => g.Key.Place, StringComparer.Ordinal);
@@ -34,15 +34,15 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
     /// <summary>Docker's table. It has another column if a task will be retried at a known time, or never.</summary>
     internal static Listing<TaskRow> Listing(IReadOnlyList<TaskRow> rows, bool noTrunc, DateTimeOffset now) => new(
         [
-            new("ID", "ID", r => Texts.Id(r.Task.Id.Value, noTrunc)),
+            new("ID", "ID", r => CellFormat.Id(r.Task.Id.Value, noTrunc)),
             new("Name", "NAME", r => r.Name) { InTable = r => r.IsFormer ? $" \\_ {r.Name}" : r.Name },
-            new("Image", "IMAGE", r => Texts.Image(r.Task.Spec.ContainerSpec?.Image ?? "", noTrunc)),
+            new("Image", "IMAGE", r => CellFormat.Image(r.Task.Spec.ContainerSpec?.Image ?? "", noTrunc)),
             new("Node", "NODE", r => r.Node),
             new("DesiredState", "DESIRED STATE", r => r.Task.DesiredState.ToString()),
             new("CurrentState", "CURRENT STATE",
                 r => $"{r.Task.Status.State} {Humanized.Ago(r.Task.Status.Timestamp, now).ToLowerInvariant()}"),
             new("Error", "ERROR", r => Error(r.Task.Status.Err, noTrunc)),
-            new("Ports", "PORTS", r => Texts.HostPorts(r.Task)),
+            new("Ports", "PORTS", r => CellFormat.HostPorts(r.Task)),
             new("NextAttempt", "NEXT ATTEMPT", r => NextAttempt(r.Task, now)),
         ],
         ["ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports",
@@ -60,6 +60,6 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         if (string.IsNullOrEmpty(error))
             return "";
         var line = error.ReplaceLineEndings(" ");
-        return !noTrunc && line.Length > LongestError ? $"\"{line[..(LongestError - 1)]}…\"" : $"\"{line}\"";
+        return !noTrunc && line.Length > MaxErrorLength ? $"\"{line[..(MaxErrorLength - 1)]}…\"" : $"\"{line}\"";
     }
 }

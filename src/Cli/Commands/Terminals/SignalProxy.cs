@@ -15,14 +15,14 @@ internal sealed class SignalProxy : IAsyncDisposable
     private static readonly int[] Forwarded = [1, 2, 3, 10, 12, 15, 18];
 
     /// <summary>This many SIGINTs and SIGTERMs end this process: the user does not want to wait any more.</summary>
-    private const int Patience = 3;
+    private const int ForceExitSignalCount = 3;
 
     private readonly Shell shell;
     private readonly Channel<int> signals = Channel.CreateBounded<int>(
         new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly List<PosixSignalRegistration> registrations = [];
     private readonly Task sending;
-    private int endings;
+    private int terminationSignals;
 
     internal SignalProxy(Invocation call, string container)
     {
@@ -33,8 +33,8 @@ internal sealed class SignalProxy : IAsyncDisposable
             registrations.Add(PosixSignalRegistration.Create((PosixSignal)signal, context =>
             {
                 context.Cancel = true;
-                if (signal is 2 or 15 && Interlocked.Increment(ref endings) == Patience)
-                    GiveUp();
+                if (signal is 2 or 15 && Interlocked.Increment(ref terminationSignals) == ForceExitSignalCount)
+                    ForceExit();
                 signals.Writer.TryWrite(signal);
             }));
         }
@@ -52,10 +52,10 @@ internal sealed class SignalProxy : IAsyncDisposable
     }
 
     /// <summary>Ends this process. The container keeps running.</summary>
-    private void GiveUp()
+    private void ForceExit()
     {
-        shell.Error.WriteLine($"\ngot {Patience} SIGTERM/SIGINTs, forcefully exiting");
-        Self.End(1);
+        shell.Error.WriteLine($"\ngot {ForceExitSignalCount} SIGTERM/SIGINTs, forcefully exiting");
+        CurrentProcess.Exit(1);
     }
 
     private async Task SendAsync(EngineClient client, string container)

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Http;
 namespace Orchestrator.Cli.Commands.Terminals;
 
 /// <summary>Connects our stdin, stdout and stderr to a program in a container.</summary>
-internal sealed class StdioSession(Shell shell, TakenConnection connection, DetachKeys? keys)
+internal sealed class StdioSession(Shell shell, UpgradedConnection connection, DetachKeys? keys)
 {
     /// <summary>The program has a terminal, so its output is one stream.</summary>
     internal required bool Tty { get; init; }
@@ -50,13 +50,13 @@ internal sealed class StdioSession(Shell shell, TakenConnection connection, Deta
     /// <summary>Copies the output on this thread, which has nothing else to do.</summary>
     private void CopyOutput(CancellationToken stop)
     {
-        using var abort = stop.UnsafeRegister(static c => ((TakenConnection)c!).Abort(), connection);
+        using var abort = stop.UnsafeRegister(static c => ((UpgradedConnection)c!).Abort(), connection);
         try
         {
             if (Tty)
                 connection.Stream.CopyTo(shell.RawOut);
             else
-                Client.LogFrames.Copy(connection.Stream, shell.RawOut, shell.RawError);
+                Client.LogDemultiplexer.Copy(connection.Stream, shell.RawOut, shell.RawError);
         }
         catch (IOException) when (stop.IsCancellationRequested)
         {
@@ -72,7 +72,7 @@ internal sealed class StdioSession(Shell shell, TakenConnection connection, Deta
             if (Tty)
                 await connection.Stream.CopyToAsync(shell.RawOut, stop);
             else
-                await Client.LogFrames.CopyAsync(connection.Stream,
+                await Client.LogDemultiplexer.CopyAsync(connection.Stream,
                     async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
         }
         catch (IOException e) when (connection.IsEnd(e))

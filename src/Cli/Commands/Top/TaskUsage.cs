@@ -14,7 +14,7 @@ internal readonly record struct NodeLoad(double Cpus, long Memory);
 internal sealed class TaskUsage(EngineClient client)
 {
     /// <summary>Each task costs a call to its node, so larger clusters are not measured: they have metrics for that.</summary>
-    private const int MostTasks = 200;
+    private const int MaxTasks = 200;
 
     private Dictionary<TaskId, ContainerStats> before = [];
 
@@ -22,16 +22,16 @@ internal sealed class TaskUsage(EngineClient client)
 
     /// <summary>By node. Nodes without a running task are left out.</summary>
     /// <exception cref="EngineUnreachableException">The daemon does not answer.</exception>
-    internal async Task<FrozenDictionary<NodeId, NodeLoad>> MeasureAsync(ClusterSight sight, CancellationToken stop)
+    internal async Task<FrozenDictionary<NodeId, NodeLoad>> MeasureAsync(ClusterSnapshot snapshot, CancellationToken stop)
     {
-        var running = sight.Tasks.Where(t => t.Status.State == TaskState.Running).ToList();
-        if (running.Count > MostTasks)
+        var running = snapshot.Tasks.Where(t => t.Status.State == TaskState.Running).ToList();
+        if (running.Count > MaxTasks)
             return Unknown;
         var known = before;
-        var readings = await Task.WhenAll(
+        var samples = await Task.WhenAll(
             running.Select(async task => (Task: task, Stats: await ReadAsync(task.Id, known.GetValueOrDefault(task.Id), stop))));
-        before = readings.Where(r => r.Stats is not null).ToDictionary(r => r.Task.Id, r => r.Stats!);
-        return readings.Where(r => r.Stats is not null).GroupBy(r => r.Task.NodeId).ToFrozenDictionary(
+        before = samples.Where(r => r.Stats is not null).ToDictionary(r => r.Task.Id, r => r.Stats!);
+        return samples.Where(r => r.Stats is not null).GroupBy(r => r.Task.NodeId).ToFrozenDictionary(
             node => node.Key, node =>
                 new NodeLoad(node.Sum(r => StatsRow.Cpu(r.Stats!)) / 100, node.Sum(r => StatsRow.Used(r.Stats!.Memory))));
     }
@@ -42,7 +42,7 @@ internal sealed class TaskUsage(EngineClient client)
     {
         try
         {
-            var stats = await client.GetWithOthersAsync<ContainerStats>(
+            var stats = await client.GetConcurrentlyAsync<ContainerStats>(
                 EngineClient.Query($"/containers/{task.Value}/stats", ("stream", "0"), ("one-shot", earlier is null ? null : "1")), stop);
             return earlier is null ? stats : stats with { PreRead = earlier.Read, PreCpu = earlier.Cpu };
         }

@@ -13,7 +13,7 @@ internal static class TopCommand
     {
         var name = new Argument<string?>("CONTAINER") { Arity = ArgumentArity.ZeroOrOne };
         var options = LimitCommands.PsOptions();
-        return new Command("top", "Show the cluster at a glance, or the running processes of a container").Does(
+        return new Command("top", "Show the cluster at a glance, or the running processes of a container").WithAction(
             shell, [name, options], async (call, stop) =>
         {
             if (call.Get(name) is { } container)
@@ -23,19 +23,19 @@ internal static class TopCommand
             {
                 WithNodes = true,
             };
-            await watch.ChangeAsync(Timeout.InfiniteTimeSpan, shell.Time, stop);
+            await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, shell.Time, stop);
             if (shell is { Redraws: true, InputIsTerminal: true })
             {
                 await new TopLoop(call, watch).RunAsync(stop);
                 return 0;
             }
 
-            var sight = Sight(watch);
-            var loads = await new TaskUsage(call.Client).MeasureAsync(sight, stop);
-            await shell.Out.WriteAsync(TopScreenPlan.Print(GlancePlan.Of(sight, loads, call.Now), call.Now));
+            var snapshot = Snapshot(watch);
+            var loads = await new TaskUsage(call.Client).MeasureAsync(snapshot, stop);
+            await shell.Out.WriteAsync(TopScreenPlan.Print(OverviewPlan.Build(snapshot, loads, call.Now), call.Now));
             return 0;
         });
     }
 
-    internal static ClusterSight Sight(ClusterWatch watch) => new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]);
+    internal static ClusterSnapshot Snapshot(ClusterWatch watch) => new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]);
 }

@@ -35,7 +35,7 @@ internal readonly record struct TopKey(KeyName Name, string Text = "")
                 var end = at + 2;
                 while (end < text.Length && text[end] is < '@' or > '~')
                     end++;
-                if (OfSequence(text[(at + 2)..Math.Min(end + 1, text.Length)]) is { } name)
+                if (FromSequence(text[(at + 2)..Math.Min(end + 1, text.Length)]) is { } name)
                     yield return new(name);
                 at = end + 1;
                 continue;
@@ -43,14 +43,14 @@ internal readonly record struct TopKey(KeyName Name, string Text = "")
 
             var rune = Rune.GetRuneAt(text, at);
             at += rune.Utf16SequenceLength;
-            if (OfControl(rune.Value) is { } control)
+            if (FromControl(rune.Value) is { } control)
                 yield return new(control);
             else if (!Rune.IsControl(rune))
                 yield return new(KeyName.Letter, rune.ToString());
         }
     }
 
-    private static KeyName? OfSequence(string sequence) => sequence switch
+    private static KeyName? FromSequence(string sequence) => sequence switch
     {
         "A" => KeyName.Up,
         "B" => KeyName.Down,
@@ -62,7 +62,7 @@ internal readonly record struct TopKey(KeyName Name, string Text = "")
         _ => null,
     };
 
-    private static KeyName? OfControl(int code) => code switch
+    private static KeyName? FromControl(int code) => code switch
     {
         3 or 4 => KeyName.Interrupt, // Ctrl-C, Ctrl-D
         8 or 127 => KeyName.Erase,

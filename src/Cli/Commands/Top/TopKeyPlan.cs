@@ -6,7 +6,7 @@ namespace Orchestrator.Cli.Commands.Top;
 /// <param name="Tables">The tables of the page.</param>
 /// <param name="Height">Lines for content.</param>
 /// <param name="Hidden">The number of log lines above the screen when it shows the newest.</param>
-internal sealed record TopShown(ImmutableArray<TopTable> Tables, int Height, int Hidden)
+internal sealed record TopViewport(ImmutableArray<TopTable> Tables, int Height, int Hidden)
 {
     internal IEnumerable<TopRow> Rows => Tables.SelectMany(t => t.Rows);
 }
@@ -14,9 +14,9 @@ internal sealed record TopShown(ImmutableArray<TopTable> Tables, int Height, int
 /// <summary>Decides how a key press changes the view.</summary>
 internal static class TopKeyPlan
 {
-    private const int LongestFilter = 60;
+    private const int MaxFilterLength = 60;
 
-    internal static TopView Press(TopView view, TopKey key, TopShown shown) => key switch
+    internal static TopView Press(TopView view, TopKey key, TopViewport shown) => key switch
     {
         { Name: KeyName.Interrupt } => view with { IsOver = true },
         { Name: KeyName.Escape } => Leave(view),
@@ -31,7 +31,7 @@ internal static class TopKeyPlan
     };
 
     /// <summary>The index of the selected row among all rows.</summary>
-    internal static int Place(TopView view, ImmutableArray<TopRow> rows)
+    internal static int SelectedIndex(TopView view, ImmutableArray<TopRow> rows)
     {
         for (var i = 0; view.Selected is not null && i < rows.Length; i++)
         {
@@ -39,10 +39,10 @@ internal static class TopKeyPlan
                 return i;
         }
 
-        return Math.Clamp(view.Place, 0, Math.Max(0, rows.Length - 1));
+        return Math.Clamp(view.SelectedIndex, 0, Math.Max(0, rows.Length - 1));
     }
 
-    private static TopView Command(TopView view, string letter, TopShown shown) => letter switch
+    private static TopView Command(TopView view, string letter, TopViewport shown) => letter switch
     {
         "q" => view with { IsOver = true },
         "k" => Move(view, -1, shown),
@@ -60,8 +60,8 @@ internal static class TopKeyPlan
         { Name: KeyName.Enter } => view with { IsTyping = false },
         { Name: KeyName.Erase } =>
             view with { Filter = view.Filter.Length == 0 ? "" : view.Filter[..^(char.IsLowSurrogate(view.Filter[^1]) ? 2 : 1)] },
-        { Name: KeyName.Letter } when view.Filter.Length < LongestFilter =>
-            view with { Filter = view.Filter + key.Text, Below = 0, Place = 0 },
+        { Name: KeyName.Letter } when view.Filter.Length < MaxFilterLength =>
+            view with { Filter = view.Filter + key.Text, Below = 0, SelectedIndex = 0 },
         _ => view,
     };
 
@@ -69,7 +69,7 @@ internal static class TopKeyPlan
         ? view with { IsTyping = false, Filter = "" }
         : view.Back ?? view;
 
-    private static TopView Open(TopView view, TopShown shown) => Selected(view, shown) switch
+    private static TopView Open(TopView view, TopViewport shown) => Selected(view, shown) switch
     {
         null => view,
         { Kind: SubjectKind.Task } task => Go(view, TopPage.Logs, task),
@@ -77,12 +77,12 @@ internal static class TopKeyPlan
     };
 
     private static TopView Go(TopView from, TopPage page, Subject? subject) =>
-        new() { Page = page, Of = subject, Back = from, Order = from.Order };
+        new() { Page = page, Subject = subject, Back = from, Order = from.Order };
 
-    private static Subject? Selected(TopView view, TopShown shown) =>
-        shown.Rows.ToImmutableArray() is { Length: > 0 } rows ? rows[Place(view, rows)].Subject : null;
+    private static Subject? Selected(TopView view, TopViewport shown) =>
+        shown.Rows.ToImmutableArray() is { Length: > 0 } rows ? rows[SelectedIndex(view, rows)].Subject : null;
 
-    private static int Distance(KeyName key, TopShown shown) => key switch
+    private static int Distance(KeyName key, TopViewport shown) => key switch
     {
         KeyName.Up => -1,
         KeyName.Down => 1,
@@ -92,16 +92,16 @@ internal static class TopKeyPlan
         _ => int.MaxValue / 2,
     };
 
-    private static TopView Move(TopView view, int by, TopShown shown)
+    private static TopView Move(TopView view, int by, TopViewport shown)
     {
         if (view.Page == TopPage.Logs)
             return view with { Below = Math.Clamp(view.Below - by, 0, shown.Hidden) };
         var rows = shown.Rows.ToImmutableArray();
-        return rows.IsEmpty ? view : Select(view, rows, Math.Clamp(Place(view, rows) + by, 0, rows.Length - 1));
+        return rows.IsEmpty ? view : Select(view, rows, Math.Clamp(SelectedIndex(view, rows) + by, 0, rows.Length - 1));
     }
 
     /// <summary>Selects the first row of another table. Tables without rows are passed over.</summary>
-    private static TopView Jump(TopView view, TopShown shown, int by)
+    private static TopView Jump(TopView view, TopViewport shown, int by)
     {
         var rows = shown.Rows.ToImmutableArray();
         var starts = new List<int>();
@@ -115,10 +115,10 @@ internal static class TopKeyPlan
 
         if (starts.Count == 0)
             return view;
-        var now = starts.FindLastIndex(s => s <= Place(view, rows));
+        var now = starts.FindLastIndex(s => s <= SelectedIndex(view, rows));
         return Select(view, rows, starts[(now + by + starts.Count) % starts.Count]);
     }
 
-    private static TopView Select(TopView view, ImmutableArray<TopRow> rows, int place) =>
-        view with { Selected = rows[place].Key, Place = place };
+    private static TopView Select(TopView view, ImmutableArray<TopRow> rows, int index) =>
+        view with { Selected = rows[index].Key, SelectedIndex = index };
 }

@@ -14,13 +14,13 @@ namespace Orchestrator.Cli.Commands.Top;
 internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IAsyncDisposable
 {
     /// <summary>Lines that are read from before the log was opened.</summary>
-    private const string Earlier = "200";
+    private const string TailLines = "200";
 
     /// <summary>Lines that are kept while the log is open.</summary>
-    private const int Most = 5000;
+    private const int MaxLines = 5000;
 
     /// <summary>The delay between two attempts to reconnect after the connection broke.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private CancellationTokenSource? leaving;
     private Task following = Task.CompletedTask;
@@ -29,7 +29,7 @@ internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IA
     internal Subject? Open { get; private set; }
 
     internal static ImmutableArray<string> Add(ImmutableArray<string> known, ImmutableArray<string> more) =>
-        [.. known.Concat(more).Skip(Math.Max(0, known.Length + more.Length - Most))];
+        [.. known.Concat(more).Skip(Math.Max(0, known.Length + more.Length - MaxLines))];
 
     /// <summary>Opens the log of a subject, or none, and closes the one that was open. Returns whether that changed anything.</summary>
     internal async Task<bool> OpenAsync(Subject? subject)
@@ -64,7 +64,7 @@ internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IA
             await Task.Yield();
             DateTimeOffset? broke = null;
             while ((broke = await ReadAsync(subject, broke, stop)) is not null)
-                await Task.Delay(Pause, call.Shell.Time, stop);
+                await Task.Delay(RetryDelay, call.Shell.Time, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -79,12 +79,12 @@ internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IA
         try
         {
             await CopyAsync(subject, since, stop);
-            await SayAsync(subject, "(the log has ended)", stop);
+            await ReportAsync(subject, "(the log has ended)", stop);
             return null;
         }
         catch (EngineException refused)
         {
-            await SayAsync(subject, $"(the log cannot be read: {refused.Message})", stop);
+            await ReportAsync(subject, $"(the log cannot be read: {refused.Message})", stop);
             return null;
         }
         catch (EngineUnreachableException)
@@ -107,25 +107,25 @@ internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IA
         var path = EngineClient.Query(
             $"/{(isService ? "services" : "tasks")}/{subject.Id}/logs",
             ("stdout", "1"), ("stderr", "1"), ("follow", "1"), ("details", isService ? "1" : null),
-            since is { } at ? ("since", (at.ToUnixTimeMilliseconds() / 1000m).ToString(CultureInfo.InvariantCulture)) : ("tail", Earlier));
+            since is { } at ? ("since", (at.ToUnixTimeMilliseconds() / 1000m).ToString(CultureInfo.InvariantCulture)) : ("tail", TailLines));
         using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
         if (spec.ContainerSpec?.Tty == true)
         {
             using var text = new StreamReader(stream, Encoding.UTF8);
             while (await text.ReadLineAsync(stop) is { } line)
-                await SayAsync(subject, line, stop);
+                await ReportAsync(subject, line, stop);
             return;
         }
 
         var names = new LogNames(call) { NoTaskIds = true };
-        await LogFrames.CopyAsync(stream, async (_, frame) =>
+        await LogDemultiplexer.CopyAsync(stream, async (_, frame) =>
         {
             var text = isService ? await names.PrefixAsync(frame, timestamps: false, stop) : frame;
-            await SayAsync(subject, Encoding.UTF8.GetString(text.Span), stop);
+            await ReportAsync(subject, Encoding.UTF8.GetString(text.Span), stop);
         }, stop);
     }
 
-    private async Task SayAsync(Subject subject, string text, CancellationToken stop) => await to.WriteAsync(
-        new TopMessage.Logged(subject, [.. text.TrimEnd('\n').Split('\n').Select(l => ShownText.Clean(l.TrimEnd('\r')))]), stop);
+    private async Task ReportAsync(Subject subject, string text, CancellationToken stop) => await to.WriteAsync(
+        new TopMessage.Logged(subject, [.. text.TrimEnd('\n').Split('\n').Select(l => DisplayText.Clean(l.TrimEnd('\r')))]), stop);
 }

@@ -16,18 +16,18 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
     private const int Output = 1;
 
     /// <summary>Ages are shown in seconds, so the screen is drawn this often without a change too.</summary>
-    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RedrawInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The minimum time between two updates of the screen, however fast the cluster changes.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MinUpdateInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The interval between two measurements of the tasks' resource usage.</summary>
-    private static readonly TimeSpan Measured = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(5);
 
     private readonly Channel<TopMessage> inbox = Channel.CreateBounded<TopMessage>(64);
 
     /// <summary>Written by the loop that follows the cluster.</summary>
-    private volatile ClusterSight sight = TopCommand.Sight(watch);
+    private volatile ClusterSnapshot snapshot = TopCommand.Snapshot(watch);
 
     /// <summary>Written by the loop that measures.</summary>
     private volatile FrozenDictionary<NodeId, NodeLoad> loads = TaskUsage.Unknown;
@@ -54,7 +54,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
 
     private async Task DrawAsync(TopScreen screen, TopLog log, CancellationToken stop)
     {
-        var model = new TopModel(new(), GlancePlan.Of(sight, loads, call.Now), Notice: null, Log: []);
+        var model = new TopModel(new(), OverviewPlan.Build(snapshot, loads, call.Now), Notice: null, Log: []);
         var afresh = true;
         while (!model.View.IsOver)
         {
@@ -65,21 +65,21 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
             var message = await inbox.Reader.ReadAsync(stop);
             do
             {
-                model = Hear(model, message, shown, log.Open);
+                model = Apply(model, message, shown, log.Open);
                 afresh |= message is TopMessage.Resized;
             }
-            while (message is not TopMessage.Typed && inbox.Reader.TryRead(out message)); // a key acts on what the user sees
-            if (await log.OpenAsync(model.View.Page == TopPage.Logs ? model.View.Of : null))
+            while (message is not TopMessage.KeyPressed && inbox.Reader.TryRead(out message)); // a key acts on what the user sees
+            if (await log.OpenAsync(model.View.Page == TopPage.Logs ? model.View.Subject : null))
                 model = model with { Log = [] };
         }
     }
 
     /// <param name="open">The service or task whose log is open.</param>
-    private static TopModel Hear(TopModel model, TopMessage message, TopShown shown, Subject? open) => message switch
+    private static TopModel Apply(TopModel model, TopMessage message, TopViewport shown, Subject? open) => message switch
     {
-        TopMessage.Typed(var key) => model with { View = TopKeyPlan.Press(model.View, key, shown) },
-        TopMessage.Seen(var glance) => model with { Glance = glance, Notice = null },
-        TopMessage.Away(var why) => model with { Notice = why },
+        TopMessage.KeyPressed(var key) => model with { View = TopKeyPlan.Press(model.View, key, shown) },
+        TopMessage.OverviewUpdated(var overview) => model with { Overview = overview, Notice = null },
+        TopMessage.ClusterUnreachable(var why) => model with { Notice = why },
         TopMessage.Logged(var subject, var lines) when subject == open => model with { Log = TopLog.Add(model.Log, lines) },
         _ => model,
     };
@@ -93,16 +93,16 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
             {
                 try
                 {
-                    await watch.ChangeAsync(Tick, call.Shell.Time, stop);
-                    sight = TopCommand.Sight(watch);
-                    await inbox.Writer.WriteAsync(new TopMessage.Seen(GlancePlan.Of(sight, loads, call.Now)), stop);
-                    await Task.Delay(Pause, call.Shell.Time, stop);
+                    await watch.WaitForChangeAsync(RedrawInterval, call.Shell.Time, stop);
+                    snapshot = TopCommand.Snapshot(watch);
+                    await inbox.Writer.WriteAsync(new TopMessage.OverviewUpdated(OverviewPlan.Build(snapshot, loads, call.Now)), stop);
+                    await Task.Delay(MinUpdateInterval, call.Shell.Time, stop);
                 }
                 catch (Exception away) when (away is EngineUnreachableException or EngineException)
                 {
                     var why = away is EngineException ? away.Message : "The daemon does not answer";
-                    await inbox.Writer.WriteAsync(new TopMessage.Away($"{why}. Last known state; trying again"), stop);
-                    await Task.Delay(Tick, call.Shell.Time, stop);
+                    await inbox.Writer.WriteAsync(new TopMessage.ClusterUnreachable($"{why}. Last known state; trying again"), stop);
+                    await Task.Delay(RedrawInterval, call.Shell.Time, stop);
                 }
             }
         }
@@ -121,14 +121,14 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
             {
                 try
                 {
-                    loads = await usage.MeasureAsync(sight, stop);
+                    loads = await usage.MeasureAsync(snapshot, stop);
                 }
                 catch (Exception away) when (!stop.IsCancellationRequested && (away is EngineUnreachableException or IOException))
                 {
                     loads = TaskUsage.Unknown; // the other loop reports it to the user
                 }
 
-                await Task.Delay(Measured, call.Shell.Time, stop);
+                await Task.Delay(MeasureInterval, call.Shell.Time, stop);
             }
         }
         catch (Exception left) when (stop.IsCancellationRequested
@@ -147,7 +147,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
             while (await input.ReadAsync(typed, stop) is > 0 and var count)
             {
                 foreach (var key in TopKey.Read(typed.AsMemory(0, count)))
-                    await inbox.Writer.WriteAsync(new TopMessage.Typed(key), stop);
+                    await inbox.Writer.WriteAsync(new TopMessage.KeyPressed(key), stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -159,6 +159,6 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
             // The terminal has gone, as at the end of the input.
         }
 
-        await inbox.Writer.WriteAsync(new TopMessage.Typed(new(KeyName.Interrupt)), stop);
+        await inbox.Writer.WriteAsync(new TopMessage.KeyPressed(new(KeyName.Interrupt)), stop);
     }
 }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Orchestrator.Cli.Commands.Top;
 
 /// <summary>The severity of a row or a text, which determines its colour.</summary>
-internal enum Mood
+internal enum Severity
 {
     Plain,
     Good,
@@ -30,7 +30,7 @@ internal sealed record Subject(SubjectKind Kind, string Id, string Name);
 /// <param name="Cells">Clean texts, one a column.</param>
 internal sealed record TopRow(string Key, Subject Subject, ImmutableArray<string> Cells)
 {
-    internal Mood Mood { get; init; }
+    internal Severity Severity { get; init; }
 
     /// <summary>Additional text that a filter searches, besides the cells.</summary>
     internal string Search { get; init; } = "";

@@ -47,12 +47,12 @@ internal sealed class TopScreen : IAsyncDisposable
     private string Paint(TopLine line)
     {
         var text = new StringBuilder();
-        foreach (var piece in line.Pieces)
+        foreach (var segment in line.Segments)
         {
             var colour = !hasColours
                 ? ""
-                : piece.Mood switch { Mood.Bad => ";31", Mood.Busy => ";33", Mood.Good => ";32", Mood.Faint => ";90", _ => "" };
-            text.Append($"\e[0{(piece.IsBold ? ";1" : "")}{(line.IsSelected ? ";7" : "")}{colour}m{piece.Text}");
+                : segment.Severity switch { Severity.Bad => ";31", Severity.Busy => ";33", Severity.Good => ";32", Severity.Faint => ";90", _ => "" };
+            text.Append($"\e[0{(segment.IsBold ? ";1" : "")}{(line.IsSelected ? ";7" : "")}{colour}m{segment.Text}");
         }
 
         return text.Append("\e[0m").ToString();

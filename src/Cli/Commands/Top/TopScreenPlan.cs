@@ -4,19 +4,19 @@ using Orchestrator.Cli.Output;
 namespace Orchestrator.Cli.Commands.Top;
 
 /// <summary>A segment of a line, in clean text.</summary>
-internal readonly record struct TopPiece(string Text, Mood Mood = Mood.Plain, bool IsBold = false);
+internal readonly record struct TopSegment(string Text, Severity Severity = Severity.Plain, bool IsBold = false);
 
-internal sealed record TopLine(ImmutableArray<TopPiece> Pieces, bool IsSelected = false)
+internal sealed record TopLine(ImmutableArray<TopSegment> Segments, bool IsSelected = false)
 {
-    internal static TopLine Of(string text, Mood mood = Mood.Plain, bool isBold = false) => new([new(text, mood, isBold)]);
+    internal static TopLine Create(string text, Severity severity = Severity.Plain, bool isBold = false) => new([new(text, severity, isBold)]);
 
-    internal string Text => string.Concat(Pieces.Select(p => p.Text));
+    internal string Text => string.Concat(Segments.Select(p => p.Text));
 }
 
 /// <summary>The model from which the screen is drawn.</summary>
 /// <param name="Notice">The reason why the data is stale; null if it is not.</param>
 /// <param name="Log">The lines of the log that is open.</param>
-internal sealed record TopModel(TopView View, Glance? Glance, string? Notice, ImmutableArray<string> Log);
+internal sealed record TopModel(TopView View, Overview? Overview, string? Notice, ImmutableArray<string> Log);
 
 /// <summary>Lays out the screen: decides the content of each line of the terminal.</summary>
 internal static class TopScreenPlan
@@ -24,10 +24,10 @@ internal static class TopScreenPlan
     private const string Gap = "  ";
 
     /// <summary>With fewer lines, there is space between tables only if everything is shown.</summary>
-    private const int Roomy = 20;
+    private const int MinHeightForSpacing = 20;
 
     /// <summary>Lines for a text that is too long for its table.</summary>
-    private const int MostDetail = 4;
+    private const int MaxDetailLines = 4;
 
     private static readonly string[] HelpLines =
     [
@@ -45,51 +45,51 @@ internal static class TopScreenPlan
     ];
 
     /// <returns>As many lines as the terminal has, and what the next key acts on.</returns>
-    internal static (ImmutableArray<TopLine> Lines, TopShown Shown) Draw(TopModel model, int rows, int columns, DateTimeOffset now)
+    internal static (ImmutableArray<TopLine> Lines, TopViewport Shown) Draw(TopModel model, int rows, int columns, DateTimeOffset now)
     {
         var (view, height) = (model.View, Math.Max(1, rows - 3));
-        var tables = model.Glance is { } glance ? TopTablesPlan.Of(view, glance, now) : [];
+        var tables = model.Overview is { } overview ? TopTablesPlan.Build(view, overview, now) : [];
         var (body, hidden) = view.Page switch
         {
-            TopPage.Help => ([.. HelpLines.Select(l => TopLine.Of(l))], 0),
+            TopPage.Help => ([.. HelpLines.Select(l => TopLine.Create(l))], 0),
             TopPage.Logs => LogLines(model, height, columns),
             _ => (Tables(view, tables, height, columns), 0),
         };
-        List<TopLine> lines = [Head(model), TopLine.Of(""), .. body.Take(height)];
+        List<TopLine> lines = [Head(model), TopLine.Create(""), .. body.Take(height)];
         while (lines.Count < rows - 1)
-            lines.Add(TopLine.Of(""));
+            lines.Add(TopLine.Create(""));
         lines.Add(Foot(view));
         return ([.. lines.Take(rows).Select(l => Cut(l, columns))], new(tables, height, hidden));
     }
 
     /// <summary>All tables in full, for output that is not a terminal.</summary>
-    internal static string Print(Glance glance, DateTimeOffset now) =>
-        $"{glance.Summary}\n\n" + string.Join('\n', TopTablesPlan.Of(new(), glance, now)
+    internal static string Print(Overview overview, DateTimeOffset now) =>
+        $"{overview.Summary}\n\n" + string.Join('\n', TopTablesPlan.Build(new(), overview, now)
         .Select(t => t.Rows.IsEmpty ? $"{t.Headers[0]}\n{t.Empty}\n" : TextTable.Render([t.Headers, .. t.Rows.Select(r => r.Cells)])));
 
     private static TopLine Head(TopModel model) => model switch
     {
-        { Notice: { } notice } => new([new("orch top", IsBold: true), new(Gap + ShownText.Clean(notice), Mood.Bad)]),
-        { View: { Page: TopPage.Help } } => TopLine.Of("Keys of orch top", isBold: true),
-        { View: { Page: TopPage.Logs, Of: { } subject } } => TopLine.Of($"Log of {ShownText.Clean(subject.Name)}", isBold: true),
-        { View: { Page: TopPage.Tasks, Of: { } subject } } => TopLine.Of(
-            $"{(subject.Kind == SubjectKind.Node ? "Node" : "Service")} {ShownText.Clean(subject.Name)}", isBold: true),
-        _ => new([new("orch top", IsBold: true), new(Gap + model.Glance?.Summary)]),
+        { Notice: { } notice } => new([new("orch top", IsBold: true), new(Gap + DisplayText.Clean(notice), Severity.Bad)]),
+        { View: { Page: TopPage.Help } } => TopLine.Create("Keys of orch top", isBold: true),
+        { View: { Page: TopPage.Logs, Subject: { } subject } } => TopLine.Create($"Log of {DisplayText.Clean(subject.Name)}", isBold: true),
+        { View: { Page: TopPage.Tasks, Subject: { } subject } } => TopLine.Create(
+            $"{(subject.Kind == SubjectKind.Node ? "Node" : "Service")} {DisplayText.Clean(subject.Name)}", isBold: true),
+        _ => new([new("orch top", IsBold: true), new(Gap + model.Overview?.Summary)]),
     };
 
     private static TopLine Foot(TopView view) => view switch
     {
         { IsTyping: true } => new(
-            [new("Filter: ", IsBold: true), new(ShownText.Clean(view.Filter) + "_"), new("   Enter keeps it, Escape ends it", Mood.Faint)]),
+            [new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter) + "_"), new("   Enter keeps it, Escape ends it", Severity.Faint)]),
         { Filter.Length: > 0 } =>
-            new([new("Filter: ", IsBold: true), new(ShownText.Clean(view.Filter)), new("   Escape ends it", Mood.Faint)]),
-        { Page: TopPage.Help } => TopLine.Of("Esc back   q quit", Mood.Faint),
+            new([new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter)), new("   Escape ends it", Severity.Faint)]),
+        { Page: TopPage.Help } => TopLine.Create("Esc back   q quit", Severity.Faint),
         { Page: TopPage.Logs, Below: > 0 } =>
-            TopLine.Of($"{view.Below} lines below   End follow   / filter   Esc back   q quit", Mood.Faint),
-        { Page: TopPage.Logs } => TopLine.Of("Up, Page Up earlier lines   / filter   Esc back   q quit", Mood.Faint),
+            TopLine.Create($"{view.Below} lines below   End follow   / filter   Esc back   q quit", Severity.Faint),
+        { Page: TopPage.Logs } => TopLine.Create("Up, Page Up earlier lines   / filter   Esc back   q quit", Severity.Faint),
         { Page: TopPage.Tasks } =>
-            TopLine.Of($"Enter log   / filter   s sorted by {Word(view.Order)}   Esc back   ? help   q quit", Mood.Faint),
-        _ => TopLine.Of($"Enter tasks  l log  / filter  s sorted by {Word(view.Order)}  Tab next  ? help  q quit", Mood.Faint),
+            TopLine.Create($"Enter log   / filter   s sorted by {Word(view.Order)}   Esc back   ? help   q quit", Severity.Faint),
+        _ => TopLine.Create($"Enter tasks  l log  / filter  s sorted by {Word(view.Order)}  Tab next  ? help  q quit", Severity.Faint),
     };
 
     private static string Word(TopOrder order) => order == TopOrder.Changed ? "latest change" : order.ToString().ToLowerInvariant();
@@ -99,10 +99,10 @@ internal static class TopScreenPlan
         var lines = model.Log.Where(l => l.Contains(model.View.Filter, StringComparison.OrdinalIgnoreCase))
             .SelectMany(l => Wrap(l, columns)).ToList();
         if (lines.Count == 0)
-            return ([TopLine.Of(model.View.Filter.Length > 0 ? "No line matches." : "Nothing is written yet.", Mood.Faint)], 0);
+            return ([TopLine.Create(model.View.Filter.Length > 0 ? "No line matches." : "Nothing is written yet.", Severity.Faint)], 0);
         var hidden = Math.Max(0, lines.Count - height);
         var first = Math.Max(0, hidden - model.View.Below);
-        return ([.. lines.Skip(first).Take(height).Select(l => TopLine.Of(l))], hidden);
+        return ([.. lines.Skip(first).Take(height).Select(l => TopLine.Create(l))], hidden);
     }
 
     private static IEnumerable<string> Wrap(string line, int columns)
@@ -110,7 +110,7 @@ internal static class TopScreenPlan
         var (start, width) = (0, 0);
         for (var at = 0; at < line.Length; at += char.IsHighSurrogate(line[at]) ? 2 : 1)
         {
-            var next = ShownText.Width(line[at..Math.Min(line.Length, at + (char.IsHighSurrogate(line[at]) ? 2 : 1))]);
+            var next = DisplayText.Width(line[at..Math.Min(line.Length, at + (char.IsHighSurrogate(line[at]) ? 2 : 1))]);
             if (width + next > columns && at > start)
             {
                 yield return line[start..at];
@@ -127,27 +127,27 @@ internal static class TopScreenPlan
     private static ImmutableArray<TopLine> Tables(TopView view, ImmutableArray<TopTable> tables, int height, int columns)
     {
         var rows = tables.SelectMany(t => t.Rows).ToImmutableArray();
-        var selected = rows.IsEmpty ? null : rows[TopKeyPlan.Place(view, rows)];
-        if (selected is null || height < Roomy / 2 || selected.Cells.Sum(c => ShownText.Width(c) + Gap.Length) <= columns)
+        var selected = rows.IsEmpty ? null : rows[TopKeyPlan.SelectedIndex(view, rows)];
+        if (selected is null || height < MinHeightForSpacing / 2 || selected.Cells.Sum(c => DisplayText.Width(c) + Gap.Length) <= columns)
             return TableLines(view, tables, height, columns);
-        ImmutableArray<TopLine> more = [.. Wrap(selected.Cells[^1], columns).Take(MostDetail).Select(l => TopLine.Of(l, selected.Mood))];
+        ImmutableArray<TopLine> more = [.. Wrap(selected.Cells[^1], columns).Take(MaxDetailLines).Select(l => TopLine.Create(l, selected.Severity))];
         var above = TableLines(view, tables, height - more.Length - 1, columns);
-        return [.. above, .. Enumerable.Repeat(TopLine.Of(""), Math.Max(0, height - more.Length - above.Length)), .. more];
+        return [.. above, .. Enumerable.Repeat(TopLine.Create(""), Math.Max(0, height - more.Length - above.Length)), .. more];
     }
 
     private static ImmutableArray<TopLine> TableLines(TopView view, ImmutableArray<TopTable> tables, int height, int columns)
     {
         ImmutableArray<int> needs = [.. tables.Select(t => Math.Max(1, t.Rows.Length))];
-        var isRoomy = height >= Roomy || needs.Sum() + (2 * tables.Length) - 1 <= height;
-        var heights = Share(needs, height - tables.Length - (isRoomy ? tables.Length - 1 : 0));
+        var hasSpacing = height >= MinHeightForSpacing || needs.Sum() + (2 * tables.Length) - 1 <= height;
+        var heights = Share(needs, height - tables.Length - (hasSpacing ? tables.Length - 1 : 0));
         var rows = tables.SelectMany(t => t.Rows).ToImmutableArray();
-        var selected = TopKeyPlan.Place(view, rows);
+        var selected = TopKeyPlan.SelectedIndex(view, rows);
         var lines = ImmutableArray.CreateBuilder<TopLine>();
         for (var i = 0; i < tables.Length; i++)
         {
-            if (i > 0 && isRoomy)
-                lines.Add(TopLine.Of(""));
-            lines.AddRange(OfTable(tables[i], selected, heights[i], columns));
+            if (i > 0 && hasSpacing)
+                lines.Add(TopLine.Create(""));
+            lines.AddRange(RenderTable(tables[i], selected, heights[i], columns));
             selected -= tables[i].Rows.Length;
         }
 
@@ -155,29 +155,29 @@ internal static class TopScreenPlan
     }
 
     /// <param name="selected">The index of the selected row in this table, which may be outside it.</param>
-    private static IEnumerable<TopLine> OfTable(TopTable table, int selected, int height, int columns)
+    private static IEnumerable<TopLine> RenderTable(TopTable table, int selected, int height, int columns)
     {
         var title = table.Rows.Length > 0 ? $"{table.Headers[0]} ({table.Rows.Length})" : table.Headers[0];
         if (table.Rows.IsEmpty)
         {
-            yield return TopLine.Of(Gap + title, isBold: true);
-            yield return TopLine.Of(Gap + table.Empty, Mood.Faint);
+            yield return TopLine.Create(Gap + title, isBold: true);
+            yield return TopLine.Create(Gap + table.Empty, Severity.Faint);
             yield break;
         }
 
         ImmutableArray<string> headers = [title, .. table.Headers.Skip(1)];
         var widths = Widths(
-            [.. headers.Select((h, i) => Math.Max(h.Length, table.Rows.Max(r => ShownText.Width(r.Cells[i]))))], columns - Gap.Length);
-        yield return TopLine.Of(Gap + Join(headers, widths), isBold: true);
+            [.. headers.Select((h, i) => Math.Max(h.Length, table.Rows.Max(r => DisplayText.Width(r.Cells[i]))))], columns - Gap.Length);
+        yield return TopLine.Create(Gap + Join(headers, widths), isBold: true);
         var first = selected >= 0 && selected < table.Rows.Length
             ? Math.Clamp(selected - (height / 2), 0, Math.Max(0, table.Rows.Length - height))
             : 0;
         for (var i = first; i < Math.Min(first + height, table.Rows.Length); i++)
-            yield return new([new((i == selected ? "> " : Gap) + Join(table.Rows[i].Cells, widths), table.Rows[i].Mood)], i == selected);
+            yield return new([new((i == selected ? "> " : Gap) + Join(table.Rows[i].Cells, widths), table.Rows[i].Severity)], i == selected);
     }
 
     private static string Join(ImmutableArray<string> cells, ImmutableArray<int> widths) =>
-        string.Join(Gap, cells.Select((c, i) => ShownText.Fit(c, widths[i]))).TrimEnd();
+        string.Join(Gap, cells.Select((c, i) => DisplayText.Fit(c, widths[i]))).TrimEnd();
 
     /// <summary>Takes columns away from the widest until all fit.</summary>
     internal static ImmutableArray<int> Widths(ImmutableArray<int> wanted, int columns)
@@ -204,14 +204,14 @@ internal static class TopScreenPlan
 
     private static TopLine Cut(TopLine line, int columns)
     {
-        var pieces = ImmutableArray.CreateBuilder<TopPiece>();
-        foreach (var piece in line.Pieces)
+        var segments = ImmutableArray.CreateBuilder<TopSegment>();
+        foreach (var segment in line.Segments)
         {
-            var width = ShownText.Width(piece.Text);
-            pieces.Add(width <= columns ? piece : piece with { Text = ShownText.Fit(piece.Text, columns) });
+            var width = DisplayText.Width(segment.Text);
+            segments.Add(width <= columns ? segment : segment with { Text = DisplayText.Fit(segment.Text, columns) });
             columns -= Math.Min(width, columns);
         }
 
-        return line with { Pieces = pieces.ToImmutable() };
+        return line with { Segments = segments.ToImmutable() };
     }
 }

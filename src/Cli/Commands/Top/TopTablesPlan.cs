@@ -9,19 +9,19 @@ namespace Orchestrator.Cli.Commands.Top;
 /// <summary>The tables of a page, filtered and sorted as the user asked.</summary>
 internal static class TopTablesPlan
 {
-    internal static ImmutableArray<TopTable> Of(TopView view, Glance glance, DateTimeOffset now) => view switch
+    internal static ImmutableArray<TopTable> Build(TopView view, Overview overview, DateTimeOffset now) => view switch
     {
         { Page: TopPage.Cluster } =>
         [
             // Keeps its own order: the failure that explains most comes first.
-            glance.Failing with
+            overview.Failing with
             {
-                Rows = Matching(glance.Failing, view), Empty = view.Filter.Length > 0 ? "No failure matches." : glance.Failing.Empty,
+                Rows = Matching(overview.Failing, view), Empty = view.Filter.Length > 0 ? "No failure matches." : overview.Failing.Empty,
             },
-            glance.Nodes with { Rows = Sorted(Matching(glance.Nodes, view), view.Order) },
-            glance.Services with { Rows = Sorted(Matching(glance.Services, view), view.Order) },
+            overview.Nodes with { Rows = Sorted(Matching(overview.Nodes, view), view.Order) },
+            overview.Services with { Rows = Sorted(Matching(overview.Services, view), view.Order) },
         ],
-        { Page: TopPage.Tasks, Of: { } subject } => [TasksOf(subject, view, glance.Sight, now)],
+        { Page: TopPage.Tasks, Subject: { } subject } => [TasksOf(subject, view, overview.Snapshot, now)],
         _ => [],
     };
 
@@ -34,7 +34,7 @@ internal static class TopTablesPlan
         [
             .. order switch
             {
-                TopOrder.State => named.OrderBy(r => r.Mood switch { Mood.Bad => 0, Mood.Busy => 1, Mood.Faint => 3, _ => 2 }),
+                TopOrder.State => named.OrderBy(r => r.Severity switch { Severity.Bad => 0, Severity.Busy => 1, Severity.Faint => 3, _ => 2 }),
                 TopOrder.Tasks => named.OrderByDescending(r => r.Tasks),
                 TopOrder.Changed => named.OrderByDescending(r => r.Changed),
                 _ => named,
@@ -42,41 +42,41 @@ internal static class TopTablesPlan
         ];
     }
 
-    private static TopTable TasksOf(Subject subject, TopView view, ClusterSight sight, DateTimeOffset now)
+    private static TopTable TasksOf(Subject subject, TopView view, ClusterSnapshot snapshot, DateTimeOffset now)
     {
         var tasks = subject.Kind == SubjectKind.Node
-            ? sight.Tasks.Where(t => t.NodeId.Value == subject.Id)
-            : sight.TasksOf[new(subject.Id)];
+            ? snapshot.Tasks.Where(t => t.NodeId.Value == subject.Id)
+            : snapshot.TasksOf[new(subject.Id)];
         var newest = tasks.GroupBy(NameOf, StringComparer.Ordinal).Select(g => g.MaxBy(t => (t.CreatedAt, t.Version.Index))!.Id)
             .ToHashSet();
         var table = new TopTable(
-            ["TASKS", "NODE", "STATE", "SINCE", "REASON"], [.. tasks.Select(t => OfTask(t, !newest.Contains(t.Id), sight, now))],
+            ["TASKS", "NODE", "STATE", "SINCE", "REASON"], [.. tasks.Select(t => RowForTask(t, !newest.Contains(t.Id), snapshot, now))],
             view.Filter.Length > 0 ? "No task matches." : $"{subject.Name} has no tasks.");
         return table with { Rows = Sorted(Matching(table, view), view.Order) };
     }
 
-    private static string NameOf(ServiceTask task) => $"{task.ServiceName}.{TaskPlace.Of(task)}";
+    private static string NameOf(ServiceTask task) => $"{task.ServiceName}.{TaskSlotKey.From(task)}";
 
     /// <param name="isFormer">Another task has replaced it.</param>
-    private static TopRow OfTask(ServiceTask task, bool isFormer, ClusterSight sight, DateTimeOffset now)
+    private static TopRow RowForTask(ServiceTask task, bool isFormer, ClusterSnapshot snapshot, DateTimeOffset now)
     {
         var (name, state) = (NameOf(task), task.Status.State);
         return new(
             $"task {task.Id.Value}",
             new(SubjectKind.Task, task.Id.Value, name),
             [
-                ShownText.Clean(name),
-                ShownText.Clean(sight.NodeName(task.NodeId)),
+                DisplayText.Clean(name),
+                DisplayText.Clean(snapshot.NodeName(task.NodeId)),
                 state.ToString().ToLowerInvariant(),
-                GlancePlan.Age(task.Status.Timestamp, now),
-                ShownText.Clean(state is TaskState.Failed or TaskState.Rejected ? Convergence.Why(task) : task.Status.Err ?? ""),
+                OverviewPlan.Age(task.Status.Timestamp, now),
+                DisplayText.Clean(state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : task.Status.Err ?? ""),
             ])
         {
-            Mood = isFormer && state.IsTerminal() ? Mood.Faint
-                : state is TaskState.Failed or TaskState.Rejected ? Mood.Bad
-                : state.IsTerminal() ? Mood.Faint
-                : state == TaskState.Running ? Mood.Good
-                : Mood.Busy,
+            Severity = isFormer && state.IsTerminal() ? Severity.Faint
+                : state is TaskState.Failed or TaskState.Rejected ? Severity.Bad
+                : state.IsTerminal() ? Severity.Faint
+                : state == TaskState.Running ? Severity.Good
+                : Severity.Busy,
             Changed = task.Status.Timestamp,
         };
     }

@@ -33,7 +33,7 @@ internal sealed record TopView
     internal TopPage Page { get; init; }
 
     /// <summary>The node, service or task that the page is about; null for pages without a subject.</summary>
-    internal Subject? Of { get; init; }
+    internal Subject? Subject { get; init; }
 
     /// <summary>The page that Escape returns to.</summary>
     internal TopView? Back { get; init; }
@@ -49,7 +49,7 @@ internal sealed record TopView
     internal string? Selected { get; init; }
 
     /// <summary>The index of the selected row among all rows, for when it has gone.</summary>
-    internal int Place { get; init; }
+    internal int SelectedIndex { get; init; }
 
     /// <summary>The number of log lines below the screen. 0 follows the log.</summary>
     internal int Below { get; init; }

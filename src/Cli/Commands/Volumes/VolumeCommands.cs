@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Volumes;
 internal static class VolumeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "volume", "Manage volumes", Add(shell), InspectCommand.Of(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
+        "volume", "Manage volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
         Update(shell));
 
     private const string NoClusterVolumes =
@@ -23,7 +23,7 @@ internal static class VolumeCommands
             new("Name", "VOLUME NAME", v => v.Name),
             new("Scope", "SCOPE", v => v.Scope),
             new("Mountpoint", "MOUNTPOINT", v => v.Mountpoint),
-            new("Labels", "LABELS", v => Texts.Labels(v.Labels)),
+            new("Labels", "LABELS", v => CellFormat.Labels(v.Labels)),
             new("Links", "LINKS", _ => "N/A"),
             new("Size", "SIZE", _ => "N/A"),
             new("Availability", "AVAILABILITY", _ => "N/A"),
@@ -36,7 +36,7 @@ internal static class VolumeCommands
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
         var refused = new RefusedFlags(("--cluster!", NoClusterVolumes));
-        return new Command("ls", "List volumes").Also("list").Does(shell, [filter, format, quiet, .. refused.All], async (call, stop) =>
+        return new Command("ls", "List volumes").Also("list").WithAction(shell, [filter, format, quiet, .. refused.All], async (call, stop) =>
         {
             refused.Refuse(call);
             var reply = await call.Client.GetAsync<VolumeListReply>(
@@ -61,7 +61,7 @@ internal static class VolumeCommands
         old.Hidden = true;
         var name = new Argument<string?>("VOLUME") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("create", "Create a volume")
-            .Does(shell, [driver, label, option, .. refused.All, old, name], async (call, stop) =>
+            .WithAction(shell, [driver, label, option, .. refused.All, old, name], async (call, stop) =>
         {
             refused.Refuse(call);
             if (call.Get(old) is { Length: > 0 } && call.Get(name) is { Length: > 0 })
@@ -84,7 +84,7 @@ internal static class VolumeCommands
     {
         var availability = Flags.Text("--availability", "Cluster Volume availability (active, pause, drain)");
         var name = Flags.One("VOLUME");
-        return new Command("update", "Update a volume (cluster volumes only)").Does(shell, [availability, name], async (call, stop) =>
+        return new Command("update", "Update a volume (cluster volumes only)").WithAction(shell, [availability, name], async (call, stop) =>
         {
             await call.Client.SendAsync(HttpMethod.Put, $"/volumes/{EngineClient.Name(call.Get(name))}", stop);
             return 0;
@@ -95,7 +95,7 @@ internal static class VolumeCommands
     {
         var force = Flags.Switch("--force", "Force the removal of one or more volumes", "-f");
         var names = Flags.Several("VOLUME");
-        return new Command("rm", "Remove one or more volumes").Also("remove").Does(shell, [force, names], (call, stop) =>
+        return new Command("rm", "Remove one or more volumes").Also("remove").WithAction(shell, [force, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
                 await call.Client.SendAsync(HttpMethod.Delete,
@@ -109,11 +109,11 @@ internal static class VolumeCommands
         var all = Flags.Switch("--all", "Remove all unused volumes, not just anonymous ones", "-a");
         var (filter, force) = (Flags.List("--filter", "Provide filter values (e.g. \"label=<key>=<value>\")", "filter"),
             Flags.Switch("--force", "Do not prompt for confirmation", "-f"));
-        return new Command("prune", "Remove unused local volumes").Does(shell, [all, filter, force], async (call, stop) =>
+        return new Command("prune", "Remove unused local volumes").WithAction(shell, [all, filter, force], async (call, stop) =>
         {
             var what = call.Get(all) ? "all local volumes" : "anonymous local volumes";
             if (!call.Get(force)
-                && !await Consent.IsGivenAsync(call, $"WARNING! This will remove {what} not used by at least one container.", stop))
+                && !await Confirmation.ConfirmAsync(call, $"WARNING! This will remove {what} not used by at least one container.", stop))
                 return 0;
             var filters = Flags.Filters(call.Get(filter));
             if (call.Get(all))

@@ -18,7 +18,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
 
     /// <param name="networkName">The name of a network by its id; null if there is no such network.</param>
     internal static string Write(StackSpec spec, string stack, Func<string, string?> networkName) =>
-        ComposeWriter.Write(new RecoveredFile(spec, stack, networkName).Whole().Node);
+        ComposeWriter.Write(new RecoveredFile(spec, stack, networkName).BuildDocument().Node);
 
     /// <summary>A name as the file has it: without the stack's prefix.</summary>
     internal string Key(string name) =>
@@ -27,7 +27,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
     internal static IEnumerable<KeyValuePair<string, string>> Own(IReadOnlyDictionary<string, string> labels) =>
         labels.Where(l => l.Key is not (StackSpec.NamespaceLabel or StackSpec.ImageLabel));
 
-    private YamlMap Whole()
+    private YamlMap BuildDocument()
     {
         var services = new YamlMap();
         foreach (var service in spec.Services.OrderBy(s => s.Name, StringComparer.Ordinal))

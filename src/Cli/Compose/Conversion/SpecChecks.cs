@@ -14,19 +14,19 @@ internal static class SpecChecks
     {
         var sound = WithDeclared(file);
         var spec = StackConversion.Convert(sound, Stack, prune: false);
-        var places = new SpecPlaces(sound, Stack);
-        List<(SpecPlace Place, string Message)> found = [];
+        var locations = new SpecLocator(sound, Stack);
+        List<(SpecLocation Location, string Message)> found = [];
         foreach (var problem in Problems(spec).Take(ProblemList.MaxProblems + 1))
         {
-            if (places.Find(problem) is not { } place || (place.Entry is null && problem.Where.EndsWith(".Name", StringComparison.Ordinal)))
+            if (locations.Find(problem) is not { } location || (location.Entry is null && problem.Where.EndsWith(".Name", StringComparison.Ordinal)))
                 continue;
             // The parser already reported a problem in the same value. What is missing because of it is not another problem.
-            if (!(place.Entry is { } entry ? problems.Has(entry.At) || problems.Has(entry.Value) : problems.Has(place.At)))
-                found.Add((place, problem.Message));
+            if (!(location.Entry is { } entry ? problems.Has(entry.At) || problems.Has(entry.Value) : problems.Has(location.At)))
+                found.Add((location, problem.Message));
         }
 
-        foreach (var (place, message) in found)
-            problems.Add(place.At, $"{place.Subject}: {message}");
+        foreach (var (location, message) in found)
+            problems.Add(location.At, $"{location.Subject}: {message}");
     }
 
     private static IEnumerable<Problem> Problems(StackSpec spec) =>

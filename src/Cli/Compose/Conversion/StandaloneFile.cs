@@ -12,14 +12,14 @@ namespace Orchestrator.Cli.Compose.Conversion;
 /// </summary>
 internal static class StandaloneFile
 {
-    internal static MappingNode Of(ComposeFile file, Func<string, string> absolute)
+    internal static MappingNode Build(ComposeFile file, Func<string, string> absolute)
     {
         var services = file.Services.ToDictionary(s => s.Name, StringComparer.Ordinal);
         var configs = file.Configs.ToDictionary(c => c.Key, StringComparer.Ordinal);
-        var whole = file.Source
+        var document = file.Source
             .Change("services", all => all is MappingNode map ? map with { Entries = Each(map, services, Service) } : all)
             .Change("configs", all => all is MappingNode map ? map with { Entries = Each(map, configs, Config) } : all);
-        return new RelativePaths(absolute).OfFile(whole);
+        return new RelativePaths(absolute).ResolveFile(document);
     }
 
     /// <summary>

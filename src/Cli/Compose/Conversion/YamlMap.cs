@@ -18,7 +18,7 @@ internal sealed class YamlMap
 
     internal static SequenceNode List(IEnumerable<ComposeNode> items) => new(default, [.. items]);
 
-    internal static YamlMap Of(IEnumerable<KeyValuePair<string, string>> pairs) =>
+    internal static YamlMap From(IEnumerable<KeyValuePair<string, string>> pairs) =>
         pairs.Aggregate(new YamlMap(), (map, pair) => map.Add(pair.Key, Text(pair.Value)));
 
     /// <summary>Variables, of which one without <c>=</c> has no value.</summary>
@@ -39,7 +39,7 @@ internal sealed class YamlMap
     /// <summary>Adds a mapping unless it is empty.</summary>
     internal YamlMap Add(string key, YamlMap map) => Add(key, map.IsEmpty ? null : map.Node);
 
-    internal YamlMap Add(string key, IEnumerable<KeyValuePair<string, string>>? pairs) => Add(key, Of(pairs ?? []));
+    internal YamlMap Add(string key, IEnumerable<KeyValuePair<string, string>>? pairs) => Add(key, From(pairs ?? []));
 
     /// <summary>Adds <c>true</c>, or nothing.</summary>
     internal YamlMap Add(string key, bool isSet) => Add(key, isSet ? Plain("true") : null);

@@ -5,11 +5,11 @@ using Orchestrator.Cli.Compose.Syntax;
 namespace Orchestrator.Cli.Compose.Loading;
 
 /// <summary><c>extends</c> (compose-spec, 05-services.md): merges a service over another one, from the same file or from another.</summary>
-internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
+internal sealed class ExtendsStep(StackLoader files, ProblemList problems)
 {
     private const string Key = "extends";
 
-    private readonly HashSet<Step> circling = [];
+    private readonly HashSet<Step> inCycle = [];
 
     /// <summary>Each service is merged once, however many others extend it.</summary>
     private readonly Dictionary<(StackText Text, string Service), ComposeNode> extended = [];
@@ -36,7 +36,7 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
         while (!extended.TryGetValue((text, service.Key), out result))
         {
             trail.Add(new Step(text.Path, service.Key), true);
-            if (FindParent(text, service) is not { } parent || ClosesCircle(parent, trail))
+            if (FindParent(text, service) is not { } parent || ClosesCycle(parent, trail))
             {
                 // Unchanged, with its 'extends': what the service lacks because of this is not another problem.
                 result = extended[(text, service.Key)] = service.Value;
@@ -58,7 +58,7 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
             return service.Value;
         files.Budget.At = parent.Extends.At;
         files.Budget.Count(below);
-        return ComposeMerge.Service(service.Key, parent.HasFile ? parent.Text.Folder.Paths.OfService(below) : below, body.Without(Key));
+        return ComposeMerge.Service(service.Key, parent.HasFile ? parent.Text.Folder.Paths.ResolveService(below) : below, body.Without(Key));
     }
 
     /// <summary>Null if the service extends none, or one that does not exist.</summary>
@@ -78,7 +78,7 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
         return null;
     }
 
-    private StackText? Open(StackText text, string file, Place at, string subject)
+    private StackText? Open(StackText text, string file, SourceLocation at, string subject)
     {
         var path = text.Folder.File(file).Path;
         if (!opened.ContainsKey(path) && files.Open(text.Folder, file, text.Variable, at, subject) is { } other)
@@ -86,15 +86,15 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
         return opened.GetValueOrDefault(path);
     }
 
-    private bool ClosesCircle(Parent parent, OrderedDictionary<Step, bool> trail)
+    private bool ClosesCycle(Parent parent, OrderedDictionary<Step, bool> trail)
     {
         if (trail.IndexOf(new Step(parent.Text.Path, parent.Service.Key)) is not (>= 0 and var first))
             return false;
         // Report a cycle once, not once for each of its services.
-        var circle = trail.Keys.Skip(first).ToList();
-        if (circling.Add(circle[0]))
-            problems.Add(parent.Extends.At, $"services extend each other in a circle: {string.Join(" → ", circle.Append(circle[0]).Select(s => s.Service))}");
-        circling.UnionWith(circle);
+        var cycle = trail.Keys.Skip(first).ToList();
+        if (inCycle.Add(cycle[0]))
+            problems.Add(parent.Extends.At, $"services extend each other in a circle: {string.Join(" → ", cycle.Append(cycle[0]).Select(s => s.Service))}");
+        inCycle.UnionWith(cycle);
         return true;
     }
 
@@ -108,7 +108,7 @@ internal sealed class ExtendsStep(StackLoading files, ProblemList problems)
                 var reader = new MapReader(map, subject, problems);
                 var (service, file) = (reader.TextOrNumber("service"), reader.TextOrNumber("file"));
                 reader.Close();
-                if (service is null && reader.PlaceOf("service") is null)
+                if (service is null && reader.LocationOf("service") is null)
                     problems.Add(map.At, $"{subject} needs the key 'service'");
                 return service is null ? null : (service, file);
             default:

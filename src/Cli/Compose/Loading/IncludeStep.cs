@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Compose.Loading;
 /// variables. Included files are not merged: if two files define one name differently, that is a problem.
 /// </summary>
 /// <param name="including">The absolute paths of the files that are being included, outermost first.</param>
-internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, ProblemList problems, ImmutableArray<string> including)
+internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, ProblemList problems, ImmutableArray<string> including)
 {
     /// <summary>The limit for files that include each other in a chain. They are loaded by recursion.</summary>
     internal const int MaxLevels = 100;
@@ -17,16 +17,16 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
     private const string Key = "include";
     private static readonly string[] Sections = ["services", "networks", "volumes", "secrets", "configs"];
 
-    private sealed record Included(IReadOnlyList<ScalarNode> Paths, string? Folder, IReadOnlyList<ScalarNode>? EnvFiles, Place At);
+    private sealed record Included(IReadOnlyList<ScalarNode> Paths, string? Folder, IReadOnlyList<ScalarNode>? EnvFiles, SourceLocation At);
 
     internal MappingNode Apply(StackText text)
     {
         if (text.Source.Find(Key) is not { } include)
             return text.Source;
-        var whole = text.Source with { Entries = text.Source.Entries.Remove(include) };
+        var document = text.Source with { Entries = text.Source.Entries.Remove(include) };
         var included = new MapReader(text.Source, "", problems).Items(Key)
             .Select(item => Read(item) is { Paths.Count: > 0 } one ? Load(text, one) : null).OfType<MappingNode>().Distinct().ToList();
-        return Sections.Aggregate(whole, (file, section) => Beside(file, section, included));
+        return Sections.Aggregate(document, (file, section) => Beside(file, section, included));
     }
 
     private Included? Read(ComposeNode item)
@@ -42,7 +42,7 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
                         ? null
                         : reader.ScalarOrScalars("env_file"), map.At);
                 reader.Close();
-                if (reader.PlaceOf("path") is null)
+                if (reader.LocationOf("path") is null)
                     problems.Add(map.At, $"{Key} needs the key 'path'");
                 return read;
             default:
@@ -71,7 +71,7 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
 
         var folder = one.Folder is { } given
             ? new StackFolder(text.Folder.File(given).Path, text.Folder.File(given).Shown)
-            : text.Folder.Of(one.Paths[0].Text);
+            : text.Folder.ForFile(one.Paths[0].Text);
         files.Budget.At = one.At;
         var own = Variables(text, one, folder);
         var variable = own.Keys.All(name => text.Variable(name) is not null)
@@ -90,7 +90,7 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
         }
 
         var loaded = files.Load(texts, folder, variable, including);
-        return files.Included[key] = loaded is null ? null : folder.Paths.OfFile(FillIn(loaded, Counted));
+        return files.Included[key] = loaded is null ? null : folder.Paths.ResolveFile(FillIn(loaded, Counted));
 
         string? Counted(string name) => files.Budget.Count(variable(name));
     }
@@ -99,7 +99,7 @@ internal sealed class IncludeStep(StackLoading files, ComposeInputs inputs, Prob
     private Dictionary<string, string> Variables(StackText text, Included one, StackFolder folder)
     {
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
-        var paths = one.EnvFiles?.Select(f => (text.Folder.File(f.Text), (Place?)f.At)) ?? [(folder.File(".env"), null)];
+        var paths = one.EnvFiles?.Select(f => (text.Folder.File(f.Text), (SourceLocation?)f.At)) ?? [(folder.File(".env"), null)];
         foreach (var ((path, shown), at) in paths)
         {
             if (inputs.ReadText(path, shown, problems, files.Budget) is { } lines)

@@ -5,18 +5,18 @@ namespace Orchestrator.Cli.Compose.Loading;
 /// <summary>Makes the paths in a stack file absolute, so that they do not depend on the folder where the file is read.</summary>
 internal sealed class RelativePaths(Func<string, string> absolute)
 {
-    internal MappingNode OfFile(MappingNode file) =>
-        file.Each("services", service => OfService(service.Change("build", WithContext)))
-            .Each("secrets", OfPayload).Each("configs", OfPayload);
+    internal MappingNode ResolveFile(MappingNode file) =>
+        file.Each("services", service => ResolveService(service.Change("build", WithContext)))
+            .Each("secrets", ResolvePayload).Each("configs", ResolvePayload);
 
-    internal MappingNode OfService(MappingNode service) => service
+    internal MappingNode ResolveService(MappingNode service) => service
         .Change("build", Build)
         .Change("env_file", Files)
         .Change("label_file", Files)
         .Change("volumes", volumes => Items(volumes, Volume))
         .Change("security_opt", options => Items(options, SecurityOption));
 
-    private MappingNode OfPayload(MappingNode payload) => payload.Change("file", Absolute);
+    private MappingNode ResolvePayload(MappingNode payload) => payload.Change("file", Absolute);
 
     private static ComposeNode Items(ComposeNode node, Func<ComposeNode, ComposeNode> change) =>
         node is SequenceNode list ? list with { Items = [.. list.Items.Select(change)] } : node;

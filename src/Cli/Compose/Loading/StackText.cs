@@ -28,6 +28,6 @@ internal sealed record StackFolder(string Path, string Shown)
     internal RelativePaths Paths => new(path => path is ['~', ..] ? path : File(path).Path);
 
     /// <summary>The folder of a file, whose path may be relative to this folder.</summary>
-    internal StackFolder Of(string file) =>
+    internal StackFolder ForFile(string file) =>
         new(System.IO.Path.GetDirectoryName(File(file).Path) ?? "/", System.IO.Path.GetDirectoryName(File(file).Shown) ?? "/");
 }

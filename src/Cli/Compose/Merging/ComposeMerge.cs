@@ -12,33 +12,33 @@ internal static class ComposeMerge
     internal static MappingNode Service(string name, MappingNode under, MappingNode over) => Mapping(under, over, ["services", name]);
 
     /// <summary>Removes the keys marked <c>!reset</c>. A single file may contain them too.</summary>
-    internal static MappingNode Settle(MappingNode mapping) => mapping with
+    internal static MappingNode RemoveResetKeys(MappingNode mapping) => mapping with
     {
         Entries = [.. mapping.Entries
-            .Where(e => e.Value.Order != MergeOrder.Remove)
-            .Select(e => e.Value is MappingNode inner ? e with { Value = Settle(inner) } : e)],
+            .Where(e => e.Value.Order != MergeMode.Remove)
+            .Select(e => e.Value is MappingNode inner ? e with { Value = RemoveResetKeys(inner) } : e)],
     };
 
     private static MappingNode Mapping(MappingNode under, MappingNode over, ImmutableArray<string> path)
     {
         List<MappingEntry?> entries = [.. under.Entries];
-        var places = new Dictionary<string, int>(StringComparer.Ordinal);
+        var indexes = new Dictionary<string, int>(StringComparer.Ordinal);
         for (var i = 0; i < under.Entries.Length; i++)
-            places.TryAdd(under.Entries[i].Key, i);
+            indexes.TryAdd(under.Entries[i].Key, i);
         foreach (var entry in over.Entries)
         {
-            if (entry.Value.Order == MergeOrder.Remove)
+            if (entry.Value.Order == MergeMode.Remove)
             {
-                if (places.Remove(entry.Key, out var removed))
+                if (indexes.Remove(entry.Key, out var removed))
                     entries[removed] = null;
             }
-            else if (places.TryAdd(entry.Key, entries.Count))
+            else if (indexes.TryAdd(entry.Key, entries.Count))
             {
                 entries.Add(entry);
             }
             else
             {
-                var i = places[entry.Key];
+                var i = indexes[entry.Key];
                 entries[i] = entry with { Value = Value(entries[i]!.Value, entry.Value, path.Add(entry.Key)) };
             }
         }
@@ -48,7 +48,7 @@ internal static class ComposeMerge
 
     private static ComposeNode Value(ComposeNode under, ComposeNode over, ImmutableArray<string> path)
     {
-        if (over.Order == MergeOrder.Replace)
+        if (over.Order == MergeMode.Replace)
             return over;
         var key = path[^1];
         if (over is ScalarNode { IsEmpty: true } && under is not ScalarNode)

@@ -14,7 +14,7 @@ namespace Orchestrator.Cli.Compose.Reading;
 internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList problems)
 {
     /// <summary>The limit for the cycles that are broken with a warning. The search begins again after each.</summary>
-    internal const int MaxCircles = 1000;
+    internal const int MaxCycles = 1000;
 
     /// <returns>The services with their valid dependencies.</returns>
     internal IReadOnlyList<ComposeService> Check(IReadOnlyList<ComposeService> services)
@@ -24,7 +24,7 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
             .ToHashSet(StringComparer.Ordinal);
         List<ComposeService> found = [.. services.Select(
             s => RunOnce(s, awaited) with { DependsOn = [.. s.DependsOn.Where(d => IsThere(s, d, names))] })];
-        OpenCircles(found);
+        BreakCycles(found);
         var byName = found.ToDictionary(s => s.Name, StringComparer.Ordinal);
         foreach (var service in found)
         {
@@ -68,14 +68,14 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
             ? service with { RestartPolicy = new RestartPolicy { Condition = RestartCondition.OnFailure } }
             : service;
 
-    private void OpenCircles(List<ComposeService> services)
+    private void BreakCycles(List<ComposeService> services)
     {
-        var places = services.Index().ToDictionary(s => s.Item.Name, s => s.Index, StringComparer.Ordinal);
+        var indexes = services.Index().ToDictionary(s => s.Item.Name, s => s.Index, StringComparer.Ordinal);
         var needs = services.ToDictionary(s => s.Name, Needs, StringComparer.Ordinal);
-        for (var opened = 0; DependencyCircle.Find(needs) is { } circle; opened++)
+        for (var opened = 0; DependencyCycle.Find(needs) is { } cycle; opened++)
         {
-            var order = string.Join(" → ", circle);
-            var links = circle.Zip(circle.Skip(1), (from, to) => (Index: places[from], To: to))
+            var order = string.Join(" → ", cycle);
+            var links = cycle.Zip(cycle.Skip(1), (from, to) => (Index: indexes[from], To: to))
                 .Select(l => (l.Index, Need: services[l.Index].DependsOn.First(d => d.Service == l.To))).ToList();
             if (links.Exists(l => !l.Need.IsNameAlone))
             {
@@ -83,8 +83,8 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
                 return;
             }
 
-            if (opened == MaxCircles)
-                throw new StackLimitException(links[0].Need.At, $"services wait for each other in more than {MaxCircles} circles");
+            if (opened == MaxCycles)
+                throw new StackLimitException(links[0].Need.At, $"services wait for each other in more than {MaxCycles} circles");
             var open = links[^1];
             var service = services[open.Index];
             problems.Warn($"{open.Need.At}: services wait for each other in a circle ({order}), so services.{service.Name} does not wait for '{open.Need.Service}'");

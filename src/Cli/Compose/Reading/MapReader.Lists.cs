@@ -133,4 +133,4 @@ internal sealed partial class MapReader
     }
 }
 
-internal sealed record PairNode(string Name, string? Value, Place At);
+internal sealed record PairNode(string Name, string? Value, SourceLocation At);

@@ -15,7 +15,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
     {
     }
 
-    internal Place At => map.At;
+    internal SourceLocation At => map.At;
 
     internal string Subject => subject;
 
@@ -33,19 +33,19 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
     /// <summary>Like <see cref="Take(string)"/>, and records the type of the value.</summary>
     private ComposeNode? Take(string key, ScalarType type)
     {
-        types.Note(ScalarTypes.Join(subject, key), type);
+        types.Record(ScalarTypes.Join(subject, key), type);
         return Take(key);
     }
 
     /// <summary>A reader for a mapping inside this one: the value of the key, or an item of the list there.</summary>
-    internal MapReader Of(MappingNode inner, string key) => new(inner, ScalarTypes.Join(subject, key), problems, types);
+    internal MapReader Nested(MappingNode inner, string key) => new(inner, ScalarTypes.Join(subject, key), problems, types);
 
-    internal Place? PlaceOf(string key) => map.Find(key)?.At;
+    internal SourceLocation? LocationOf(string key) => map.Find(key)?.At;
 
     /// <summary>
     /// The location of a named pair in the key's value, in either form of pairs; the location of the key if there is no such pair.
     /// </summary>
-    internal Place PlaceWithin(string key, string name) => map.Find(key) switch
+    internal SourceLocation LocationWithin(string key, string name) => map.Find(key) switch
     {
         { Value: MappingNode pairs } when pairs.Find(name) is { } pair => pair.At,
         { Value: SequenceNode list } when list.Items.OfType<ScalarNode>().FirstOrDefault(i => Split(i, '=').Name == name) is { } pair =>
@@ -150,7 +150,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         _ => null,
     };
 
-    internal ulong? Count(string key) => Whole(key) switch
+    internal ulong? Count(string key) => Integer(key) switch
     {
         null => null,
         >= 0 and var count => (ulong)count,
@@ -163,7 +163,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         return null;
     }
 
-    internal long? Whole(string key)
+    internal long? Integer(string key)
     {
         switch (Take(key, ScalarType.Number))
         {
@@ -216,7 +216,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
 
     internal TimeSpan? Duration(string key)
     {
-        var value = Parse(key, Durations.Parse);
+        var value = Parse(key, GoDurations.Parse);
         if (value is not { Ticks: < 0 })
             return value;
         problems.Add(Take(key)!.At, $"{subject}.{key} must not be negative");
@@ -234,7 +234,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
             case null:
                 return null;
             case MappingNode inner:
-                return Of(inner, key);
+                return Nested(inner, key);
             case var node:
                 Wrong(node, key, "a mapping");
                 return null;

@@ -12,16 +12,16 @@ internal sealed class ScalarTypes
     private readonly Dictionary<string, ScalarType> types = new(StringComparer.Ordinal);
 
     /// <summary>A longer path has no type, and neither has one below it. So it need not grow.</summary>
-    private int longest;
+    private int maxPathLength;
 
-    internal void Note(string path, ScalarType type) => (types[path], longest) = (type, Math.Max(longest, path.Length));
+    internal void Record(string path, ScalarType type) => (types[path], maxPathLength) = (type, Math.Max(maxPathLength, path.Length));
 
     /// <summary>Writes each value in the YAML form of its type. Values that were not read keep their form.</summary>
     internal MappingNode Apply(MappingNode source) => Apply(source, "", null);
 
     private MappingNode Apply(MappingNode map, string path, ScalarType? type) => map with
     {
-        Entries = [.. map.Entries.Select(e => e with { Value = Apply(e.Value, path.Length > longest ? path : Join(path, e.Key), type) })],
+        Entries = [.. map.Entries.Select(e => e with { Value = Apply(e.Value, path.Length > maxPathLength ? path : Join(path, e.Key), type) })],
     };
 
     private ComposeNode Apply(ComposeNode node, string path, ScalarType? outer)

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace Orchestrator.Cli.Compose.Syntax;
 
 /// <summary>A location in a file. Lines and columns count from 1.</summary>
-internal readonly record struct Place(string File, int Line, int Column) : IComparable<Place>
+internal readonly record struct SourceLocation(string File, int Line, int Column) : IComparable<SourceLocation>
 {
-    public int CompareTo(Place other)
+    public int CompareTo(SourceLocation other)
     {
         var byFile = string.CompareOrdinal(File, other.File);
         if (byFile != 0)
@@ -17,7 +17,7 @@ internal readonly record struct Place(string File, int Line, int Column) : IComp
     public override string ToString() => $"{File}:{Line}:{Column}";
 
     /// <summary>The location after a text that begins here.</summary>
-    internal Place Past(ReadOnlySpan<char> text)
+    internal SourceLocation Past(ReadOnlySpan<char> text)
     {
         var last = text.LastIndexOfAny('\n', '\r');
         if (last < 0)
@@ -36,7 +36,7 @@ internal readonly record struct Place(string File, int Line, int Column) : IComp
 /// <summary>
 /// The merge mode of a value in a later file over the value from an earlier one: compose's tags <c>!override</c> and <c>!reset</c>.
 /// </summary>
-internal enum MergeOrder
+internal enum MergeMode
 {
     Merge,
     Replace,
@@ -44,9 +44,9 @@ internal enum MergeOrder
 }
 
 /// <summary>A YAML value with its location in the file. Anchors, aliases and merge keys are already applied.</summary>
-internal abstract record ComposeNode(Place At)
+internal abstract record ComposeNode(SourceLocation At)
 {
-    public MergeOrder Order { get; init; }
+    public MergeMode Order { get; init; }
 
     /// <summary>The kind of value, as messages name it.</summary>
     internal abstract string Kind { get; }
@@ -76,7 +76,7 @@ internal enum ScalarForm
     Filled,
 }
 
-internal sealed record ScalarNode(Place At, string Text, ScalarForm Form) : ComposeNode(At)
+internal sealed record ScalarNode(SourceLocation At, string Text, ScalarForm Form) : ComposeNode(At)
 {
     internal bool IsNull => Form == ScalarForm.Plain && Text is "" or "~" or "null" or "Null" or "NULL";
 
@@ -93,12 +93,12 @@ internal sealed record ScalarNode(Place At, string Text, ScalarForm Form) : Comp
     internal override string Kind => IsNull ? "nothing" : IsBoolean ? "a boolean" : IsNumber ? "a number" : "a string";
 }
 
-internal sealed record SequenceNode(Place At, ImmutableArray<ComposeNode> Items) : ComposeNode(At)
+internal sealed record SequenceNode(SourceLocation At, ImmutableArray<ComposeNode> Items) : ComposeNode(At)
 {
     internal override string Kind => "a list";
 }
 
-internal sealed record MappingNode(Place At, ImmutableArray<MappingEntry> Entries) : ComposeNode(At)
+internal sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntry> Entries) : ComposeNode(At)
 {
     /// <summary>A search through so few entries is as fast as an index.</summary>
     private const int MaxSearched = 16;
@@ -142,4 +142,4 @@ internal sealed record MappingNode(Place At, ImmutableArray<MappingEntry> Entrie
         : all);
 }
 
-internal sealed record MappingEntry(string Key, Place At, ComposeNode Value);
+internal sealed record MappingEntry(string Key, SourceLocation At, ComposeNode Value);

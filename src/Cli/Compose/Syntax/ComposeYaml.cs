@@ -13,10 +13,10 @@ internal sealed class ComposeYaml
     /// The maximum number of values in a file after aliases are expanded. Each 256 characters of a string count as one more. A larger file
     /// is an alias bomb, not a stack.
     /// </summary>
-    private const int MostValues = 50_000;
+    private const int MaxValues = 50_000;
 
     /// <summary>The maximum nesting depth of mappings and lists.</summary>
-    internal const int MostLevels = 100;
+    internal const int MaxLevels = 100;
 
     /// <summary>YAML's own limit for a key without <c>?</c> before it.</summary>
     private const int MaxKeyLength = 1024;
@@ -65,7 +65,7 @@ internal sealed class ComposeYaml
         }
         catch (YamlException e)
         {
-            var (at, message) = YamlFaults.Explain(file, text, e, (int)yaml.scanner.CurrentPosition.Line);
+            var (at, message) = YamlErrorExplainer.Explain(file, text, e, (int)yaml.scanner.CurrentPosition.Line);
             problems.Add(yaml.lines.Original(at), message);
             return null;
         }
@@ -85,7 +85,7 @@ internal sealed class ComposeYaml
         parser.Consume<StreamStart>();
         if (parser.Accept<StreamEnd>(out _))
         {
-            problems.Add(new Place(file, 1, 1), "the file is empty");
+            problems.Add(new SourceLocation(file, 1, 1), "the file is empty");
             return null;
         }
         parser.Consume<DocumentStart>();
@@ -106,7 +106,7 @@ internal sealed class ComposeYaml
             case MappingNode mapping:
                 return mapping;
             case ScalarNode { IsNull: true }:
-                problems.Add(new Place(file, 1, 1), "the file is empty");
+                problems.Add(new SourceLocation(file, 1, 1), "the file is empty");
                 return null;
             default:
                 problems.Add(node?.At ?? at, $"a stack file is a mapping with the key 'services', not {node?.Kind ?? "this"}");
@@ -114,7 +114,7 @@ internal sealed class ComposeYaml
         }
     }
 
-    private Place Here(ParsingEvent e) => lines.Original(new(file, (int)e.Start.Line, (int)e.Start.Column));
+    private SourceLocation Here(ParsingEvent e) => lines.Original(new(file, (int)e.Start.Line, (int)e.Start.Column));
 
     private ComposeNode? Value()
     {
@@ -153,16 +153,16 @@ internal sealed class ComposeYaml
 
     private void Descend(ParsingEvent at, int to)
     {
-        if ((deepest = Math.Max(deepest, to)) > MostLevels)
-            throw new StackLimitException(Here(at), $"mappings and lists are nested more than {MostLevels} levels deep");
+        if ((deepest = Math.Max(deepest, to)) > MaxLevels)
+            throw new StackLimitException(Here(at), $"mappings and lists are nested more than {MaxLevels} levels deep");
     }
 
     private void Count(ParsingEvent at, long values)
     {
         this.values += values;
-        if (this.values > MostValues)
+        if (this.values > MaxValues)
             throw new StackLimitException(Here(at),
-                $"the file has more than {MostValues} values up to here{(anchors.Count > 0 ? ", counting every use of its aliases" : "")}");
+                $"the file has more than {MaxValues} values up to here{(anchors.Count > 0 ? ", counting every use of its aliases" : "")}");
     }
 
     private ScalarNode Text(Scalar scalar)
@@ -176,30 +176,30 @@ internal sealed class ComposeYaml
     /// <summary>Records look-alike characters, which may be the cause if this string has a problem.</summary>
     private void Suspect(Scalar scalar)
     {
-        if (!LookAlikes.Any(scalar.Value))
+        if (!Confusables.Any(scalar.Value))
             return;
         var written = lines.Text[(int)scalar.Start.Index..Math.Min((int)scalar.End.Index, lines.Text.Length)];
-        if (LookAlikes.Find(written).FirstOrDefault() is var (index, found) && found is not null)
+        if (Confusables.Find(written).FirstOrDefault() is var (index, found) && found is not null)
             problems.Suspect(Here(scalar), found.At(Here(scalar).Past(written.AsSpan(0, index))));
-        if (scalar.Style == ScalarStyle.Plain && LookAlikes.Slip(written) is var (at, slip))
+        if (scalar.Style == ScalarStyle.Plain && Confusables.FindLikelyMistake(written) is var (at, slip))
             problems.Warn($"{file}: {slip.At(Here(scalar).Past(written.AsSpan(0, at)))}, or put the value in quotes if you mean it");
     }
 
-    private MergeOrder Order(NodeEvent e)
+    private MergeMode Order(NodeEvent e)
     {
         if (e.Tag.IsEmpty || e.Tag.IsNonSpecific)
-            return MergeOrder.Merge;
+            return MergeMode.Merge;
         switch (e.Tag.Value)
         {
             case "!override":
-                return MergeOrder.Replace;
+                return MergeMode.Replace;
             case "!reset":
-                return MergeOrder.Remove;
+                return MergeMode.Remove;
             case ['t', 'a', 'g', ':', 'y', 'a', 'm', 'l', ..]:
-                return MergeOrder.Merge;
+                return MergeMode.Merge;
             default:
                 problems.Add(Here(e), $"unknown tag '{e.Tag.Value}'; use !override and !reset");
-                return MergeOrder.Merge;
+                return MergeMode.Merge;
         }
     }
 

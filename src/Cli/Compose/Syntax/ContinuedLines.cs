@@ -10,7 +10,7 @@ namespace Orchestrator.Cli.Compose.Syntax;
 internal sealed class ContinuedLines
 {
     /// <summary>More of them are left to the parser, which refuses them.</summary>
-    private const int MostLines = 10_000;
+    private const int MaxLines = 10_000;
 
     /// <summary>Deeper than any mapping that <see cref="ComposeYaml"/> takes.</summary>
     private const int Width = 400;
@@ -44,8 +44,8 @@ internal sealed class ContinuedLines
 
     /// <summary>The text with these lines indented; null if that is done already, or does not help.</summary>
     internal ContinuedLines? Indented() =>
-        indented.Count == 0 && InnerLines.Find(Text) is { Count: > 0 and <= MostLines } starts ? new(Text, starts) : null;
+        indented.Count == 0 && InnerLines.Find(Text) is { Count: > 0 and <= MaxLines } starts ? new(Text, starts) : null;
 
     /// <summary>The location in the file as the user wrote it.</summary>
-    internal Place Original(Place at) => indented.Contains(at.Line) ? at with { Column = Math.Max(1, at.Column - Width) } : at;
+    internal SourceLocation Original(SourceLocation at) => indented.Contains(at.Line) ? at with { Column = Math.Max(1, at.Column - Width) } : at;
 }

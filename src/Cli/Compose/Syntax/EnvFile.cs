@@ -17,7 +17,7 @@ internal static class EnvFile
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         var lines = text.Split(text.Contains('\n') ? '\n' : '\r'); // files of old Macintoshes have only \r
         var interpolation = new Interpolation(name => values.GetValueOrDefault(name) ?? variable(name), problems, budget);
-        var reading = new Reading(interpolation, problems);
+        var parser = new ValueParser(interpolation, problems);
         for (var i = 0; i < lines.Length; i++)
         {
             var line = lines[i].TrimEnd('\r').Trim(' ', '\t');
@@ -25,7 +25,7 @@ internal static class EnvFile
                 continue;
             if (line.StartsWith("export ", StringComparison.Ordinal) || line.StartsWith("export\t", StringComparison.Ordinal))
                 line = line[7..].TrimStart(' ', '\t');
-            var at = budget.At = new Place(file, i + 1, 1);
+            var at = budget.At = new SourceLocation(file, i + 1, 1);
             budget.Count(1, 0);
             var end = End(line);
             var name = (end < 0 ? line : line[..end]).TrimEnd(' ', '\t');
@@ -34,7 +34,7 @@ internal static class EnvFile
                 problems.Add(at, wrong);
                 continue;
             }
-            var value = end < 0 ? null : reading.Value(line[(end + 1)..].TrimStart(' ', '\t'), lines, ref i, at);
+            var value = end < 0 ? null : parser.Value(line[(end + 1)..].TrimStart(' ', '\t'), lines, ref i, at);
             found.Add(new(name, value));
             if (value is not null)
                 values[name] = value;
@@ -49,9 +49,9 @@ internal static class EnvFile
         return colon > 0 && (equals < 0 || colon < equals) && !line.AsSpan(0, colon).ContainsAny(' ', '\t') ? colon : equals;
     }
 
-    private static string? Wrong(string name, string line, Place at)
+    private static string? Wrong(string name, string line, SourceLocation at)
     {
-        if (LookAlikes.Find(name).FirstOrDefault() is var (_, found) && found is not null)
+        if (Confusables.Find(name).FirstOrDefault() is var (_, found) && found is not null)
             return $"'{name}' is not a valid variable name; {found.At(at with { Column = line.IndexOf(found.Character) + 1 })}";
         return name.Length == 0 || name.Any(char.IsWhiteSpace) ? $"expected NAME=value, found '{line.Trim()}'" : null;
     }
@@ -86,16 +86,16 @@ internal static class EnvFile
     }
 
     /// <summary>Parses the values of one file.</summary>
-    private sealed class Reading(Interpolation interpolation, ProblemList problems)
+    private sealed class ValueParser(Interpolation interpolation, ProblemList problems)
     {
         /// <summary>A value, which can go on in the next lines if it is in quotes.</summary>
-        internal string Value(string rest, string[] lines, ref int i, Place at)
+        internal string Value(string rest, string[] lines, ref int i, SourceLocation at)
         {
             if (rest is not ['\'' or '"', ..])
             {
                 var comment = rest.IndexOf(" #", StringComparison.Ordinal);
                 var plain = (rest is ['#', ..] ? "" : comment < 0 ? rest : rest[..comment]).TrimEnd(' ', '\t');
-                if (LookAlikes.Slip(plain) is var (_, slip))
+                if (Confusables.FindLikelyMistake(plain) is var (_, slip))
                     problems.Warn($"{at.File}: {slip.At(at with { Column = lines[i].IndexOf(slip.Character) + 1 })}, or put the value in quotes if you mean it");
                 return plain.Contains('$') ? interpolation.Value(plain, at) : plain;
             }

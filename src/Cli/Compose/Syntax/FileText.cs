@@ -7,23 +7,23 @@ namespace Orchestrator.Cli.Compose.Syntax;
 internal static class FileText
 {
     /// <summary>No stack file or env file is that long. A longer file was probably named by mistake.</summary>
-    internal const int MostBytes = 4 * 1024 * 1024;
+    internal const int MaxBytes = 4 * 1024 * 1024;
 
     /// <summary>Reads at most one byte past the size limit, so that <see cref="Read"/> can refuse a larger file.</summary>
-    internal static byte[] Bytes(Stream stream) => InputFile.ReadUpTo(stream, MostBytes + 1);
+    internal static byte[] Bytes(Stream stream) => InputFile.ReadUpTo(stream, MaxBytes + 1);
 
     /// <summary>The text, or null after adding the reason to the problems.</summary>
     internal static string? Read(string file, ReadOnlySpan<byte> bytes, ProblemList problems)
     {
         try
         {
-            if (bytes.Length <= MostBytes)
+            if (bytes.Length <= MaxBytes)
                 return TextFile.Decode(bytes);
-            problems.Add(new Place(file, 1, 1), InputFile.TooLong("the file", MostBytes));
+            problems.Add(new SourceLocation(file, 1, 1), InputFile.TooLong("the file", MaxBytes));
         }
         catch (TextFileException e)
         {
-            problems.Add(new Place(file, e.Line, e.Column), e.Message);
+            problems.Add(new SourceLocation(file, e.Line, e.Column), e.Message);
         }
 
         return null;

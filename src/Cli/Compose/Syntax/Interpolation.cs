@@ -14,10 +14,10 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// </remarks>
 internal sealed class Interpolation(Func<string, string?> variable, ProblemList problems, StackBudget budget)
 {
-    private const int MostLevels = 20;
+    private const int MaxLevels = 20;
 
     /// <summary>Ends the reading early when variables double each other.</summary>
-    private const int MaxCharacters = FileText.MostBytes;
+    private const int MaxCharacters = FileText.MaxBytes;
 
     private Interpolation? skipping;
 
@@ -50,7 +50,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         mapping with { Entries = [.. mapping.Entries.Select(e => e with { Value = Apply(e.Value) })] };
 
     /// <summary>The string with its variables replaced. Problems are reported at the given location.</summary>
-    internal string Text(string text, Place at)
+    internal string Text(string text, SourceLocation at)
     {
         if (Fill(text, at) is not { } filled)
             return "";
@@ -66,9 +66,9 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     /// Like <see cref="Text"/>, for a value in an env file. Docker's <c>stack deploy</c> replaces nothing there, so a string that is
     /// probably not a template stays unchanged.
     /// </summary>
-    internal string Value(string text, Place at) => Fill(text, at) is not { } filled ? "" : filled.IsNoTemplate ? text : Warned(filled);
+    internal string Value(string text, SourceLocation at) => Fill(text, at) is not { } filled ? "" : filled.IsNoTemplate ? text : Warned(filled);
 
-    private Filled? Fill(string text, Place at)
+    private Filled? Fill(string text, SourceLocation at)
     {
         var i = 0;
         budget.At = at;
@@ -88,7 +88,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     /// <summary>
     /// Reads to the end, or inside a default value to its closing brace. Null if a brace is not closed or does not contain a variable.
     /// </summary>
-    private Filled? Expand(string text, ref int i, Place at, int level)
+    private Filled? Expand(string text, ref int i, SourceLocation at, int level)
     {
         var filled = new Filled();
         while (i < text.Length && !(level > 0 && text[i] == '}'))
@@ -125,13 +125,13 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         return level > 0 && i >= text.Length ? null : filled;
     }
 
-    private bool Braced(string text, ref int i, Filled into, Place at, int level)
+    private bool Braced(string text, ref int i, Filled into, SourceLocation at, int level)
     {
         var name = Name(text, ref i);
         if (name.Length == 0 || i >= text.Length)
             return false;
-        if (level >= MostLevels)
-            throw new StackLimitException(at, $"variables are nested more than {MostLevels} levels deep");
+        if (level >= MaxLevels)
+            throw new StackLimitException(at, $"variables are nested more than {MaxLevels} levels deep");
         if (text[i] == '}')
         {
             i++;

@@ -7,17 +7,17 @@ internal sealed class ProblemList
 {
     internal const int MaxProblems = 1000;
 
-    private readonly List<(Place At, string Message)> found = [];
-    private readonly HashSet<Place> places = [];
-    private readonly HashSet<(Place At, string Message)> known = [];
-    private readonly Dictionary<Place, string> causes = [];
-    private readonly HashSet<Place> valueless = [];
+    private readonly List<(SourceLocation At, string Message)> found = [];
+    private readonly HashSet<SourceLocation> locations = [];
+    private readonly HashSet<(SourceLocation At, string Message)> known = [];
+    private readonly Dictionary<SourceLocation, string> causes = [];
+    private readonly HashSet<SourceLocation> valueless = [];
     private readonly List<string> warnings = [];
     private readonly HashSet<string> warned = new(StringComparer.Ordinal);
     private int suggestions;
 
     /// <summary>A message may quote a whole file. Longer ones keep their beginning and their end, which says what to do.</summary>
-    private const int MostCharacters = 1000;
+    private const int MaxCharacters = 1000;
 
     /// <summary>Each suggestion compares a word with all names of its kind.</summary>
     private const int MaxSuggestions = 100;
@@ -27,7 +27,7 @@ internal sealed class ProblemList
     /// <summary>Whether the messages of further problems are dropped.</summary>
     internal bool IsFull => found.Count > MaxProblems;
 
-    internal bool Has(Place at) => places.Contains(at);
+    internal bool Has(SourceLocation at) => locations.Contains(at);
 
     /// <summary>Whether there is a problem with the value or anything inside it.</summary>
     internal bool Has(ComposeNode value) => Has(value.At) || value switch
@@ -40,20 +40,20 @@ internal sealed class ProblemList
     /// <summary>
     /// Reports why a string has no value. Later problems at the same location are consequences of this one and are left out.
     /// </summary>
-    internal void AddWithoutValue(Place at, string message)
+    internal void AddWithoutValue(SourceLocation at, string message)
     {
         valueless.Remove(at);
         Add(at, message);
         valueless.Add(at);
     }
 
-    internal bool IsWithoutValue(Place at) => valueless.Contains(at);
+    internal bool IsWithoutValue(SourceLocation at) => valueless.Contains(at);
 
-    internal void Add(Place at, string message)
+    internal void Add(SourceLocation at, string message)
     {
         if (valueless.Contains(at))
             return;
-        places.Add(at);
+        locations.Add(at);
         message = Shortened(message);
         if (!IsFull && known.Add((at, message)))
             found.Add((at, found.Count < MaxProblems ? message : $"more than {MaxProblems} problems: the others are not shown"));
@@ -67,7 +67,7 @@ internal sealed class ProblemList
         suggestions++ < MaxSuggestions && Spelling.Nearest(word, names) is { } near ? $", did you mean '{near}'?" : null;
 
     /// <summary>Records the probable cause of a problem. It is shown only if there is a problem at this location.</summary>
-    internal void Suspect(Place at, string cause) => causes[at] = cause;
+    internal void Suspect(SourceLocation at, string cause) => causes[at] = cause;
 
     internal void Warn(string message)
     {
@@ -94,5 +94,5 @@ internal sealed class ProblemList
     }
 
     private static string Shortened(string message) =>
-        message.Length > MostCharacters ? $"{message[..(MostCharacters / 2)]} … {message[^(MostCharacters / 2)..]}" : message;
+        message.Length > MaxCharacters ? $"{message[..(MaxCharacters / 2)]} … {message[^(MaxCharacters / 2)..]}" : message;
 }

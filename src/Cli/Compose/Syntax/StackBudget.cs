@@ -1,9 +1,9 @@
 namespace Orchestrator.Cli.Compose.Syntax;
 
 /// <summary>Ends the reading of a file or a stack that is beyond a limit.</summary>
-internal sealed class StackLimitException(Place at, string message) : Exception(message)
+internal sealed class StackLimitException(SourceLocation at, string message) : Exception(message)
 {
-    internal Place At => at;
+    internal SourceLocation At => at;
 }
 
 /// <summary>
@@ -19,7 +19,7 @@ internal sealed class StackBudget
     private long characters;
 
     /// <summary>The part of the stack that is being read, for the message.</summary>
-    internal Place At { get; set; }
+    internal SourceLocation At { get; set; }
 
     /// <exception cref="StackLimitException">The stack is too large.</exception>
     internal void Count(long moreValues, long moreCharacters)

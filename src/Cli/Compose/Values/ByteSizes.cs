@@ -11,7 +11,7 @@ internal static class ByteSizes
     internal static Parsed<long> Parse(string text)
     {
         var rest = text.AsSpan().Trim();
-        var digits = rest.IndexOfAnyExcept(Durations.Digits);
+        var digits = rest.IndexOfAnyExcept(GoDurations.Digits);
         var number = digits < 0 ? rest : rest[..digits];
         var unit = digits < 0 ? "" : rest[digits..].Trim().ToString().ToLowerInvariant();
         if (!decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count))

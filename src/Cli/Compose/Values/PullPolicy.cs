@@ -7,9 +7,9 @@ internal enum PullPolicy
     /// The deploy asks the registry for the tag's current image, unless the image was built on this host. This also satisfies <c>daily</c>
     /// and similar values.
     /// </summary>
-    Unsaid,
+    Unspecified,
 
-    /// <summary>As <see cref="Unsaid"/>, but an image that this host has is not built again.</summary>
+    /// <summary>As <see cref="Unspecified"/>, but an image that this host has is not built again.</summary>
     Always,
 
     /// <summary>The deploy asks the registry only if this host does not have the image.</summary>
@@ -40,9 +40,9 @@ internal static class PullPolicies
             case "build":
                 return PullPolicy.Build;
             case "refresh" or "daily" or "weekly":
-                return PullPolicy.Unsaid;
+                return PullPolicy.Unspecified;
             case ['e', 'v', 'e', 'r', 'y', '_', .. var after]:
-                return Durations.Parse(after).Error is { } error ? Parsed<PullPolicy>.Not(error) : PullPolicy.Unsaid;
+                return GoDurations.Parse(after).Error is { } error ? Parsed<PullPolicy>.Not(error) : PullPolicy.Unspecified;
             default:
                 var hint = Spelling.Nearest(text, Known) is { } near ? $" (did you mean '{near}'?)" : "";
                 return Parsed<PullPolicy>.Not($"'{text}' is unknown: use one of {string.Join(", ", Known)}{hint}");

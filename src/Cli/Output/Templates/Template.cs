@@ -6,9 +6,9 @@ namespace Orchestrator.Cli.Output.Templates;
 /// <summary>A Go template (pkg.go.dev/text/template) over JSON, with docker's functions.</summary>
 internal sealed class Template
 {
-    private readonly IReadOnlyList<Part> parts;
+    private readonly IReadOnlyList<TemplatePart> parts;
 
-    private Template(IReadOnlyList<Part> parts) => this.parts = parts;
+    private Template(IReadOnlyList<TemplatePart> parts) => this.parts = parts;
 
     /// <exception cref="TemplateException">The text is not a valid template.</exception>
     internal static Template Parse(string text) => new(TemplateParser.Parse(text));
@@ -20,7 +20,7 @@ internal sealed class Template
     /// Renders JSON of a known type. A field that the JSON leaves out is empty, and a field that the type does not have is an error.
     /// </summary>
     /// <param name="escape">Applied to each printed value, but not to the template's own text.</param>
-    internal string Render(Typed data, Func<string, string>? escape = null) => Render((object)data, escape);
+    internal string Render(TypedJson data, Func<string, string>? escape = null) => Render((object)data, escape);
 
     private string Render(object data, Func<string, string>? escape)
     {
@@ -36,7 +36,7 @@ internal sealed class Template
 
         internal StringBuilder Text { get; } = new();
 
-        internal void Write(IReadOnlyList<Part> parts, object? dot)
+        internal void Write(IReadOnlyList<TemplatePart> parts, object? dot)
         {
             var scope = variables.Count;
             foreach (var part in parts)
@@ -49,14 +49,14 @@ internal sealed class Template
                     case OutputPart output:
                         var value = Value(output.Value, dot);
                         if (output.Value.Into is null)
-                            Text.Append(budget.Count(escape(Values.Print(value))));
+                            Text.Append(budget.Count(escape(TemplateValues.Print(value))));
                         break;
                     case IfPart choice:
-                        Write(Values.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot);
+                        Write(TemplateValues.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot);
                         break;
                     case WithPart with:
                         var inner = Value(with.Value, dot);
-                        if (Values.IsTrue(inner))
+                        if (TemplateValues.IsTrue(inner))
                             Write(with.Then, inner);
                         else
                             Write(with.Otherwise, dot);
@@ -72,7 +72,7 @@ internal sealed class Template
         private void Range(RangePart range, object? dot)
         {
             var any = false;
-            foreach (var (key, item) in Values.Items(Value(range.Over, dot)))
+            foreach (var (key, item) in TemplateValues.Items(Value(range.Over, dot)))
             {
                 any = true;
                 budget.Step();
@@ -98,7 +98,7 @@ internal sealed class Template
             return value;
         }
 
-        private object? Value(Call call, object? dot, bool piped, object? previous)
+        private object? Value(TemplateCall call, object? dot, bool piped, object? previous)
         {
             budget.Step();
             var first = call.Words[0];
@@ -106,15 +106,15 @@ internal sealed class Template
             if (piped)
                 arguments.Add(previous);
             if (first is FunctionOperand function)
-                return Functions.Call(function.Name, arguments, function.Column, budget);
+                return TemplateFunctions.Call(function.Name, arguments, function.Column, budget);
             if (arguments.Count == 0)
                 return Value(first, dot);
             if (first is DotOperand { Members: [("Label", _)] } && arguments is [string label])
-                return Values.Label(dot, label);
+                return TemplateValues.Label(dot, label);
             throw new TemplateException(first.Column, "a value takes no arguments");
         }
 
-        private object? Value(Operand operand, object? dot)
+        private object? Value(TemplateOperand operand, object? dot)
         {
             budget.Column = operand.Column;
             budget.Step(1 + operand.Members.Count);
@@ -124,11 +124,11 @@ internal sealed class Template
                 LiteralOperand literal => literal.Value,
                 VariableOperand variable => Variable(variable),
                 GroupOperand group => Value(group.Inside, dot),
-                FunctionOperand function => Functions.Call(function.Name, [], function.Column, budget),
+                FunctionOperand function => TemplateFunctions.Call(function.Name, [], function.Column, budget),
                 _ => throw new System.Diagnostics.UnreachableException(),
             };
             foreach (var (name, column) in operand.Members)
-                value = Values.Member(value, name, column);
+                value = TemplateValues.Member(value, name, column);
             return value;
         }
 

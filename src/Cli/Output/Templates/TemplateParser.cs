@@ -11,7 +11,7 @@ internal sealed class TemplateParser(List<Token> tokens)
     private int at;
     private int level;
 
-    internal static IReadOnlyList<Part> Parse(string template)
+    internal static IReadOnlyList<TemplatePart> Parse(string template)
     {
         var parser = new TemplateParser(Lexer.Read(template));
         var parts = parser.Parts(out var ending);
@@ -21,9 +21,9 @@ internal sealed class TemplateParser(List<Token> tokens)
     /// <summary>
     /// Reads up to <c>end</c> or <c>else</c>, which is returned in <paramref name="ending"/>, or to the end of the template.
     /// </summary>
-    private List<Part> Parts(out Token? ending)
+    private List<TemplatePart> Parts(out Token? ending)
     {
-        var parts = new List<Part>();
+        var parts = new List<TemplatePart>();
         while (at < tokens.Count)
         {
             var token = tokens[at++];
@@ -61,13 +61,13 @@ internal sealed class TemplateParser(List<Token> tokens)
         return new OutputPart(value);
     }
 
-    private Part Block(Token word)
+    private TemplatePart Block(Token word)
     {
         var variables = word.Text == "range" ? RangeVariables() : default;
         var value = Pipeline();
         Close();
         var body = Parts(out var ending);
-        IReadOnlyList<Part> otherwise = [];
+        IReadOnlyList<TemplatePart> otherwise = [];
         if (ending is { Text: "else" })
         {
             if (Peek() is { Kind: TokenKind.Word, Text: "if" or "with" } chained)
@@ -86,8 +86,8 @@ internal sealed class TemplateParser(List<Token> tokens)
         return Make(word, variables, value, body, otherwise);
     }
 
-    private static Part Make(
-        Token word, (string? Key, string? Item) variables, Pipeline value, IReadOnlyList<Part> body, IReadOnlyList<Part> otherwise) =>
+    private static TemplatePart Make(
+        Token word, (string? Key, string? Item) variables, Pipeline value, IReadOnlyList<TemplatePart> body, IReadOnlyList<TemplatePart> otherwise) =>
         word.Text switch
     {
         "if" => new IfPart(value, body, otherwise),
@@ -120,7 +120,7 @@ internal sealed class TemplateParser(List<Token> tokens)
             into = variable.Text;
             at += 2;
         }
-        var calls = new List<Call> { Call() };
+        var calls = new List<TemplateCall> { Call() };
         while (Peek() is { Kind: TokenKind.Symbol, Text: "|" })
         {
             at++;
@@ -129,18 +129,18 @@ internal sealed class TemplateParser(List<Token> tokens)
         return new Pipeline(into, calls);
     }
 
-    private Call Call()
+    private TemplateCall Call()
     {
-        var words = new List<Operand>();
+        var words = new List<TemplateOperand>();
         while (Peek() is { } and not ({ Kind: TokenKind.Close } or { Kind: TokenKind.Symbol, Text: "|" or ")" }))
             words.Add(Operand());
-        return words.Count > 0 ? new Call(words) : throw new TemplateException(Peek()?.Column ?? 1, "a value is missing");
+        return words.Count > 0 ? new TemplateCall(words) : throw new TemplateException(Peek()?.Column ?? 1, "a value is missing");
     }
 
-    private Operand Operand()
+    private TemplateOperand Operand()
     {
         var token = tokens[at++];
-        Operand operand = token.Kind switch
+        TemplateOperand operand = token.Kind switch
         {
             TokenKind.Field when token.Text == "." => new DotOperand(token.Column),
             TokenKind.Field => new DotOperand(token.Column) { Members = [(token.Text[1..], token.Column)] },
@@ -178,8 +178,8 @@ internal sealed class TemplateParser(List<Token> tokens)
 
     private static LiteralOperand Number(Token token)
     {
-        if (long.TryParse(token.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole))
-            return new LiteralOperand(whole, token.Column);
+        if (long.TryParse(token.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer))
+            return new LiteralOperand(integer, token.Column);
         return double.TryParse(token.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             ? new LiteralOperand(number, token.Column)
             : throw new TemplateException(token.Column, $"'{token.Text}' is not a number");

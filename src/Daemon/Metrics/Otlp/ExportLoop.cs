@@ -14,7 +14,7 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
     HttpMessageInvoker http, TimeProvider time, ILogger log)
 {
     private const string Protobuf = "application/x-protobuf";
-    private const int LongestAnswer = 64 << 10;
+    private const int MaxResponseBytes = 64 << 10;
     private const int GrpcPort = 4317;
 
     /// <summary>A client that talks to the collector only.</summary>
@@ -33,7 +33,7 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
     {
         var work = new LoopWork("metrics export", time, log);
         var start = time.GetTimestamp();
-        var memory = ExportMemory.None;
+        var memory = ExportState.None;
         while (true)
         {
             var wait = settings.Interval;
@@ -42,16 +42,16 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
                 var began = time.GetTimestamp();
                 var outcome = await ReportAsync(stop);
                 var plan = ExportPlan.After(memory, outcome, time.GetElapsedTime(began), settings.Interval, time.GetElapsedTime(start));
-                if (plan.Line == ExportLine.Taken)
+                if (plan.Line == ExportLogEvent.Taken)
                     log.MetricsTaken(settings.ToString(), settings.Interval.TotalSeconds);
-                else if (plan.Line == ExportLine.Problem && memory.Problems == 0)
+                else if (plan.Line == ExportLogEvent.Problem && memory.Problems == 0)
                     log.MetricsNotTaken(settings.ToString(), outcome.Problem);
-                else if (plan.Line == ExportLine.Problem)
+                else if (plan.Line == ExportLogEvent.Problem)
                     log.MetricsNotTakenAgain(settings.ToString(), memory.Problems + 1, outcome.Problem);
                 Conditions?.Set(ConditionTypes.ExportFailing, "", outcome.Problem is null
                     ? null
                     : $"the collector at {settings} does not take the metrics: {outcome.Problem}");
-                (memory, wait) = (plan.Memory, plan.Wait);
+                (memory, wait) = (plan.State, plan.Wait);
             }, stop);
             await Task.Delay(wait.RoundedUp(), time, stop);
         }
@@ -64,10 +64,10 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
         try
         {
             using var request = Request(await read(limit.Token));
-            using var answer = await http.SendAsync(request, limit.Token);
-            var body = answer.Content.Headers.ContentType?.MediaType == Protobuf ? await StartAsync(answer.Content, limit.Token) : [];
-            var retry = answer.Headers.RetryAfter;
-            return ExportOutcome.Of((int)answer.StatusCode, body, answer.Headers.Location, retry?.Delta ?? retry?.Date - time.GetUtcNow());
+            using var response = await http.SendAsync(request, limit.Token);
+            var body = response.Content.Headers.ContentType?.MediaType == Protobuf ? await StartAsync(response.Content, limit.Token) : [];
+            var retry = response.Headers.RetryAfter;
+            return ExportOutcome.FromResponse((int)response.StatusCode, body, response.Headers.Location, retry?.Delta ?? retry?.Date - time.GetUtcNow());
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested && !stop.IsCancellationRequested)
         {
@@ -112,7 +112,7 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
     private static async Task<byte[]> StartAsync(HttpContent content, CancellationToken stop)
     {
         await using var stream = await content.ReadAsStreamAsync(stop);
-        var body = new byte[LongestAnswer];
+        var body = new byte[MaxResponseBytes];
         return body[..await stream.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, stop)];
     }
 }

@@ -8,11 +8,11 @@ namespace Orchestrator.Daemon.Metrics.Otlp;
 /// <param name="RetryAfter">The delay that the collector asks for before the next report.</param>
 internal sealed record ExportOutcome(string? Problem, TimeSpan? RetryAfter = null)
 {
-    private const int LongestMessage = 300;
+    private const int MaxMessageLength = 300;
 
     /// <param name="body">The response's body, if it is Protocol Buffers.</param>
     /// <param name="location">The target of a redirect.</param>
-    internal static ExportOutcome Of(int status, byte[] body, Uri? location, TimeSpan? retryAfter) => status switch
+    internal static ExportOutcome FromResponse(int status, byte[] body, Uri? location, TimeSpan? retryAfter) => status switch
     {
         >= 200 and < 300 => new(Rejected(Read(ExportMetricsServiceResponse.Parser, body)?.PartialSuccess)),
         // The next address could be an untrusted server's, and the headers contain secrets.
@@ -28,7 +28,7 @@ internal sealed record ExportOutcome(string? Problem, TimeSpan? RetryAfter = nul
     };
 
     private static string After(string? message) =>
-        string.IsNullOrWhiteSpace(message) ? "" : $": {(message.Length > LongestMessage ? $"{message[..LongestMessage]}…" : message)}";
+        string.IsNullOrWhiteSpace(message) ? "" : $": {(message.Length > MaxMessageLength ? $"{message[..MaxMessageLength]}…" : message)}";
 
     /// <summary>Null if the body is something else. The status says enough then.</summary>
     private static T? Read<T>(MessageParser<T> parser, byte[] body)

@@ -5,7 +5,7 @@ namespace Orchestrator.Daemon.Metrics.Otlp;
 /// <summary>Makes the reports for the collector, one after the other.</summary>
 internal sealed class ExportSource(DaemonReport report, OtlpSettings settings, TimeProvider time)
 {
-    private CountStarts starts = new(ProcessReport.Began);
+    private CounterStartTimes starts = new(ProcessReport.StartTime);
 
     internal async Task<ExportMetricsServiceRequest> ReadAsync(CancellationToken stop)
     {
@@ -13,6 +13,6 @@ internal sealed class ExportSource(DaemonReport report, OtlpSettings settings, T
         var now = time.GetUtcNow();
         starts = starts.Next(metrics, now);
         var own = settings.Resource.Select(r => r.Key).ToHashSet(StringComparer.Ordinal);
-        return MetricsRequest.Of(metrics, [.. report.Resource().Where(r => !own.Contains(r.Key)), .. settings.Resource], starts, now);
+        return MetricsRequest.Build(metrics, [.. report.Resource().Where(r => !own.Contains(r.Key)), .. settings.Resource], starts, now);
     }
 }

@@ -9,8 +9,8 @@ namespace Orchestrator.Daemon.Metrics.Otlp;
 internal static class MetricsRequest
 {
     /// <param name="resource">The resource that the metrics describe, by the names of OpenTelemetry's conventions.</param>
-    internal static ExportMetricsServiceRequest Of(
-        MetricList metrics, IEnumerable<KeyValuePair<string, string>> resource, CountStarts starts, DateTimeOffset now)
+    internal static ExportMetricsServiceRequest Build(
+        MetricList metrics, IEnumerable<KeyValuePair<string, string>> resource, CounterStartTimes starts, DateTimeOffset now)
     {
         var scope = new ScopeMetrics { Scope = new() { Name = "orch", Version = Release.Version } };
         scope.Metrics.AddRange(metrics.All.Where(m => !m.Points.IsEmpty).Select(m => Metric(m, starts, Nanoseconds(now))));
@@ -19,7 +19,7 @@ internal static class MetricsRequest
         return new() { ResourceMetrics = { new ResourceMetrics { Resource = about, ScopeMetrics = { scope } } } };
     }
 
-    private static Messages.Metric Metric(Shared.Metrics.Metric metric, CountStarts starts, ulong now)
+    private static Messages.Metric Metric(Shared.Metrics.Metric metric, CounterStartTimes starts, ulong now)
     {
         var message = new Messages.Metric { Name = metric.Name, Description = metric.Help };
         switch (metric.Kind)
@@ -32,7 +32,7 @@ internal static class MetricsRequest
                 foreach (var point in metric.Points)
                 {
                     var number = Number(point, now);
-                    number.StartTimeUnixNano = Nanoseconds(starts.Of(metric, point));
+                    number.StartTimeUnixNano = Nanoseconds(starts.For(metric, point));
                     message.Sum.DataPoints.Add(number);
                 }
 
@@ -41,7 +41,7 @@ internal static class MetricsRequest
                 message.Histogram = new()
                 {
                     AggregationTemporality = AggregationTemporality.Cumulative,
-                    DataPoints = { metric.Points.Select(p => Durations(p, Nanoseconds(starts.Of(metric, p)), now)) },
+                    DataPoints = { metric.Points.Select(p => Durations(p, Nanoseconds(starts.For(metric, p)), now)) },
                 };
                 break;
             default:
@@ -56,7 +56,7 @@ internal static class MetricsRequest
 
     private static HistogramDataPoint Durations(MetricPoint point, ulong since, ulong now)
     {
-        var ranges = point.Ranges ?? throw new UnreachableException();
+        var ranges = point.Buckets ?? throw new UnreachableException();
         return new()
         {
             StartTimeUnixNano = since,

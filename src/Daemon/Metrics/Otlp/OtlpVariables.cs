@@ -45,8 +45,8 @@ internal sealed class OtlpVariables(Func<string, string?> variable, List<Problem
         return settings with
         {
             Headers = Headers(),
-            Interval = Milliseconds(least: 1000, "OTEL_METRIC_EXPORT_INTERVAL") ?? settings.Interval,
-            Timeout = Milliseconds(least: 1, Own + "TIMEOUT", General + "TIMEOUT", "OTEL_METRIC_EXPORT_TIMEOUT") ?? settings.Timeout,
+            Interval = Milliseconds(min: 1000, "OTEL_METRIC_EXPORT_INTERVAL") ?? settings.Interval,
+            Timeout = Milliseconds(min: 1, Own + "TIMEOUT", General + "TIMEOUT", "OTEL_METRIC_EXPORT_TIMEOUT") ?? settings.Timeout,
             Gzip = IsCompressed(),
             Resource = Resource(),
         };
@@ -108,13 +108,13 @@ internal sealed class OtlpVariables(Func<string, string?> variable, List<Problem
         return given?.Text == "gzip";
     }
 
-    private TimeSpan? Milliseconds(int least, params string[] names)
+    private TimeSpan? Milliseconds(int min, params string[] names)
     {
         if (Find(names) is not { } given)
             return null;
-        if (int.TryParse(given.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least)
+        if (int.TryParse(given.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min)
             return TimeSpan.FromMilliseconds(number);
-        Refuse(given.Name, $"'{given.Text}' is not a number of milliseconds from {least} to {int.MaxValue}");
+        Refuse(given.Name, $"'{given.Text}' is not a number of milliseconds from {min} to {int.MaxValue}");
         return null;
     }
 

@@ -27,11 +27,11 @@ internal static class ConstraintPlan
 
                 // The last one stands for the slot: it may have a replacement or the successor of an update behind it.
                 if (leaving.Count > 0 && leaving.Count == slot.Live.Count() && RestartRule.MayMove(leaving[^1]))
-                    create.Add(slot.Replacement(service, ids.NextTask(), TaskState.Ready));
+                    create.Add(slot.CreateTask(service, ids.NextTask(), TaskState.Ready));
             }
         }
 
-        return new(SlotCommands.Of(create, change, now));
+        return new(SlotCommands.Build(create, change, now));
     }
 
     private static bool IsAllowed(ClusterState state, ServiceTask task) => task.Spec.Placement is null or { Constraints.Count: 0 }

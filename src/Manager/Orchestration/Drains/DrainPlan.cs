@@ -11,9 +11,9 @@ namespace Orchestrator.Manager.Orchestration.Drains;
 /// ones (<see cref="Slot.IsExclusive"/>): their replacements start when they have ended.
 /// </summary>
 /// <remarks>
-/// A drain is always carried out in the end. If no node can take the replacement, the task is stopped after <see cref="NoRoom"/>, or at
+/// A drain is always carried out in the end. If no node can take the replacement, the task is stopped after <see cref="PlacementTimeout"/>, or at
 /// once when no other node could ever take it. If the replacement has a node but does not get to run, the task is stopped after
-/// <see cref="Patience"/>. Until then <c>service ps</c> shows the replacement and why it waits. If the node becomes active again before
+/// <see cref="StartTimeout"/>. Until then <c>service ps</c> shows the replacement and why it waits. If the node becomes active again before
 /// that, replacements that do not run yet are removed, and those that run stay. The same holds for the replacements of a silent node's
 /// tasks (<see cref="LossPlan"/>) when the node is back.
 /// </remarks>
@@ -23,12 +23,12 @@ internal static class DrainPlan
     /// The time limit for a replacement that no node takes. Long enough for a restarting node to come back, when hosts are drained one
     /// after the other.
     /// </summary>
-    internal static readonly TimeSpan NoRoom = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The time limit for a replacement that has a node: it pulls its image and becomes healthy, or it fails and is tried again.
     /// </summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     internal static Decision Plan(ClusterState state, DateTimeOffset now, IdSource ids)
     {
@@ -42,13 +42,13 @@ internal static class DrainPlan
                 {
                     if (IsDrained(state, task))
                         wake = Decision.Earlier(wake, leaving.Add(service, slot, task));
-                    else if (!LossPlan.IsSilent(state, task.NodeId) && slot.ReliefOf(task) is { } unneeded)
+                    else if (!LossPlan.IsSilent(state, task.NodeId) && slot.ReplacementOf(task) is { } unneeded)
                         leaving.Change.Add(new(Serves(unneeded) ? task.Id : unneeded.Id, TaskState.Shutdown));
                 }
             }
         }
 
-        return new(SlotCommands.Of(leaving.Create, leaving.Change, now), wake);
+        return new(SlotCommands.Build(leaving.Create, leaving.Change, now), wake);
     }
 
     /// <summary>The task's node is drained, and still receives commands to stop tasks.</summary>
@@ -65,7 +65,7 @@ internal static class DrainPlan
     /// <summary>The tasks that leave drained nodes, and their replacements.</summary>
     private sealed class Leaving(ClusterState state, DateTimeOffset now, IdSource ids)
     {
-        private readonly Gates gates = new(state);
+        private readonly DependencyConditions dependencies = new(state);
 
         internal List<DesiredChange> Change { get; } = [];
 
@@ -75,33 +75,33 @@ internal static class DrainPlan
         internal DateTimeOffset? Add(Service service, Slot slot, ServiceTask task)
         {
             var moves = !service.Spec.Mode.IsGlobal && RestartRule.MayMove(task);
-            var relief = slot.ReliefOf(task) ?? slot.SuccessorOf(service, task);
+            var replacement = slot.ReplacementOf(task) ?? slot.SuccessorOf(service, task);
             if (!moves || service.Spec.Mode.IsJob || Slot.IsExclusive(service, task) || !Serves(task)
-                || relief is null && !AnyOther(state))
+                || replacement is null && !AnyOther(state))
             {
                 Change.Add(new(task.Id, TaskState.Shutdown));
-                if (moves && relief is null)
+                if (moves && replacement is null)
                     Create.Add(
-                        slot.Replacement(
-                            service, ids.NextTask(), TaskState.Ready, relief: slot.RelievedBy(task) is null ? null : task.Relief));
+                        slot.CreateTask(
+                            service, ids.NextTask(), TaskState.Ready, replaces: slot.ReplacedBy(task) is null ? null : task.Replaces));
                 return null;
             }
 
             // A replacement that failed for good is not followed by another one. One of an earlier drain does not count.
-            relief ??= slot.Tasks.LastOrDefault(
-                t => t.Relief is { } r && r.TaskId == task.Id && r.Until + NoRoom > now && slot.IsGivenUp(t));
-            if (relief is null)
+            replacement ??= slot.Tasks.LastOrDefault(
+                t => t.Replaces is { } r && r.TaskId == task.Id && r.Until + PlacementTimeout > now && slot.IsGivenUp(t));
+            if (replacement is null)
             {
-                Create.Add(slot.Replacement(
-                    service, ids.NextTask(), Slot.FirstDesired(gates.HoldsStart(service)),
-                    relief: new() { TaskId = task.Id, Until = now + Patience }));
+                Create.Add(slot.CreateTask(
+                    service, ids.NextTask(), Slot.FirstDesired(dependencies.HoldsStart(service)),
+                    replaces: new() { TaskId = task.Id, Until = now + StartTimeout }));
                 return null;
             }
 
-            var until = relief.Relief?.Until ?? relief.CreatedAt + Patience;
-            if (relief.Status is { State: TaskState.Pending, Err: not null } && relief.CreatedAt + NoRoom < until)
-                until = relief.CreatedAt + NoRoom;
-            if (!Serves(relief) && until > now)
+            var until = replacement.Replaces?.Until ?? replacement.CreatedAt + StartTimeout;
+            if (replacement.Status is { State: TaskState.Pending, Err: not null } && replacement.CreatedAt + PlacementTimeout < until)
+                until = replacement.CreatedAt + PlacementTimeout;
+            if (!Serves(replacement) && until > now)
                 return until;
             Change.Add(new(task.Id, TaskState.Shutdown));
             return null;

@@ -15,7 +15,7 @@ internal static class GlobalPlan
     {
         var create = new List<NewTask>();
         var remove = new List<DesiredChange>();
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         foreach (var (service, slots) in Slot.All(state))
         {
             if (!service.Spec.Mode.IsGlobal)
@@ -35,11 +35,11 @@ internal static class GlobalPlan
                 {
                     create.Add(new(
                         ids.NextTask(), service.Id, service.SpecVersion.Index, 0, node.Id,
-                        Slot.FirstDesired(gates.HoldsStart(service), service, slot)));
+                        Slot.FirstDesired(dependencies.HoldsStart(service), service, slot)));
                 }
             }
         }
 
-        return new(SlotCommands.Of(create, remove, now));
+        return new(SlotCommands.Build(create, remove, now));
     }
 }

@@ -15,7 +15,7 @@ internal static class JobPlan
     {
         var create = new List<NewTask>();
         var remove = new List<DesiredChange>();
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         foreach (var all in Slot.All(state))
         {
             var (service, slots) = all;
@@ -33,13 +33,13 @@ internal static class JobPlan
                 free--;
                 if (!stops.Contains(number))
                     create.Add(new(ids.NextTask(), service.Id, service.SpecVersion.Index, number, default,
-                        Slot.FirstDesired(gates.HoldsStart(service))));
+                        Slot.FirstDesired(dependencies.HoldsStart(service))));
             }
 
             remove.AddRange(Removed(slots.Where(s => s.Number > total).SelectMany(s => s.Tasks)));
         }
 
-        return new(SlotCommands.Of(create, remove, now));
+        return new(SlotCommands.Build(create, remove, now));
     }
 
     private static IEnumerable<DesiredChange> Removed(IEnumerable<ServiceTask> tasks) =>

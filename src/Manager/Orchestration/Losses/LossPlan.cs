@@ -19,7 +19,7 @@ internal static class LossPlan
     /// A node that has just come back takes no replacements yet: if the whole cluster had lost its network, the other nodes follow within
     /// this time, and the first one must not get the tasks of all.
     /// </summary>
-    private static readonly TimeSpan Together = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RejoinGrace = TimeSpan.FromSeconds(10);
 
     internal static Decision Plan(ClusterState state, DateTimeOffset now, IdSource ids)
     {
@@ -28,7 +28,7 @@ internal static class LossPlan
             return Decision.Nothing;
         var change = new List<DesiredChange>();
         var create = new List<NewTask>();
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         DateTimeOffset? wake = null;
         foreach (var (service, slots) in Slot.All(state).Where(s => !s.Service.Spec.Mode.IsGlobal))
         {
@@ -36,21 +36,21 @@ internal static class LossPlan
             {
                 foreach (var task in slot.Live.Where(t => !t.Status.State.IsTerminal() && silent.ContainsKey(t.NodeId)))
                 {
-                    if ((slot.ReliefOf(task) ?? slot.SuccessorOf(service, task)) is { } relief)
+                    if ((slot.ReplacementOf(task) ?? slot.SuccessorOf(service, task)) is { } replacement)
                     {
-                        if (HasTakenOver(relief))
+                        if (HasTakenOver(replacement))
                             change.Add(new(task.Id, TaskState.Shutdown));
                     }
                     else if (NodeLoss.ReplacedAt(state, silent[task.NodeId]) is { } due && due > now)
                     {
                         wake = Decision.Earlier(wake, due);
                     }
-                    else if (slot.RelievedBy(task) is not null || slot.Live.Last().Id != task.Id)
+                    else if (slot.ReplacedBy(task) is not null || slot.Live.Last().Id != task.Id)
                     {
                         change.Add(new(task.Id, TaskState.Shutdown)); // the slot has another task
                     }
                     else if (RestartRule.MayMove(task) && MayRunElsewhere(state, task) is { } ready
-                        && !slot.Tasks.Any(t => t.Relief?.TaskId == task.Id && slot.IsGivenUp(t)))
+                        && !slot.Tasks.Any(t => t.Replaces?.TaskId == task.Id && slot.IsGivenUp(t)))
                     {
                         if (ready > now)
                         {
@@ -58,16 +58,16 @@ internal static class LossPlan
                             continue;
                         }
 
-                        var until = now + DrainPlan.Patience; // for the case that the node comes back drained
-                        create.Add(slot.Replacement(
-                            service, ids.NextTask(), Slot.FirstDesired(gates.HoldsStart(service)),
-                            relief: new() { TaskId = task.Id, Until = until }));
+                        var until = now + DrainPlan.StartTimeout; // for the case that the node comes back drained
+                        create.Add(slot.CreateTask(
+                            service, ids.NextTask(), Slot.FirstDesired(dependencies.HoldsStart(service)),
+                            replaces: new() { TaskId = task.Id, Until = until }));
                     }
                 }
             }
         }
 
-        return new(SlotCommands.Of(create, change, now), wake);
+        return new(SlotCommands.Build(create, change, now), wake);
     }
 
     /// <summary>The node is down, but may come back with its tasks.</summary>
@@ -75,13 +75,13 @@ internal static class LossPlan
 
     internal static bool IsSilent(ClusterState state, NodeId node) => state.Nodes.TryGetValue(node, out var known) && IsSilent(known);
 
-    private static bool HasTakenOver(ServiceTask relief) =>
-        relief.Status is { State: TaskState.Running, Err: null } && relief.DesiredState == TaskState.Running
-            || relief.Status.State == TaskState.Complete;
+    private static bool HasTakenOver(ServiceTask replacement) =>
+        replacement.Status is { State: TaskState.Running, Err: null } && replacement.DesiredState == TaskState.Running
+            || replacement.Status.State == TaskState.Complete;
 
     /// <summary>From when on another node may take the task; null: the task waits for its own node.</summary>
     private static DateTimeOffset? MayRunElsewhere(ClusterState state, ServiceTask task) => state.Nodes.Values
         .Where(n => n.Id != task.NodeId && n is { Status.State: NodeState.Ready, Spec.Availability: not NodeAvailability.Drain }
             && PlacementConstraint.AllHold(task.Spec.Placement, n))
-        .Min(n => (DateTimeOffset?)n.UpdatedAt + Together);
+        .Min(n => (DateTimeOffset?)n.UpdatedAt + RejoinGrace);
 }

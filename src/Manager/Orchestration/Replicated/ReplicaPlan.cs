@@ -11,25 +11,25 @@ internal static class ReplicaPlan
     {
         var create = new List<NewTask>();
         var remove = new List<DesiredChange>();
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         foreach (var (service, slots) in Slot.All(state))
         {
             if (service.Spec.Mode.IsGlobal || service.Spec.Mode.IsJob)
                 continue;
-            var want = (int)(service.Spec.Mode.Replicated?.Replicas ?? 1);
+            var replicas = (int)(service.Spec.Mode.Replicated?.Replicas ?? 1);
             var byNumber = slots.ToDictionary(s => s.Number);
-            for (var number = 1; number <= want; number++)
+            for (var number = 1; number <= replicas; number++)
             {
                 var slot = byNumber.GetValueOrDefault(number);
                 if (slot is not { IsFilled: true })
                     create.Add(new(ids.NextTask(), service.Id, service.SpecVersion.Index, number, default,
-                        Slot.FirstDesired(gates.HoldsStart(service), service, slot)));
+                        Slot.FirstDesired(dependencies.HoldsStart(service), service, slot)));
             }
 
-            remove.AddRange(slots.Where(s => s.Number > want).SelectMany(s => s.Tasks)
+            remove.AddRange(slots.Where(s => s.Number > replicas).SelectMany(s => s.Tasks)
                 .Where(t => t.DesiredState < TaskState.Remove).Select(t => new DesiredChange(t.Id, TaskState.Remove)));
         }
 
-        return new(SlotCommands.Of(create, remove, now));
+        return new(SlotCommands.Build(create, remove, now));
     }
 }

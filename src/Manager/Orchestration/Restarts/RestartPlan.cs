@@ -30,7 +30,7 @@ internal static class RestartPlan
                     var ended = task.Status.State.IsTerminal();
                     if (!ended && (global || !IsLost(state, task)))
                         continue;
-                    var isFollowed = IsFollowed(state, service, slot, task, now);
+                    var isFollowed = GetsNextTask(state, service, slot, task, now);
                     if (isFollowed && task.Status.State == TaskState.Rejected && task.UpdatedAt + RestartRule.Delay(task) is var due
                         && due > now)
                     {
@@ -40,32 +40,32 @@ internal static class RestartPlan
 
                     retired.Add(new(task.Id, TaskState.Shutdown));
                     if (isFollowed)
-                        followers.Add(Follower(service, slot, task, now, ids));
+                        followers.Add(NextTask(service, slot, task, now, ids));
                 }
             }
         }
 
-        return new(SlotCommands.Of(followers, retired, now), wake);
+        return new(SlotCommands.Build(followers, retired, now), wake);
     }
 
-    private static bool IsFollowed(ClusterState state, Service service, Slot slot, ServiceTask task, DateTimeOffset now)
+    private static bool GetsNextTask(ClusterState state, Service service, Slot slot, ServiceTask task, DateTimeOffset now)
     {
         // If a slot has several tasks, as during an update that starts the new one first, only the newest is followed. Otherwise the slot
         // would keep too many.
-        if (slot.Live.Last().Id != task.Id || slot.ReliefOf(task) is not null || slot.SuccessorOf(service, task) is not null
+        if (slot.Live.Last().Id != task.Id || slot.ReplacementOf(task) is not null || slot.SuccessorOf(service, task) is not null
             || (service.Spec.Mode.IsGlobal && !state.Nodes.ContainsKey(slot.Node)))
             return false;
-        if (slot.RelievedBy(task) is { } relieved && !Drains.DrainPlan.IsDrained(state, relieved)
-            && !LossPlan.IsSilent(state, relieved.NodeId))
+        if (slot.ReplacedBy(task) is { } replaced && !Drains.DrainPlan.IsDrained(state, replaced)
+            && !LossPlan.IsSilent(state, replaced.NodeId))
             return false; // the task that it was to replace can stay after all
         return Failed(task) ? slot.WantsAnother(task, now) : RestartRule.MayMove(task);
     }
 
-    private static NewTask Follower(Service service, Slot slot, ServiceTask task, DateTimeOffset now, IdSource ids)
+    private static NewTask NextTask(Service service, Slot slot, ServiceTask task, DateTimeOffset now, IdSource ids)
     {
         // A rejected task's delay is over by now.
         DateTimeOffset? due = !Failed(task) ? null : task.Status.State == TaskState.Rejected ? now : now + RestartRule.Delay(task);
-        return slot.Replacement(service, ids.NextTask(), TaskState.Ready, due, slot.RelievedBy(task) is null ? null : task.Relief);
+        return slot.CreateTask(service, ids.NextTask(), TaskState.Ready, due, slot.ReplacedBy(task) is null ? null : task.Replaces);
     }
 
     /// <summary>A lost task did not fail: the next task does not wait, and no attempt is counted.</summary>

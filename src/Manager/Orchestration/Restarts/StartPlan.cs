@@ -14,7 +14,7 @@ internal static class StartPlan
     {
         var start = new List<DesiredChange>();
         var explain = new List<TaskExplanation>();
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         DateTimeOffset? wake = null;
         foreach (var (service, slots) in Slot.All(state))
         {
@@ -24,7 +24,7 @@ internal static class StartPlan
                 {
                     if (task.NotBefore is { } due && due > now)
                         wake = Decision.Earlier(wake, due);
-                    else if (gates.HoldsStart(service) is { } reason)
+                    else if (dependencies.HoldsStart(service) is { } reason)
                         Explain(task, reason, explain);
                     else if (ExclusiveUntil(state, service, slot) is { } lost && lost > now)
                         wake = Decision.Earlier(wake, lost);

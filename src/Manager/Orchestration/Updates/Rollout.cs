@@ -16,7 +16,7 @@ internal sealed record Rollout(
     private static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
 
     /// <summary>No configuration means one at a time; a parallelism of 0 means all at once.</summary>
-    internal static Rollout Of(UpdateConfig? config) => new(
+    internal static Rollout From(UpdateConfig? config) => new(
         config is null ? 1 : config.Parallelism is 0 or > int.MaxValue ? int.MaxValue : (int)config.Parallelism,
         config?.Delay ?? TimeSpan.Zero,
         config?.FailureAction switch { "continue" =>

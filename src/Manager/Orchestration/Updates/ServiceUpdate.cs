@@ -6,20 +6,20 @@ namespace Orchestrator.Manager.Orchestration.Updates;
 
 /// <summary>The next step of one service's update, planned from the present state.</summary>
 /// <param name="lost">Nodes that have been silent for too long. The update does not wait for what runs there.</param>
-internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, Gates gates, IReadOnlySet<NodeId> lost, DateTimeOffset now)
+internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, DependencyConditions dependencies, IReadOnlySet<NodeId> lost, DateTimeOffset now)
 {
     /// <summary>
     /// The time for which a new task may be without a node before the update's status says so: the old one's resources are free a moment
     /// after its end.
     /// </summary>
-    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PlacementGrace = TimeSpan.FromSeconds(2);
 
     private readonly List<NewTask> create = [];
     private readonly List<DesiredChange> change = [];
     private readonly List<Command> commands = [];
     private readonly bool rollingBack = IsRollback(service);
-    private readonly Rollout rollout = Rollout.Of(IsRollback(service) ? service.Spec.RollbackConfig : service.Spec.UpdateConfig);
-    private readonly DateTimeOffset? restartsSince = gates.RestartsSince(service);
+    private readonly Rollout rollout = Rollout.From(IsRollback(service) ? service.Spec.RollbackConfig : service.Spec.UpdateConfig);
+    private readonly DateTimeOffset? restartsSince = dependencies.RestartsSince(service);
     private DateTimeOffset? wake;
     private DateTimeOffset began = service.UpdateStatus?.StartedAt ?? now;
 
@@ -34,7 +34,7 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
         if (!under)
         {
             began = now;
-            Say(UpdateState.Updating, "update in progress", completed: null);
+            WriteStatus(UpdateState.Updating, "update in progress", completed: null);
         }
 
         if (under && Failed())
@@ -42,7 +42,7 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
         RetireReplaced();
         var (moving, withoutNode) = Moving();
         var held = DependencyWait();
-        SayWaiting(held ?? withoutNode);
+        ReportWaiting(held ?? withoutNode);
         var next = stale.Where(s => !s.Live.Any(IsFresh) && (held is null || !s.Live.Any(HasBegun))).ToLookup(HasNoNode);
         var some = next[false].OrderBy(s => s.Live.Any(Serves)).ThenBy(s => s.Number).ThenBy(s => s.Node)
             .Take(Math.Max(0, rollout.Parallelism - moving));
@@ -50,7 +50,7 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
             Replace(slot, ids);
         if (stale.Count == 0 && moving == 0)
             Complete();
-        return new([.. commands, .. SlotCommands.Of(create, change, now)], wake);
+        return new([.. commands, .. SlotCommands.Build(create, change, now)], wake);
     }
 
     /// <summary>The update cannot go on until one of its new tasks gets a node, and it waits for no other service.</summary>
@@ -59,7 +59,7 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
     private static bool IsRollback(Service service) =>
         service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused;
 
-    private string? DependencyWait() => slots.Any(IsStale) ? gates.HoldsUpdate(service) : null;
+    private string? DependencyWait() => slots.Any(IsStale) ? dependencies.HoldsUpdate(service) : null;
 
     private bool IsFresh(ServiceTask task) =>
         ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && !(task.CreatedAt < restartsSince) && !MeshAddress.IsMissing(service, task)
@@ -126,7 +126,7 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
     {
         if (served.Any(t => t.DesiredState > TaskState.Running && !t.Status.State.IsTerminal()))
             return true;
-        var due = served.Select(t => t.UpdatedAt).Append(task.CreatedAt).Max() + Moment;
+        var due = served.Select(t => t.UpdatedAt).Append(task.CreatedAt).Max() + PlacementGrace;
         if (due <= now)
             return false;
         wake = Decision.Earlier(wake, due);
@@ -166,12 +166,12 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
         {
             // Tasks of an earlier update that do not run yet are useless, and would pile up beside the one that runs.
             change.AddRange(slot.Live.Where(t => !Serves(t)).Select(t => new DesiredChange(t.Id, TaskState.Shutdown)));
-            create.Add(slot.Replacement(service, ids.NextTask(), Slot.FirstDesired(gates.HoldsStart(service))));
+            create.Add(slot.CreateTask(service, ids.NextTask(), Slot.FirstDesired(dependencies.HoldsStart(service))));
             return;
         }
 
         change.AddRange(slot.Live.Select(t => new DesiredChange(t.Id, TaskState.Shutdown)));
-        create.Add(slot.Replacement(service, ids.NextTask(), TaskState.Ready));
+        create.Add(slot.CreateTask(service, ids.NextTask(), TaskState.Ready));
     }
 
     private bool Failed()
@@ -182,11 +182,11 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
             return false;
         var reason = $"due to failure or early termination of task {failed[0].Id}";
         if (rollingBack)
-            Say(UpdateState.RollbackPaused, "rollback paused " + reason, completed: null);
+            WriteStatus(UpdateState.RollbackPaused, "rollback paused " + reason, completed: null);
         else if (rollout.OnFailure == FailureAction.RollBack && service.PreviousSpec is not null)
             commands.Add(new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = now });
         else
-            Say(UpdateState.Paused, "update paused " + reason, completed: null);
+            WriteStatus(UpdateState.Paused, "update paused " + reason, completed: null);
         return true;
     }
 
@@ -196,23 +196,23 @@ internal sealed class ServiceUpdate(Service service, IReadOnlyList<Slot> slots, 
         if (rollout.OnFailure != FailureAction.Continue && since + rollout.Monitor is { } due && due > now)
             wake = Decision.Earlier(wake, due);
         else if (rollingBack)
-            Say(UpdateState.RollbackCompleted, "rollback completed", now);
+            WriteStatus(UpdateState.RollbackCompleted, "rollback completed", now);
         else
-            Say(UpdateState.Completed, "update completed", now);
+            WriteStatus(UpdateState.Completed, "update completed", now);
     }
 
     /// <summary>Writes into the update's status that it waits for another service, and when it goes on.</summary>
-    private void SayWaiting(string? held)
+    private void ReportWaiting(string? held)
     {
         var state = rollingBack ? UpdateState.RollbackStarted : UpdateState.Updating;
         var message = held is not null ? UpdateWaitMessage.Format(held) : rollingBack ? "rollback in progress" : "update in progress";
         var stored = service.UpdateStatus?.Message;
         // Any other message, such as the cause of a rollback, stays.
         if (stored != message && (held is not null || UpdateWaitMessage.Parse(stored) is not null))
-            Say(state, message, completed: null);
+            WriteStatus(state, message, completed: null);
     }
 
-    private void Say(UpdateState state, string message, DateTimeOffset? completed) =>
+    private void WriteStatus(UpdateState state, string message, DateTimeOffset? completed) =>
         commands.Add(new SetUpdateStatus(
             service.Id, service.SpecVersion.Index, new() { State = state, StartedAt = began, CompletedAt = completed, Message = message })
             {

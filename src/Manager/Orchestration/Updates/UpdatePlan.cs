@@ -14,12 +14,12 @@ internal static class UpdatePlan
     internal static Decision Plan(ClusterState state, DateTimeOffset now, IdSource ids)
     {
         var commands = new List<Command>();
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         var (lost, next) = FindLostNodes(state, now);
         DateTimeOffset? wake = null;
         foreach (var (service, slots) in Slot.All(state).Where(s => !s.Service.Spec.Mode.IsJob))
         {
-            var decision = new ServiceUpdate(service, SlotsToUpdate(state, service, slots), gates, lost, now).Plan(ids);
+            var decision = new ServiceUpdate(service, SlotsToUpdate(state, service, slots), dependencies, lost, now).Plan(ids);
             commands.AddRange(decision.Commands);
             wake = Decision.Earlier(wake, decision.WakeAt);
             if (service.UpdateStatus is { IsInProgress: true })
@@ -32,11 +32,11 @@ internal static class UpdatePlan
     /// <summary>Finds those of the services whose update cannot go on until one of its new tasks gets a node.</summary>
     internal static IReadOnlySet<ServiceId> FindStalled(ClusterState state, IEnumerable<Service> services, DateTimeOffset now)
     {
-        var gates = new Gates(state);
+        var dependencies = new DependencyConditions(state);
         var (lost, _) = FindLostNodes(state, now);
         var tasks = state.Tasks.Values.ToLookup(t => t.ServiceId);
         return services
-            .Where(s => new ServiceUpdate(s, SlotsToUpdate(state, s, Slot.Of(s, tasks[s.Id])), gates, lost, now).IsStalled())
+            .Where(s => new ServiceUpdate(s, SlotsToUpdate(state, s, Slot.ForService(s, tasks[s.Id])), dependencies, lost, now).IsStalled())
             .Select(s => s.Id).ToHashSet();
     }
 

@@ -14,7 +14,7 @@ internal sealed record Membership(ImmutableArray<PeerId> Voters, ImmutableArray<
 {
     internal static readonly Membership None = new([], [], []);
 
-    internal static Membership Of(IEnumerable<PeerId> voters) => new([.. voters.Order()], [], []);
+    internal static Membership FromVoters(IEnumerable<PeerId> voters) => new([.. voters.Order()], [], []);
 
     internal bool IsJoint => !Outgoing.IsEmpty;
 
@@ -37,7 +37,7 @@ internal sealed record Membership(ImmutableArray<PeerId> Voters, ImmutableArray<
     /// <summary>The first half of a change: old and new voters together. A change of learners alone needs no second half.</summary>
     internal Membership Change(IEnumerable<PeerId> voters, IEnumerable<PeerId> learners)
     {
-        var next = Of(voters) with { Learners = [.. learners.Order()] };
+        var next = FromVoters(voters) with { Learners = [.. learners.Order()] };
         return next.Voters.SequenceEqual(Voters) ? next : next with { Outgoing = Voters };
     }
 

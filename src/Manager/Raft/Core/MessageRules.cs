@@ -10,7 +10,7 @@ internal static class MessageRules
     /// Returns the reason why the message has to be dropped; null if it is valid. The numbers are this voter's: its term, and the last
     /// index of its log.
     /// </summary>
-    internal static string? Broken(Message message, ulong term, bool leads, ulong last) => message.Kind switch
+    internal static string? Violation(Message message, ulong term, bool leads, ulong last) => message.Kind switch
     {
         MessageKind.Append or MessageKind.Heartbeat or MessageKind.Snapshot when leads && message.Term == term =>
             $"it claims to lead in term {term}, but this manager does",

@@ -1,7 +1,7 @@
 namespace Orchestrator.Manager.Raft.Core;
 
 /// <summary>The mode in which the leader sends to one follower (etcd's probe, replicate and snapshot).</summary>
-internal enum Pace
+internal enum ProgressState
 {
     /// <summary>One append at a time until it is known where the logs agree.</summary>
     Probe,
@@ -35,10 +35,10 @@ internal sealed class Progress
 
     internal ulong Next { get; private set; }
 
-    internal Pace Pace { get; private set; }
+    internal ProgressState State { get; private set; }
 
-    /// <summary>Set only while <see cref="Pace"/> is <see cref="Pace.Snapshot"/>.</summary>
-    internal SnapshotSending? Sending { get; private set; }
+    /// <summary>Set only while <see cref="State"/> is <see cref="ProgressState.Snapshot"/>.</summary>
+    internal SnapshotProgress? Sending { get; private set; }
 
     /// <summary>Whether it has answered since the last check of the quorum.</summary>
     internal bool RecentlyActive { get; set; }
@@ -49,10 +49,10 @@ internal sealed class Progress
     /// <summary>As a voter it would not delay the others (thesis, section 4.2.1).</summary>
     internal bool CaughtUp { get; private set; }
 
-    internal bool MaySend => Pace switch
+    internal bool MaySend => State switch
     {
-        Pace.Probe => !probeSent,
-        Pace.Replicate => inflight.Count < options.MaxInflight && inflightBytes < options.MaxInflightBytes,
+        ProgressState.Probe => !probeSent,
+        ProgressState.Replicate => inflight.Count < options.MaxInflight && inflightBytes < options.MaxInflightBytes,
         _ => false,
     };
 
@@ -61,7 +61,7 @@ internal sealed class Progress
     /// </summary>
     internal void Sent(ulong last, IReadOnlyList<Entry> entries)
     {
-        if (Pace == Pace.Probe)
+        if (State == ProgressState.Probe)
         {
             probeSent = true;
         }
@@ -80,12 +80,12 @@ internal sealed class Progress
     internal bool Accepted(ulong index)
     {
         while (inflight.TryPeek(out var oldest) && oldest.Last <= index)
-            Land();
+            FreeFirstInflight();
         var moved = index > Match;
         if (moved)
             Match = index;
         Next = Math.Max(Next, index + 1);
-        if (Pace == Pace.Probe || (Pace == Pace.Snapshot && Match >= Sending!.Index))
+        if (State == ProgressState.Probe || (State == ProgressState.Snapshot && Match >= Sending!.Index))
             Replicate();
         return moved;
     }
@@ -93,7 +93,7 @@ internal sealed class Progress
     /// <summary>The follower rejected the append after <paramref name="refused"/>. Returns false if that append is outdated.</summary>
     internal bool Refused(ulong refused, ulong tryAfter)
     {
-        if (Pace == Pace.Replicate)
+        if (State == ProgressState.Replicate)
         {
             if (refused <= Match)
                 return false; // a later append has been accepted since
@@ -101,7 +101,7 @@ internal sealed class Progress
             return true;
         }
 
-        if (Pace == Pace.Snapshot || Next - 1 != refused)
+        if (State == ProgressState.Snapshot || Next - 1 != refused)
             return false;
         Probe(Math.Max(Math.Min(refused, tryAfter + 1), Match + 1));
         return true;
@@ -111,9 +111,9 @@ internal sealed class Progress
 
     internal void BeginSnapshot(ulong index, long now)
     {
-        Pace = Pace.Snapshot;
+        State = ProgressState.Snapshot;
         Sending = new(index, now);
-        Empty();
+        ClearInflight();
     }
 
     internal void Heard(long now)
@@ -137,16 +137,16 @@ internal sealed class Progress
     /// <summary>
     /// The follower answered a heartbeat. This allows one more probe, or frees one slot in a full pipeline, in case replies were lost.
     /// </summary>
-    internal void MakeRoom()
+    internal void FreeInflightSlot()
     {
         probeSent = false;
         if (!MaySend && inflight.Count > 0)
-            Land();
+            FreeFirstInflight();
     }
 
-    private void Land() => inflightBytes -= inflight.Dequeue().Bytes;
+    private void FreeFirstInflight() => inflightBytes -= inflight.Dequeue().Bytes;
 
-    private void Empty()
+    private void ClearInflight()
     {
         inflight.Clear();
         inflightBytes = 0;
@@ -154,18 +154,18 @@ internal sealed class Progress
 
     private void Probe(ulong next)
     {
-        Pace = Pace.Probe;
+        State = ProgressState.Probe;
         Next = next;
         probeSent = false;
         Sending = null;
-        Empty();
+        ClearInflight();
     }
 
     private void Replicate()
     {
-        Pace = Pace.Replicate;
+        State = ProgressState.Replicate;
         Next = Match + 1;
         Sending = null;
-        Empty();
+        ClearInflight();
     }
 }

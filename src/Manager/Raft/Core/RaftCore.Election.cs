@@ -88,7 +88,7 @@ internal sealed partial class RaftCore
     }
 
     /// <summary>Answers a message from an old term with the new one: an old leader steps down, an old candidate catches up.</summary>
-    private void AnswerStale(Message m)
+    private void ReplyToStale(Message m)
     {
         if (m.Kind is MessageKind.Append or MessageKind.Heartbeat or MessageKind.Snapshot)
             Send(new() { Kind = MessageKind.AppendReply, To = m.From, Reject = true, LogIndex = m.LogIndex, Hint = log.Last });

@@ -68,7 +68,7 @@ internal sealed partial class RaftCore
     /// <summary>Messages to the peer were lost: go back to one append at a time.</summary>
     internal void ReportUnreachable(PeerId peer)
     {
-        if (Followers.TryGetValue(peer, out var follower) && follower.Pace == Pace.Replicate)
+        if (Followers.TryGetValue(peer, out var follower) && follower.State == ProgressState.Replicate)
             follower.Probe();
     }
 
@@ -97,7 +97,7 @@ internal sealed partial class RaftCore
         if (!replication.IsHeartbeatDue)
             return;
         Silent = replication.Heartbeat(rounds.Current);
-        replication.RepeatPieces();
+        replication.RepeatChunks();
     }
 
     private void AppendOwn(EntryKind kind, ReadOnlyMemory<byte> data) => log.Append(new(log.Last + 1, Term, kind, data));
@@ -114,14 +114,14 @@ internal sealed partial class RaftCore
             return;
         }
 
-        var paceBefore = follower.Pace;
+        var stateBefore = follower.State;
         var moved = follower.Accepted(m.LogIndex);
         replication.CatchUp(follower);
         if (moved)
             AdvanceCommit();
         if (Role != Role.Leader)
             return; // the commit completed this node's own removal
-        if (paceBefore != follower.Pace)
+        if (stateBefore != follower.State)
             replication.SendAppend(m.From, follower); // also without entries: while it was probed, it did not get the commit index
         else if (moved && follower.Next <= log.Last)
             broadcastDue = true; // more entries may be in flight now; they are sent at the end of this turn
@@ -132,11 +132,11 @@ internal sealed partial class RaftCore
     {
         if (Role != Role.Leader || replication.Heard(m.From) is not { } follower)
             return;
-        follower.MakeRoom();
+        follower.FreeInflightSlot();
         replication.CatchUp(follower);
         if (rounds.Confirm(m.From, m.Context))
             FinishReads();
-        if (follower.Match < log.Last && follower.Pace != Pace.Snapshot && follower.MaySend)
+        if (follower.Match < log.Last && follower.State != ProgressState.Snapshot && follower.MaySend)
             replication.SendAppend(m.From, follower);
     }
 
@@ -153,8 +153,8 @@ internal sealed partial class RaftCore
         if (log.TermAt(index) != Term || !log.CommitTo(index))
             return;
         broadcastDue = true; // one broadcast for all replies of this turn
-        replication.NoteCommit();
-        if (log.MembershipIndex <= log.Commit && (Membership.IsJoint || !Membership.IsVoter(Self) || replication.HasStrangers))
+        replication.MarkCommitAdvanced();
+        if (log.MembershipIndex <= log.Commit && (Membership.IsJoint || !Membership.IsVoter(Self) || replication.HasRemovedFollowers))
             FinishMembership();
     }
 
@@ -174,7 +174,7 @@ internal sealed partial class RaftCore
         }
 
         replication.Broadcast(); // notifies removed members before they are forgotten
-        replication.ForgetStrangers();
+        replication.ForgetRemovedFollowers();
         if (Membership.IsVoter(Self))
             return;
         // This node led until its own removal was committed (section 4.2.2). The voter with the longest log takes over at once.
@@ -196,7 +196,7 @@ internal sealed partial class RaftCore
     /// <summary>Sends the reads that are due: in a message to the leader, or, on the leader, into its next round.</summary>
     private void ForwardReads()
     {
-        if (reads.TakeQuestion() is { } read && !Leader.IsNone)
+        if (reads.TakeRequest() is { } read && !Leader.IsNone)
         {
             if (Role == Role.Leader)
                 rounds.Gather(Self, read);
@@ -219,11 +219,11 @@ internal sealed partial class RaftCore
             rounds.Gather(m.From, m.Context);
     }
 
-    private bool FinishReads() => rounds.TryFinish(Membership, (asker, read, index) =>
+    private bool FinishReads() => rounds.TryFinish(Membership, (requester, read, index) =>
     {
-        if (asker == Self)
-            reads.Answer(read, index);
+        if (requester == Self)
+            reads.Resolve(read, index);
         else
-            Send(new() { Kind = MessageKind.ReadIndexReply, To = asker, LogIndex = index, Context = read });
+            Send(new() { Kind = MessageKind.ReadIndexReply, To = requester, LogIndex = index, Context = read });
     });
 }

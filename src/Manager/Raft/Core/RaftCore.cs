@@ -14,9 +14,9 @@ internal sealed partial class RaftCore
     private readonly RaftLog log;
     private readonly Outbox outbox;
     private readonly Replication replication;
-    private readonly OwnReads reads;
+    private readonly PendingReads reads;
     private readonly ReadRounds rounds;
-    private readonly SnapshotArrival arrival;
+    private readonly SnapshotReceiver arrival;
     private HardState written;
     private PeerId vote;
     private SnapshotMeta? install;
@@ -25,17 +25,17 @@ internal sealed partial class RaftCore
 
     /// <param name="draw">Gives the extra ticks of the next election timeout, from zero to below
     /// <see cref="RaftOptions.ElectionTicks"/>.</param>
-    internal RaftCore(RaftStart start, RaftOptions options, Func<int> draw)
+    internal RaftCore(RaftInitialState start, RaftOptions options, Func<int> draw)
     {
         Self = start.Self;
         this.options = options;
         this.draw = draw;
-        log = new RaftLog(start.Snapshot, start.Entries, start.HardState.Commit, Membership.Of(start.Voters));
+        log = new RaftLog(start.Snapshot, start.Entries, start.HardState.Commit, Membership.FromVoters(start.Voters));
         outbox = new Outbox(Self, () => Term);
         replication = new Replication(Self, log, options, outbox);
-        reads = new OwnReads(start.FirstRead >> 1); // leaves half of all numbers for later reads
+        reads = new PendingReads(start.FirstRead >> 1); // leaves half of all numbers for later reads
         rounds = new ReadRounds(Self);
-        arrival = new SnapshotArrival(Self);
+        arrival = new SnapshotReceiver(Self);
         written = start.HardState;
         Term = start.HardState.Term;
         vote = start.HardState.Vote;
@@ -60,7 +60,7 @@ internal sealed partial class RaftCore
 
     internal bool HasReady =>
         install is not null || log.HasUnwritten || log.Applied < log.Commit || !outbox.IsEmpty
-        || broadcastDue || arrival.HasStaged || reads.HasNews || MayConfirm || written.Term != Term || written.Vote != vote;
+        || broadcastDue || arrival.HasStaged || reads.HasOutput || MayConfirm || written.Term != Term || written.Vote != vote;
 
     /// <summary>Time passes by one tick.</summary>
     internal void Tick()
@@ -92,7 +92,7 @@ internal sealed partial class RaftCore
             return;
         if (m.Term < Term)
         {
-            AnswerStale(m);
+            ReplyToStale(m);
             return;
         }
 
@@ -243,10 +243,10 @@ internal sealed partial class RaftCore
             return;
         }
 
-        var whole = arrival.Take(m, meta, out var reply);
+        var complete = arrival.Take(m, meta, out var reply);
         if (reply is not null)
             Send(reply);
-        if (!whole)
+        if (!complete)
             return;
         log.Restore(meta);
         install = meta;
@@ -256,6 +256,6 @@ internal sealed partial class RaftCore
     private void OnReadIndexReply(Message m)
     {
         if (Role != Role.Leader && m.From == Leader)
-            reads.Answer(m.Context, m.LogIndex);
+            reads.Resolve(m.Context, m.LogIndex);
     }
 }

@@ -38,14 +38,14 @@ internal sealed record RaftOptions
     } = 1 << 20;
 
     /// <summary>Bytes of a snapshot in one message.</summary>
-    internal int PieceBytes
+    internal int ChunkBytes
     {
         get;
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = 256 << 10;
 
     /// <summary>Chunks of a snapshot on their way to one follower before the leader waits for replies.</summary>
-    internal int MaxPieces
+    internal int MaxChunks
     {
         get;
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));

@@ -6,8 +6,8 @@ namespace Orchestrator.Manager.Raft.Core;
 /// </summary>
 internal sealed class ReadRounds(PeerId self)
 {
-    private readonly List<(PeerId Asker, ulong Read)> gathering = [];
-    private readonly List<(PeerId Asker, ulong Read)> confirming = [];
+    private readonly List<(PeerId Requester, ulong Read)> gathering = [];
+    private readonly List<(PeerId Requester, ulong Read)> confirming = [];
     private readonly HashSet<PeerId> confirmations = [];
     private ulong index;
     private ulong round;
@@ -18,7 +18,7 @@ internal sealed class ReadRounds(PeerId self)
     /// <summary>The round under way, which heartbeats name; zero if there is none.</summary>
     internal ulong Current => confirming.Count > 0 ? round : 0;
 
-    internal void Gather(PeerId asker, ulong read) => gathering.Add((asker, read));
+    internal void Gather(PeerId requester, ulong read) => gathering.Add((requester, read));
 
     /// <summary>
     /// Begins a round. The commit index is taken first: everything acknowledged before these reads were asked for is at or below it.
@@ -37,14 +37,14 @@ internal sealed class ReadRounds(PeerId self)
     internal bool Confirm(PeerId peer, ulong ofRound) => confirming.Count > 0 && ofRound == round && confirmations.Add(peer);
 
     /// <summary>
-    /// Ends the round if a majority has confirmed it. <paramref name="answer"/> gets each read with the index that has to be applied first.
+    /// Ends the round if a majority has confirmed it. <paramref name="reply"/> gets each read with the index that has to be applied first.
     /// </summary>
-    internal bool TryFinish(Membership members, Action<PeerId, ulong, ulong> answer)
+    internal bool TryFinish(Membership members, Action<PeerId, ulong, ulong> reply)
     {
         if (!members.HasQuorum(confirmations.Contains))
             return false;
-        foreach (var (asker, read) in confirming)
-            answer(asker, read, index);
+        foreach (var (requester, read) in confirming)
+            reply(requester, read, index);
         confirming.Clear();
         return true;
     }

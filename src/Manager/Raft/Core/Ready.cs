@@ -24,7 +24,7 @@ internal sealed record Ready
     internal IReadOnlyList<Entry> Entries { get; init; } = [];
 
     /// <summary>Chunks of a leader's snapshot to be stored, in order. One at offset zero starts a new snapshot.</summary>
-    internal IReadOnlyList<StagedPiece> Staged { get; init; } = [];
+    internal IReadOnlyList<StagedChunk> Staged { get; init; } = [];
 
     /// <summary>A leader's snapshot, staged completely, that replaces log and state, before anything else of this Ready is done.</summary>
     internal SnapshotMeta? Install { get; init; }
@@ -42,7 +42,7 @@ internal sealed record Ready
 /// <param name="Reply">
 /// To be sent when the chunk is stored, so that the leader does not send faster than the disk writes; null with the last chunk.
 /// </param>
-internal readonly record struct StagedPiece(Message Piece, Message? Reply);
+internal readonly record struct StagedChunk(Message Chunk, Message? Reply);
 
 /// <summary>The result of <see cref="RaftCore.AskRead"/>.</summary>
 /// <param name="Through">Covers all reads up to this number.</param>

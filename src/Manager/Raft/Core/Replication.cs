@@ -16,7 +16,7 @@ internal sealed class Replication
     private readonly Func<PeerId, ulong> matchOf;
     private long now;
     private long lastHeartbeat;
-    private bool commitNews;
+    private bool commitAdvanced;
 
     internal Replication(PeerId self, RaftLog log, RaftOptions options, Outbox outbox)
     {
@@ -58,9 +58,9 @@ internal sealed class Replication
     }
 
     /// <summary>Some followers are no longer members.</summary>
-    internal bool HasStrangers => followers.Keys.Any(p => !log.Membership.IsMember(p));
+    internal bool HasRemovedFollowers => followers.Keys.Any(p => !log.Membership.IsMember(p));
 
-    internal void ForgetStrangers()
+    internal void ForgetRemovedFollowers()
     {
         foreach (var gone in followers.Keys.Except(log.Membership.Peers).ToList())
             followers.Remove(gone);
@@ -113,19 +113,19 @@ internal sealed class Replication
     }
 
     /// <summary>The commit index has grown: the next broadcast carries it to every follower.</summary>
-    internal void NoteCommit() => commitNews = true;
+    internal void MarkCommitAdvanced() => commitAdvanced = true;
 
     internal void Broadcast()
     {
         foreach (var (peer, follower) in followers)
         {
-            if (commitNews && follower.MaySend && follower.Next > log.Last)
+            if (commitAdvanced && follower.MaySend && follower.Next > log.Last)
                 SendCommit(peer, follower); // no entries are due that would carry it
             while (follower.MaySend && follower.Next <= log.Last)
                 SendAppend(peer, follower);
         }
 
-        commitNews = false;
+        commitAdvanced = false;
     }
 
     /// <summary>Sends one append from the follower's next index. Without new entries it still carries the commit index.</summary>
@@ -135,7 +135,7 @@ internal sealed class Replication
         if (log.TermAt(previous) is not { } term)
         {
             follower.BeginSnapshot(log.Snapshot.Index, now);
-            SendPieces(peer, follower);
+            SendChunks(peer, follower);
             return;
         }
 
@@ -150,7 +150,7 @@ internal sealed class Replication
     /// <summary>A follower that is probed has to reply. Another one would only repeat its reply to the last entries.</summary>
     private void SendCommit(PeerId peer, Progress follower)
     {
-        if (follower.Pace != Pace.Replicate || log.TermAt(log.Last) is not { } term)
+        if (follower.State != ProgressState.Replicate || log.TermAt(log.Last) is not { } term)
         {
             SendAppend(peer, follower);
             return;
@@ -163,14 +163,14 @@ internal sealed class Replication
     }
 
     /// <summary>Sends the chunks of a snapshot again whose replies have not come.</summary>
-    internal void RepeatPieces()
+    internal void RepeatChunks()
     {
         foreach (var (peer, follower) in followers)
         {
             if (follower.Sending is not { } sending || IsSilent(follower))
                 continue; // a silent follower is not sent the same chunks again and again
             sending.Repeat(now, options.ElectionTicks);
-            SendPieces(peer, follower);
+            SendChunks(peer, follower);
         }
     }
 
@@ -188,10 +188,10 @@ internal sealed class Replication
 
         if (reply.LogIndex >= sending.Index)
             sending.Holds(reply.Offset, reply.Length, now);
-        SendPieces(reply.From, follower);
+        SendChunks(reply.From, follower);
     }
 
-    private void SendPieces(PeerId peer, Progress follower)
+    private void SendChunks(PeerId peer, Progress follower)
     {
         while (follower.Sending?.Next(options) is { } offset)
             outbox.Send(new() { Kind = MessageKind.Snapshot, To = peer, Snapshot = log.Snapshot, Offset = offset });

@@ -5,7 +5,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// <summary>
 /// Measures how long votes and entries take until they are durable in this voter's journal. Only the voter's loop uses this object.
 /// </summary>
-internal sealed class AppendTimes(TimeProvider time, Durations durations)
+internal sealed class AppendTimes(TimeProvider time, Histogram durations)
 {
     private readonly Queue<(ulong Ticket, long Began)> waiting = new();
 

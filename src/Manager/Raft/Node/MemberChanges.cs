@@ -3,15 +3,15 @@ using Orchestrator.Manager.Raft.Core;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>Carries out requested changes of members and of the leader.</summary>
-/// <param name="patience">How long a peer has to take over the leadership.</param>
-internal sealed class MemberChanges(RaftCore core, TimeSpan patience)
+/// <param name="timeout">How long a peer has to take over the leadership.</param>
+internal sealed class MemberChanges(RaftCore core, TimeSpan timeout)
 {
     private readonly List<NodeMessage.Request> changes = [];
 
     internal void Take(NodeMessage.Request change)
     {
         if (core.Role != Role.Leader)
-            change.Done.TrySetException(Refusals.NotLeader(core));
+            change.Done.TrySetException(RaftErrors.NotLeader(core));
         else if (change is NodeMessage.Transfer(var to, var done) && to != core.Self && !core.TransferTo(to))
             done.TrySetException(new MembershipException($"manager {to} does not vote in this cluster, so it cannot lead"));
         else
@@ -22,11 +22,11 @@ internal sealed class MemberChanges(RaftCore core, TimeSpan patience)
     /// Completes requests for changes that are done or impossible, and proposes the next change. Returns true if the core has something new
     /// to do.
     /// </summary>
-    internal bool Steer()
+    internal bool Advance()
     {
         if (changes.Count == 0 && core.Membership.Learners.IsEmpty)
             return false;
-        changes.RemoveAll(c => c.Done.Task.IsCompleted || Answer(c));
+        changes.RemoveAll(c => c.Done.Task.IsCompleted || TryComplete(c));
         if (core.Role != Role.Leader || core.IsChanging)
             return false;
         if (changes.Count == 0 && core.Membership.Learners.IsEmpty)
@@ -41,9 +41,9 @@ internal sealed class MemberChanges(RaftCore core, TimeSpan patience)
         return step.Changes(core.Membership) && core.ProposeMembership(step.Voters, step.Learners) is not null;
     }
 
-    internal void Stop() => changes.ForEach(c => c.Done.TrySetException(Refusals.Stopping()));
+    internal void Stop() => changes.ForEach(c => c.Done.TrySetException(RaftErrors.Stopping()));
 
-    private bool Answer(NodeMessage.Request change)
+    private bool TryComplete(NodeMessage.Request change)
     {
         var decided = !core.IsChanging;
         var now = core.Membership;
@@ -53,7 +53,7 @@ internal sealed class MemberChanges(RaftCore core, TimeSpan patience)
             NodeMessage.Remove(var peer, var done) when decided && !now.IsMember(peer) => done.TrySetResult(core.Log.MembershipIndex),
             NodeMessage.Transfer(var to, var done) when core.Role != Role.Leader || to == core.Self => done.TrySetResult(core.Log.Last),
             NodeMessage.Transfer(var to, var done) when core.Transferee != to => done.TrySetException(
-                new MembershipException($"manager {to} did not take over the leadership within {patience}; this manager still leads")),
+                new MembershipException($"manager {to} did not take over the leadership within {timeout}; this manager still leads")),
             NodeMessage.Add(var peer, var done) when changes.Any(c => c is NodeMessage.Remove(var gone, _) && gone == peer) =>
                 done.TrySetException(new MembershipException($"manager {peer} is being removed")),
             { Done: var done } when core.Role != Role.Leader =>

@@ -4,7 +4,7 @@ using Orchestrator.Manager.Raft.Transport;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>Publishes the members, and closes the links to those that were removed.</summary>
-internal sealed class MemberLinks(RaftCore core, IPeerNetwork network, LatestValue<MembershipView> board)
+internal sealed class MemberLinks(RaftCore core, IPeerNetwork network, LatestValue<MembershipView> published)
 {
     private readonly HashSet<PeerId> linked = [];
     private Membership? shown;
@@ -12,10 +12,10 @@ internal sealed class MemberLinks(RaftCore core, IPeerNetwork network, LatestVal
 
     internal void Publish()
     {
-        if (!ReferenceEquals(shown, core.Membership) || !board.Current.Silent.SequenceEqual(core.Silent))
+        if (!ReferenceEquals(shown, core.Membership) || !published.Current.Silent.SequenceEqual(core.Silent))
         {
             shown = core.Membership;
-            board.Write(new([.. shown.Electors], shown.Learners, core.Silent));
+            published.Write(new([.. shown.Electors], shown.Learners, core.Silent));
         }
 
         if (core.IsChanging || ReferenceEquals(settled, core.Membership))

@@ -21,5 +21,5 @@ internal static partial class NodeLog
     public static partial void SnapshotInstalled(this ILogger log, ulong index);
 
     [LoggerMessage(6, LogLevel.Warning, "Manager {Self} was made the only member of its cluster: from entry {Index} on it decides alone")]
-    public static partial void BeginsAnew(this ILogger log, PeerId self, ulong index);
+    public static partial void ForcesNewCluster(this ILogger log, PeerId self, ulong index);
 }

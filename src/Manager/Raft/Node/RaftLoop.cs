@@ -14,38 +14,38 @@ internal sealed class RaftLoop
 {
     private readonly RaftCore core;
     private readonly RaftNodeOptions options;
-    private readonly NodeSurroundings outside;
-    private readonly NodeBoard board;
+    private readonly RaftDependencies dependencies;
+    private readonly RaftStatus raftStatus;
     private readonly AppendTimes appends;
-    private readonly AsideWork aside;
+    private readonly BackgroundWork background;
     private readonly LoopWork work;
-    private readonly Queue<(ulong Ticket, IReadOnlyList<Message> Messages)> promises = new();
+    private readonly Queue<(ulong Ticket, IReadOnlyList<Message> Messages)> afterPersist = new();
     private readonly WaitingCallers callers = new();
     private readonly SnapshotSchedule schedule;
-    private readonly JournalFeed journal;
-    private readonly MachineFeed machine;
-    private readonly SnapshotTaking snapshots;
+    private readonly RaftPersister journal;
+    private readonly EntryApplier machine;
+    private readonly Snapshotter snapshots;
     private readonly SnapshotSenders senders;
     private readonly MemberChanges changes;
     private readonly MemberLinks links;
     private bool ticking;
 
-    internal RaftLoop(RestoredVoter voter, RaftNodeOptions options, NodeSurroundings outside, NodeBoard board, AsideWork aside)
+    internal RaftLoop(RestoredVoter voter, RaftNodeOptions options, RaftDependencies dependencies, RaftStatus raftStatus, BackgroundWork background)
     {
         core = voter.Core;
         this.options = options;
-        this.outside = outside;
-        this.board = board;
-        appends = new(outside.Time, board.Appends);
-        this.aside = aside;
-        work = new("raft", outside.Time, outside.Log);
+        this.dependencies = dependencies;
+        this.raftStatus = raftStatus;
+        appends = new(dependencies.Time, raftStatus.Appends);
+        this.background = background;
+        work = new("raft", dependencies.Time, dependencies.Log);
         schedule = new(options, core.Log.Snapshot.Index, voter.SnapshotBytes);
-        journal = new(outside.Journal, outside.Network, aside);
-        machine = new(outside, callers, schedule, aside, core.Log.Snapshot.Index);
-        snapshots = new(core, options, outside, schedule, aside);
-        senders = new(outside.Journal, outside.Network, options.Raft.PieceBytes, aside);
+        journal = new(dependencies.Journal, dependencies.Network, background);
+        machine = new(dependencies, callers, schedule, background, core.Log.Snapshot.Index);
+        snapshots = new(core, options, dependencies, schedule, background);
+        senders = new(dependencies.Journal, dependencies.Network, options.Raft.ChunkBytes, background);
         changes = new(core, options.Tick * options.Raft.ElectionTicks);
-        links = new(core, outside.Network, board.Members);
+        links = new(core, dependencies.Network, raftStatus.Members);
     }
 
     internal void Take(NodeMessage message)
@@ -59,16 +59,16 @@ internal sealed class RaftLoop
                 Take(e);
                 break;
             case NodeMessage.Proposal(var entry, var done):
-                if (core.Propose(entry) is { } place)
-                    callers.Proposed(place, done);
+                if (core.Propose(entry) is { } position)
+                    callers.Proposed(position, done);
                 else
-                    done.TrySetException(Refusals.NotLeader(core));
+                    done.TrySetException(RaftErrors.NotLeader(core));
                 break;
             case NodeMessage.Read(var done):
                 if (core.AskRead() is { } read)
                     callers.AskedRead(read, done);
                 else
-                    done.TrySetException(Refusals.NotLeader(core));
+                    done.TrySetException(RaftErrors.NotLeader(core));
                 break;
             case NodeMessage.Request change:
                 changes.Take(change);
@@ -76,16 +76,16 @@ internal sealed class RaftLoop
             case NodeMessage.Persisted(var ticket):
                 appends.Durable(ticket);
                 core.Persisted(ticket);
-                KeepPromises(ticket);
+                SendAfterPersist(ticket);
                 break;
             case NodeMessage.SnapshotStored(var meta, var through, var bytes):
                 core.Compact(meta, Math.Min(through, meta.Index));
                 schedule.Stored(bytes);
                 break;
             case NodeMessage.Restored(var meta, var bytes):
-                outside.Log.SnapshotInstalled(meta.Index);
+                dependencies.Log.SnapshotInstalled(meta.Index);
                 machine.Restored(meta, bytes);
-                callers.AnswerReads([], machine.Applied);
+                callers.CompleteReads([], machine.Applied);
                 break;
             case NodeMessage.Failed(var failure):
                 throw new JournalException($"manager {options.Self} cannot go on: {failure.Message}", failure);
@@ -95,21 +95,21 @@ internal sealed class RaftLoop
     }
 
     /// <summary>Does everything that the core asks for, and publishes what has changed.</summary>
-    internal void CarryAll()
+    internal void ProcessAllReady()
     {
         do
         {
             while (core.HasReady)
-                Carry(core.TakeReady());
+                ProcessReady(core.TakeReady());
         }
-        while (changes.Steer());
+        while (changes.Advance());
         senders.CloseUnused(core.Followers);
-        aside.ForgetCompleted();
+        background.ForgetCompleted();
         if (!ticking && !core.Membership.IsAlone(core.Self))
         {
             // A manager without peers needs no ticks, so it sleeps while it is idle.
             ticking = true;
-            aside.Start(TickAsync);
+            background.Start(TickAsync);
         }
 
         Publish();
@@ -120,13 +120,13 @@ internal sealed class RaftLoop
     {
         callers.Stop();
         changes.Stop();
-        board.Leadership.Write(new(core.Term, null, false));
+        raftStatus.Leadership.Write(new(core.Term, null, false));
     }
 
     /// <summary>Completes when all background work has ended.</summary>
     internal async Task EndAsync()
     {
-        await aside.EndedAsync();
+        await background.EndedAsync();
         await senders.EndAsync();
         await journal.EndAsync();
     }
@@ -137,7 +137,7 @@ internal sealed class RaftLoop
         {
             case PeerEvent.Received(var m):
                 // An earlier manager of this host had another number and another journal: this one must not answer its messages.
-                if (m.To == options.Self && IsSound(m))
+                if (m.To == options.Self && IsValid(m))
                     core.Step(m);
                 break;
             case PeerEvent.Unreachable(var peer):
@@ -157,10 +157,10 @@ internal sealed class RaftLoop
         }
     }
 
-    private void Carry(Ready ready)
+    private void ProcessReady(Ready ready)
     {
-        foreach (var piece in ready.Staged)
-            journal.Stage(piece);
+        foreach (var chunk in ready.Staged)
+            journal.Stage(chunk);
         if (ready.Ticket != 0)
         {
             appends.Begins(ready.Ticket);
@@ -174,63 +174,63 @@ internal sealed class RaftLoop
             if (message.Kind == MessageKind.Snapshot)
                 senders.Send(message);
             else
-                outside.Network.Send(message);
+                dependencies.Network.Send(message);
         }
 
         if (ready.AfterPersist.Count > 0)
-            promises.Enqueue((core.LastTicket, ready.AfterPersist));
+            afterPersist.Enqueue((core.LastTicket, ready.AfterPersist));
         if (!core.IsWriting)
-            KeepPromises(core.LastTicket);
+            SendAfterPersist(core.LastTicket);
         machine.Take(ready.Committed);
-        callers.AnswerReads(ready.Reads, machine.Applied);
+        callers.CompleteReads(ready.Reads, machine.Applied);
         if (ready.Committed.Count > 0 && !machine.IsRestoring)
             snapshots.TakeIfDue(machine.Applied);
     }
 
-    private void KeepPromises(ulong ticket)
+    private void SendAfterPersist(ulong ticket)
     {
-        while (promises.TryPeek(out var promise) && promise.Ticket <= ticket)
+        while (afterPersist.TryPeek(out var promise) && promise.Ticket <= ticket)
         {
-            foreach (var message in promises.Dequeue().Messages)
+            foreach (var message in afterPersist.Dequeue().Messages)
             {
                 if (message.To == core.Self)
                     core.Step(message);
                 else
-                    outside.Network.Send(message);
+                    dependencies.Network.Send(message);
             }
         }
     }
 
-    private bool IsSound(Message message)
+    private bool IsValid(Message message)
     {
-        if (MessageRules.Broken(message, core.Term, core.Role == Role.Leader, core.Log.Last) is not { } reason)
+        if (MessageRules.Violation(message, core.Term, core.Role == Role.Leader, core.Log.Last) is not { } reason)
             return true;
-        work.Bear($"message {message.Kind} of manager {message.From}", new InvalidDataException(reason));
+        work.ReportFailure($"message {message.Kind} of manager {message.From}", new InvalidDataException(reason));
         return false;
     }
 
     private async Task TickAsync()
     {
-        using var timer = new PeriodicTimer(options.Tick, outside.Time);
-        while (await timer.WaitForNextTickAsync(aside.Stop))
-            aside.TryTell(new NodeMessage.Tick());
+        using var timer = new PeriodicTimer(options.Tick, dependencies.Time);
+        while (await timer.WaitForNextTickAsync(background.Stop))
+            background.TryPost(new NodeMessage.Tick());
     }
 
     private void Publish()
     {
         callers.KeepProposalsOf(core.Role == Role.Leader ? core.Term : null);
         links.Publish();
-        board.Log = new(core.Log.Last, core.Log.Commit, machine.Applied);
-        var before = board.Leadership.Current;
+        raftStatus.Log = new(core.Log.Last, core.Log.Commit, machine.Applied);
+        var before = raftStatus.Leadership.Current;
         var status = new LeadershipStatus(
             core.Term, core.Leader.IsNone ? null : core.Leader, core.HasAppliedOwnTerm && !machine.IsRestoring);
-        if (!board.Leadership.Write(status) || (before.Leader == status.Leader && before.Term == status.Term))
+        if (!raftStatus.Leadership.Write(status) || (before.Leader == status.Leader && before.Term == status.Term))
             return;
         if (status.Leader is null)
             callers.LoseLeader();
         if (status.Leader is { } known)
-            outside.Log.Leads(known, status.Term);
+            dependencies.Log.Leads(known, status.Term);
         else if (before.Leader is not null)
-            outside.Log.NoLeader(status.Term);
+            dependencies.Log.NoLeader(status.Term);
     }
 }

@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// One voter, as the rest of the manager sees it: requests go into the inbox of its loop, and the loop's results come out.
 /// </summary>
 /// <param name="draw">The extra ticks of an election timeout, from zero to below the given bound.</param>
-internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside, Func<int, int> draw) : IProposer
+internal sealed class RaftNode(RaftNodeOptions options, RaftDependencies outside, Func<int, int> draw) : IProposer
 {
     /// <summary>
     /// The maximum number of messages that wait, and that the loop takes in one turn, so that a stream of messages cannot keep the disk
@@ -17,26 +17,26 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
     private const int InboxSize = 4096;
 
     // When it is full, proposers wait. Messages from peers are dropped then, which happens rarely, and Raft repeats them.
-    private readonly Mailbox<NodeMessage> inbox = new(InboxSize, WhenFull.Wait);
-    private readonly NodeBoard board = new();
+    private readonly Mailbox<NodeMessage> inbox = new(InboxSize, OverflowPolicy.Wait);
+    private readonly RaftStatus status = new();
     private long dropped;
 
     /// <summary>Peers' messages that were dropped because the inbox was full.</summary>
     internal long Dropped => Interlocked.Read(ref dropped);
 
-    public LeadershipStatus Current => board.Leadership.Current;
+    public LeadershipStatus Current => status.Leadership.Current;
 
-    public IAsyncEnumerable<LeadershipStatus> WatchLeadershipAsync(CancellationToken stop) => board.Leadership.WatchAsync(stop);
+    public IAsyncEnumerable<LeadershipStatus> WatchLeadershipAsync(CancellationToken stop) => status.Leadership.WatchAsync(stop);
 
-    public MembershipView Members => board.Members.Current;
+    public MembershipView Members => status.Members.Current;
 
-    public IAsyncEnumerable<MembershipView> WatchMembersAsync(CancellationToken stop) => board.Members.WatchAsync(stop);
+    public IAsyncEnumerable<MembershipView> WatchMembersAsync(CancellationToken stop) => status.Members.WatchAsync(stop);
 
     /// <summary>Raft's status and metrics.</summary>
-    internal NodeBoard Board => board;
+    internal RaftStatus Status => status;
 
     public Task<ulong> ProposeAsync(ReadOnlyMemory<byte> entry, CancellationToken stop) =>
-        board.Proposals.MeasureAsync(outside.Time, () => AskAsync(new NodeMessage.Proposal(entry, Waiter()), stop));
+        status.Proposals.MeasureAsync(outside.Time, () => AskAsync(new NodeMessage.Proposal(entry, Waiter()), stop));
 
     public Task ReadIndexAsync(CancellationToken stop) => AskAsync(new NodeMessage.Read(Waiter()), stop);
 
@@ -50,10 +50,10 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
     internal async Task<RestoredVoter> RestoreAsync(CancellationToken stop)
     {
         var stored = await outside.Journal.OpenAsync(stop);
-        if (options.BeginAnew)
-            stored = await BeginAnewAsync(stored);
-        var snapshotBytes = stored.Snapshot.Index > 0 ? await MachineFeed.RestoreAsync(outside, stop) : 0;
-        var start = new RaftStart
+        if (options.ForceNewCluster)
+            stored = await ForceNewClusterAsync(stored);
+        var snapshotBytes = stored.Snapshot.Index > 0 ? await EntryApplier.RestoreAsync(outside, stop) : 0;
+        var start = new RaftInitialState
         {
             Self = options.Self,
             Voters = options.Voters,
@@ -78,17 +78,17 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
     internal async Task RunAsync(RestoredVoter voter, CancellationToken stop)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var loop = new RaftLoop(voter, options, outside, board, new(inbox, ending.Token));
+        var loop = new RaftLoop(voter, options, outside, status, new(inbox, ending.Token));
         try
         {
             if (voter.Core.Membership.IsSole(options.Self))
                 voter.Core.CampaignNow(); // nobody else could be leading
-            loop.CarryAll();
+            loop.ProcessAllReady();
             while (await inbox.Reader.WaitToReadAsync(stop))
             {
                 for (var n = 0; n < InboxSize && inbox.Reader.TryRead(out var message); n++)
                     loop.Take(message);
-                loop.CarryAll();
+                loop.ProcessAllReady();
             }
         }
         finally
@@ -97,7 +97,7 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
             while (inbox.Reader.TryRead(out var message))
             {
                 if (message is NodeMessage.Request late)
-                    late.Done.TrySetException(Refusals.Stopping());
+                    late.Done.TrySetException(RaftErrors.Stopping());
             }
 
             loop.Refuse();
@@ -111,7 +111,7 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
     private async Task<ulong> AskAsync(NodeMessage.Request request, CancellationToken stop)
     {
         if (!await inbox.SendAsync(request, stop))
-            throw Refusals.Stopping();
+            throw RaftErrors.Stopping();
         // Not WaitAsync: on a source that continues asynchronously it goes through the thread pool, and the simulation could not replay it.
         using var cancel = stop.UnsafeRegister(
             static (done, token) => ((TaskCompletionSource<ulong>)done!).TrySetCanceled(token), request.Done);
@@ -122,14 +122,14 @@ internal sealed class RaftNode(RaftNodeOptions options, NodeSurroundings outside
     /// Makes this node the only member, in a new term and after everything that is stored. Nothing that is stored here is lost; entries
     /// that only other managers had are given up (as by etcd's --force-new-cluster).
     /// </summary>
-    private async Task<JournalContents> BeginAnewAsync(JournalContents stored)
+    private async Task<JournalContents> ForceNewClusterAsync(JournalContents stored)
     {
         var last = stored.Entries is [.., var newest] ? newest.Index : stored.Snapshot.Index;
         var state = stored.HardState with { Term = stored.HardState.Term + 1, Vote = PeerId.None };
-        var alone = new Entry(last + 1, state.Term, EntryKind.Membership, Membership.Of([options.Self]).Encode());
+        var alone = new Entry(last + 1, state.Term, EntryKind.Membership, Membership.FromVoters([options.Self]).Encode());
         await outside.Journal.WriteAsync(new(state, [alone]));
         await Task.Yield(); // leaves the journal's thread
-        outside.Log.BeginsAnew(options.Self, alone.Index);
+        outside.Log.ForcesNewCluster(options.Self, alone.Index);
         return stored with { HardState = state, Entries = [.. stored.Entries, alone] };
     }
 }

@@ -15,7 +15,7 @@ internal sealed record RaftNodeOptions
     internal required ImmutableArray<PeerId> Voters { get; init; }
 
     /// <summary>Makes this node the only member, over whatever the journal holds: for a cluster whose majority is gone for good.</summary>
-    internal bool BeginAnew { get; init; }
+    internal bool ForceNewCluster { get; init; }
 
     internal RaftOptions Raft { get; init; } = new() { ElectionTicks = 3 };
 
@@ -30,7 +30,7 @@ internal sealed record RaftNodeOptions
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMilliseconds(320);
 
-    /// <summary>A snapshot is taken after this many entries, whatever <see cref="IReplicatedMachine.SnapshotInterval"/> says…</summary>
+    /// <summary>A snapshot is taken after this many entries, whatever <see cref="IStateMachine.SnapshotInterval"/> says…</summary>
     internal ulong? SnapshotEntries
     {
         get;

@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// <summary>
 /// Sends the journal's snapshot to peers, in chunks. Each peer gets its chunks in the order in which the core asks for them.
 /// </summary>
-internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, int pieceBytes, AsideWork aside)
+internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, int chunkBytes, BackgroundWork background)
 {
     private readonly Dictionary<PeerId, (SnapshotSource Source, Task Last)> sources = [];
 
@@ -16,8 +16,8 @@ internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, in
     {
         var (source, before) = sources.TryGetValue(ask.To, out var known)
             ? known
-            : (new SnapshotSource(journal, pieceBytes), Task.CompletedTask);
-        sources[ask.To] = (source, aside.AfterAsync(before, async () => network.Send(await source.FillAsync(ask, aside.Stop))));
+            : (new SnapshotSource(journal, chunkBytes), Task.CompletedTask);
+        sources[ask.To] = (source, background.AfterAsync(before, async () => network.Send(await source.FillAsync(ask, background.Stop))));
     }
 
     /// <summary>Closes the snapshots of peers that need no more chunks.</summary>
@@ -30,7 +30,7 @@ internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, in
             if (followers.TryGetValue(peer, out var follower) && follower.Sending is not null)
                 continue;
             sources.Remove(peer);
-            aside.Start(async () =>
+            background.Start(async () =>
             {
                 await last;
                 await source.CloseAsync();

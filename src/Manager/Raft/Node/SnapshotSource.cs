@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// Reads the chunks of the snapshot that is sent to one peer. It keeps to the snapshot that it began with until the log begins after a
 /// later one.
 /// </summary>
-internal sealed class SnapshotSource(IJournal journal, int pieceBytes)
+internal sealed class SnapshotSource(IJournal journal, int chunkBytes)
 {
     private ISnapshotReader? reader;
     private IncrementalHash? hash;
@@ -25,13 +25,13 @@ internal sealed class SnapshotSource(IJournal journal, int pieceBytes)
             (hash, hashed, digest) = (IncrementalHash.CreateHash(HashAlgorithmName.SHA256), 0, null);
         }
 
-        var piece = await ReadAsync(ask.Offset, stop);
+        var chunk = await ReadAsync(ask.Offset, stop);
         return ask with
         {
             Snapshot = reader.Meta,
             Length = reader.Length,
-            SnapshotData = piece,
-            Digest = ask.Offset + piece.Length == reader.Length ? await DigestAsync(stop) : default(ReadOnlyMemory<byte>),
+            SnapshotData = chunk,
+            Digest = ask.Offset + chunk.Length == reader.Length ? await DigestAsync(stop) : default(ReadOnlyMemory<byte>),
         };
     }
 
@@ -45,32 +45,32 @@ internal sealed class SnapshotSource(IJournal journal, int pieceBytes)
 
     private async Task<ReadOnlyMemory<byte>> ReadAsync(long offset, CancellationToken stop)
     {
-        var length = (int)Math.Clamp(reader!.Length - offset, 0, pieceBytes);
-        var whole = await reader.ReadAsync(offset, stop);
-        if (whole.Length < length)
+        var length = (int)Math.Clamp(reader!.Length - offset, 0, chunkBytes);
+        var bytes = await reader.ReadAsync(offset, stop);
+        if (bytes.Length < length)
         {
             var gathered = new byte[length];
             for (var filled = 0; ;)
             {
-                var count = Math.Min(whole.Length, length - filled);
-                whole[..count].CopyTo(gathered.AsMemory(filled));
+                var count = Math.Min(bytes.Length, length - filled);
+                bytes[..count].CopyTo(gathered.AsMemory(filled));
                 filled += count;
                 if (filled == length)
                     break;
-                whole = await reader.ReadAsync(offset + filled, stop);
+                bytes = await reader.ReadAsync(offset + filled, stop);
             }
 
-            whole = gathered;
+            bytes = gathered;
         }
 
-        var piece = whole[..length];
+        var chunk = bytes[..length];
         if (offset == hashed && digest is null)
         {
-            hash!.AppendData(piece.Span);
+            hash!.AppendData(chunk.Span);
             hashed += length;
         }
 
-        return piece;
+        return chunk;
     }
 
     /// <summary>The digest of the whole snapshot, including parts that the peer had already and was not sent.</summary>

@@ -9,19 +9,19 @@ internal sealed class SnapshotStaging(IJournal journal, IPeerNetwork network)
 {
     private ISnapshotWriter? writer;
 
-    internal async Task TakeAsync(StagedPiece staged)
+    internal async Task TakeAsync(StagedChunk staged)
     {
-        var piece = staged.Piece;
-        if (piece.Offset == 0)
+        var chunk = staged.Chunk;
+        if (chunk.Offset == 0)
         {
             await DropAsync();
-            writer = journal.BeginSnapshot(piece.Snapshot!);
+            writer = journal.BeginSnapshot(chunk.Snapshot!);
         }
 
-        if (writer is null || writer.Length != piece.Offset)
+        if (writer is null || writer.Length != chunk.Offset)
             throw new InvalidOperationException(
-                $"a piece from {piece.Offset} on does not follow {writer?.Length} bytes of snapshot {piece.Snapshot!.Index}");
-        await writer.AppendAsync(piece.SnapshotData);
+                $"a piece from {chunk.Offset} on does not follow {writer?.Length} bytes of snapshot {chunk.Snapshot!.Index}");
+        await writer.AppendAsync(chunk.SnapshotData);
         if (staged.Reply is { } reply)
             network.Send(reply);
     }
@@ -29,9 +29,9 @@ internal sealed class SnapshotStaging(IJournal journal, IPeerNetwork network)
     /// <summary>Makes the staged snapshot the journal's own. Completes when that is durable.</summary>
     internal Task InstallAsync(HardState state)
     {
-        var whole = writer ?? throw new InvalidOperationException("no snapshot is staged");
+        var complete = writer ?? throw new InvalidOperationException("no snapshot is staged");
         writer = null;
-        return FinishAsync(whole, whole.InstallAsync(state));
+        return FinishAsync(complete, complete.InstallAsync(state));
     }
 
     internal async Task DropAsync()
@@ -41,9 +41,9 @@ internal sealed class SnapshotStaging(IJournal journal, IPeerNetwork network)
         writer = null;
     }
 
-    private static async Task FinishAsync(ISnapshotWriter whole, Task write)
+    private static async Task FinishAsync(ISnapshotWriter complete, Task write)
     {
-        await using (whole)
+        await using (complete)
             await write;
     }
 }

@@ -12,8 +12,8 @@ internal sealed class WaitingCallers
     private readonly PriorityQueue<TaskCompletionSource<ulong>, ulong> awaiting = new();
 
     /// <summary>The proposal became the entry at this position, unless another leader's entry replaces it.</summary>
-    internal void Proposed((ulong Index, ulong Term) place, TaskCompletionSource<ulong> done) =>
-        proposals.Enqueue((place.Index, place.Term, done));
+    internal void Proposed((ulong Index, ulong Term) position, TaskCompletionSource<ulong> done) =>
+        proposals.Enqueue((position.Index, position.Term, done));
 
     /// <summary>The leader was asked for a read point, under this number.</summary>
     internal void AskedRead(ulong read, TaskCompletionSource<ulong> done) => reads.Enqueue((read, done));
@@ -32,7 +32,7 @@ internal sealed class WaitingCallers
     }
 
     /// <summary>Takes new read points, and completes the reads whose point is applied.</summary>
-    internal void AnswerReads(IReadOnlyList<ReadPoint> points, ulong applied)
+    internal void CompleteReads(IReadOnlyList<ReadPoint> points, ulong applied)
     {
         foreach (var (through, index) in points)
         {
@@ -69,7 +69,7 @@ internal sealed class WaitingCallers
     {
         DropProposals("this manager is stopping");
         while (reads.TryDequeue(out var read))
-            read.Done.TrySetException(Refusals.Stopping());
+            read.Done.TrySetException(RaftErrors.Stopping());
         DropAwaiting("this manager is stopping");
     }
 

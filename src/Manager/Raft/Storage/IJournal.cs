@@ -34,12 +34,12 @@ internal interface IJournal : IAsyncDisposable
     /// disposed.
     /// </summary>
     async Task<ISnapshotReader?> OpenSnapshotAsync(CancellationToken stop) =>
-        await ReadSnapshotAsync(stop) is var (meta, state) ? new WholeSnapshotReader(meta, state) : null;
+        await ReadSnapshotAsync(stop) is var (meta, state) ? new BufferedSnapshotReader(meta, state) : null;
 
     /// <summary>
     /// Begins a snapshot that is written in chunks. It has no effect before <c>SaveAsync</c> or <c>InstallAsync</c> completes.
     /// </summary>
-    ISnapshotWriter BeginSnapshot(SnapshotMeta meta) => new WholeSnapshotWriter(this, meta);
+    ISnapshotWriter BeginSnapshot(SnapshotMeta meta) => new BufferedSnapshotWriter(this, meta);
 }
 
 /// <summary>A journal that encrypts what it stores with keys of its own.</summary>

@@ -7,14 +7,14 @@ internal sealed partial class Journal
 {
     private const int BusyStep = 256;
     private const int QuietStep = 1024;
-    private const int StepPieces = 8;
+    private const int StepChunks = 8;
 
     private readonly Dictionary<long, Series> series = [];
     private readonly SortedDictionary<uint, ulong> keyUse = [];
     private StoredSnapshot? snapshot;
     private ulong forgetBelow;
 
-    private bool HasToTidy =>
+    private bool HasGarbage =>
         broken is null && seal is not null && (Math.Min(forgetBelow, head.Last) > head.First || series.Values.Any(s => s.MayGo));
 
     private JournalContents Open()
@@ -26,14 +26,14 @@ internal sealed partial class Journal
             var file = new JournalKeyFile(options.Directory, options.SyncDirectory);
             // A locked journal is reported before anything is changed.
             var keys = file.Exists ? JournalKeys.Read(file, options.UnlockKey) : null;
-            tip = new(options.Directory, options.PersistenceId);
-            var acknowledged = tip.Read();
+            highWaterMark = new(options.Directory, options.PersistenceId);
+            var acknowledged = highWaterMark.Read();
             var rows = store.Open();
             if (keys is null && (acknowledged > 0 || IsSealed(rows)))
                 // Throws because they are missing: lost keys are never replaced by new ones.
                 keys = JournalKeys.Read(file, options.UnlockKey);
             seal = new(keys ?? JournalKeys.Create(file, options.Time, options.UnlockKey), options.PersistenceId);
-            var load = JournalLoad.Of(rows, seal, acknowledged, damage);
+            var load = LoadedJournal.FromRows(rows, seal, acknowledged, damage);
             Begin(load, rows);
             return load.Contents;
         }
@@ -49,38 +49,38 @@ internal sealed partial class Journal
         rows.Head?.Payload is not null || rows.Entries.Any(e => JournalManifest.IsSealed(e.Manifest))
             || (rows.Snapshot is { } s && JournalManifest.IsSealed(s.Manifest));
 
-    private void Begin(JournalLoad load, StoredRows rows)
+    private void Begin(LoadedJournal load, StoredRows rows)
     {
         (head, snapshot) = (load.Head, load.Snapshot);
         foreach (var (key, last) in load.KeyUse)
             keyUse[key] = last;
         foreach (var stored in rows.Series)
             series[stored.Series] = new(stored.From, stored.To, seal!.Keys.Oldest) { IsSuperseded = stored.Series != snapshot?.Series };
-        tip!.Write(head.Writes);
+        highWaterMark!.Write(head.Writes);
         if (rows.TornTail is { } torn)
             options.Log.TornTail(store.Name, torn, head.Last);
     }
 
     /// <summary>Deletes a limited number of entries and chunks that compaction and newer snapshots have made unneeded.</summary>
-    private void Tidy(JournalBatch batch, uint step)
+    private void CollectGarbage(JournalBatch batch, uint step)
     {
         if (forgetBelow > batch.Head.First)
             batch.Forget(Math.Min(forgetBelow, batch.Head.First + step));
         if (series.FirstOrDefault(s => s.Value.MayGo) is not { Value: { } old, Key: var which })
             return;
-        var to = Math.Min(old.To, old.From + StepPieces);
+        var to = Math.Min(old.To, old.From + StepChunks);
         batch.Drop(new(which, old.From, to));
         old.From = to;
         if (old.From >= old.To)
             series.Remove(which);
     }
 
-    internal void PutPiece(JournalBatch batch, long which, int number, ReadOnlySpan<byte> bytes)
+    internal void PutChunk(JournalBatch batch, long which, int number, ReadOnlySpan<byte> bytes)
     {
-        if (!series.TryGetValue(which, out var pieces))
-            series[which] = pieces = new(0, 0, seal!.Keys.Newest);
-        pieces.To = number + 1;
-        batch.Put(new(which, number, seal!.Seal(JournalManifest.Piece, (ulong)which, (ulong)number, bytes)));
+        if (!series.TryGetValue(which, out var chunks))
+            series[which] = chunks = new(0, 0, seal!.Keys.Newest);
+        chunks.To = number + 1;
+        batch.Put(new(which, number, seal!.Seal(JournalManifest.Chunk, (ulong)which, (ulong)number, bytes)));
     }
 
     internal void Save(JournalBatch batch, StoredSnapshot next, ulong compactThrough)
@@ -103,14 +103,14 @@ internal sealed partial class Journal
     /// <summary>The chunks can be deleted, unless they are those of the stored snapshot.</summary>
     internal void Abandon(long which)
     {
-        if (series.TryGetValue(which, out var pieces) && which != snapshot?.Series)
-            pieces.IsSuperseded = true;
+        if (series.TryGetValue(which, out var chunks) && which != snapshot?.Series)
+            chunks.IsSuperseded = true;
     }
 
     private void Supersede(StoredSnapshot next)
     {
-        if (snapshot is { } before && series.TryGetValue(before.Series, out var pieces))
-            pieces.IsSuperseded = true;
+        if (snapshot is { } before && series.TryGetValue(before.Series, out var chunks))
+            chunks.IsSuperseded = true;
         snapshot = next;
     }
 
@@ -118,29 +118,29 @@ internal sealed partial class Journal
     {
         if (snapshot is null)
             return null;
-        if (series.TryGetValue(snapshot.Series, out var pieces))
-            pieces.Readers++;
+        if (series.TryGetValue(snapshot.Series, out var chunks))
+            chunks.Readers++;
         return new(this, snapshot);
     }
 
     internal void Unpin(StoredSnapshot read)
     {
-        if (series.TryGetValue(read.Series, out var pieces))
-            pieces.Readers--;
+        if (series.TryGetValue(read.Series, out var chunks))
+            chunks.Readers--;
     }
 
-    internal ReadOnlyMemory<byte> ReadPiece(StoredSnapshot from, int number) =>
-        from.Open(number, store.ReadPiece(from.Series, number), seal!, damage);
+    internal ReadOnlyMemory<byte> ReadChunk(StoredSnapshot from, int number) =>
+        from.Open(number, store.ReadChunk(from.Series, number), seal!, damage);
 
-    private (SnapshotMeta Meta, ReadOnlyMemory<byte> State)? ReadWhole()
+    private (SnapshotMeta Meta, ReadOnlyMemory<byte> State)? ReadFullSnapshot()
     {
         if (snapshot is not { } stored)
             return null;
-        if (stored.Whole is { } whole)
-            return (stored.Meta, whole);
+        if (stored.InlineState is { } inline)
+            return (stored.Meta, inline);
         var state = new byte[stored.Length];
-        for (var i = 0; i < stored.Pieces; i++)
-            ReadPiece(stored, i).CopyTo(state.AsMemory(i * StoredSnapshot.PieceBytes));
+        for (var i = 0; i < stored.Chunks; i++)
+            ReadChunk(stored, i).CopyTo(state.AsMemory(i * StoredSnapshot.ChunkBytes));
         return (stored.Meta, state);
     }
 

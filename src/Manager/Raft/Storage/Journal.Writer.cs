@@ -4,38 +4,38 @@ namespace Orchestrator.Manager.Raft.Storage;
 internal sealed partial class Journal
 {
     // The limits of one transaction, so that a write need not wait for all of the writes before it.
-    private const int MostEntries = 4096;
-    private const int MostBytes = 4 << 20;
-    private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(5);
+    private const int MaxEntries = 4096;
+    private const int MaxBytes = 4 << 20;
+    private static readonly TimeSpan IdleDelay = TimeSpan.FromMilliseconds(5);
 
     // When a commit takes this long, it pays to wait for the writers that the last commit acknowledged, until none of them arrives for a
     // moment.
     private static readonly TimeSpan SlowCommit = TimeSpan.FromMilliseconds(4);
-    private static readonly TimeSpan Lull = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan GatherDelay = TimeSpan.FromMilliseconds(1);
 
     private readonly List<Work> gathered = [];
-    private (long Answered, int Entries, TimeSpan Took) before;
+    private (long Completed, int Entries, TimeSpan Took) before;
     private int expected;
     private int asked;
     private JournalException? broken;
-    private JournalSeal? seal;
-    private JournalTip? tip;
+    private JournalCipher? seal;
+    private HighWaterMark? highWaterMark;
     private JournalHead head = JournalHead.New;
 
     private void Run()
     {
         while (true)
         {
-            if (queue.TryTake(out var first, HasToTidy ? Quiet : Timeout.InfiniteTimeSpan))
-                Obey(Gather(first));
+            if (queue.TryTake(out var first, HasGarbage ? IdleDelay : Timeout.InfiniteTimeSpan))
+                Execute(Gather(first));
             else if (queue.IsDone)
                 break;
             else
-                Commit(batch => Tidy(batch, QuietStep));
+                Commit(batch => CollectGarbage(batch, QuietStep));
         }
 
         seal?.Dispose();
-        tip?.Dispose();
+        highWaterMark?.Dispose();
         store.Dispose();
         queue.Dispose();
         ended.SetResult();
@@ -52,11 +52,11 @@ internal sealed partial class Journal
         var isFull = !TakeMore(TimeSpan.Zero, ref entries, ref bytes);
         // With a slow disk, writers that wait for their acknowledgements split into two groups, and each arrives while the other's writes
         // are committed.
-        var since = options.Time.GetElapsedTime(before.Answered);
+        var since = options.Time.GetElapsedTime(before.Completed);
         if (!isFull && before.Took >= SlowCommit && since < before.Took)
         {
-            while (entries < expected && options.Time.GetElapsedTime(before.Answered) < before.Took / 2
-                && TakeMore(Lull, ref entries, ref bytes))
+            while (entries < expected && options.Time.GetElapsedTime(before.Completed) < before.Took / 2
+                && TakeMore(GatherDelay, ref entries, ref bytes))
             {
                 // until the expected writers are there, no more arrive, or half the time of a commit has passed
             }
@@ -69,7 +69,7 @@ internal sealed partial class Journal
     private bool TakeMore(TimeSpan wait, ref int entries, ref int bytes)
     {
         var came = wait == TimeSpan.Zero;
-        while (gathered[^1].Into is not null && entries < MostEntries && bytes < MostBytes)
+        while (gathered[^1].Into is not null && entries < MaxEntries && bytes < MaxBytes)
         {
             if (!queue.TryTake(out var next, wait))
                 return came;
@@ -83,7 +83,7 @@ internal sealed partial class Journal
         return false; // full, or followed by work that is not a write and has to wait for this transaction
     }
 
-    private void Obey(List<Work> works)
+    private void Execute(List<Work> works)
     {
         if (works[0].Into is not null)
         {
@@ -91,18 +91,18 @@ internal sealed partial class Journal
             {
                 foreach (var work in works)
                     work.Into?.Invoke(batch);
-                Tidy(batch, BusyStep);
+                CollectGarbage(batch, BusyStep);
             });
         }
 
         // Set before the first acknowledgement: a writer that gets one may queue its next write at once, on this thread.
-        before.Answered = options.Time.GetTimestamp();
+        before.Completed = options.Time.GetTimestamp();
         expected = before.Entries + Volatile.Read(ref asked);
         foreach (var work in works)
-            Answer(work);
+            Complete(work);
     }
 
-    private void Answer(Work work)
+    private void Complete(Work work)
     {
         if (broken is null && work.Alone is not null)
         {
@@ -141,9 +141,9 @@ internal sealed partial class Journal
             before = (options.Time.GetTimestamp(), rows.Entries.Count, options.Time.GetElapsedTime(start));
             options.Commits.Add(before.Took);
             head = batch.Head;
-            tip!.Write(head.Writes);
+            highWaterMark!.Write(head.Writes);
             if (rows.Entries is [.., var last])
-                keyUse[JournalSeal.KeyNumber(last.Payload)] = last.Index;
+                keyUse[JournalCipher.KeyNumber(last.Payload)] = last.Index;
         }
         catch (Exception failure)
         {

@@ -26,7 +26,7 @@ internal sealed partial class Journal : ISealedJournal
     public async Task<JournalContents> OpenAsync(CancellationToken stop)
     {
         JournalContents? contents = null;
-        await Ask(Work.Apart(() => contents = Open())).WaitAsync(stop);
+        await Ask(Work.Exclusive(() => contents = Open())).WaitAsync(stop);
         return contents!;
     }
 
@@ -52,25 +52,25 @@ internal sealed partial class Journal : ISealedJournal
     public async Task<ISnapshotReader?> OpenSnapshotAsync(CancellationToken stop)
     {
         JournalSnapshotReader? reader = null;
-        await Ask(Work.Apart(() => reader = Pin())).WaitAsync(stop);
+        await Ask(Work.Exclusive(() => reader = Pin())).WaitAsync(stop);
         return reader;
     }
 
     public async Task<(SnapshotMeta Meta, ReadOnlyMemory<byte> State)?> ReadSnapshotAsync(CancellationToken stop)
     {
         (SnapshotMeta Meta, ReadOnlyMemory<byte> State)? read = null;
-        await Ask(Work.Apart(() => read = ReadWhole())).WaitAsync(stop);
+        await Ask(Work.Exclusive(() => read = ReadFullSnapshot())).WaitAsync(stop);
         return read;
     }
 
-    public Task RotateKeyAsync() => Ask(Work.Apart(RotateKey));
+    public Task RotateKeyAsync() => Ask(Work.Exclusive(RotateKey));
 
     public Task ProtectKeysAsync(byte[]? unlockKey)
     {
         if (unlockKey is { Length: not JournalKeys.KeyBytes })
             throw new ArgumentException($"an unlock key has {JournalKeys.KeyBytes} bytes", nameof(unlockKey));
         var by = unlockKey is null ? null : (byte[])unlockKey.Clone();
-        return Ask(Work.Apart(() => ProtectKeys(by)));
+        return Ask(Work.Exclusive(() => ProtectKeys(by)));
     }
 
     public async ValueTask DisposeAsync()
@@ -115,6 +115,6 @@ internal sealed partial class Journal : ISealedJournal
         internal static Work Write(JournalWrite write) =>
             new(batch => batch.Write(write), null, write.Entries.Count, BytesOf(write)) { Done = new() };
 
-        internal static Work Apart(Action alone) => new(null, alone, 0, 0);
+        internal static Work Exclusive(Action alone) => new(null, alone, 0, 0);
     }
 }

@@ -9,7 +9,7 @@ public static class JournalAddress
     public static IReadOnlyList<string> Problems(string text)
     {
         IReadOnlyList<string> problems;
-        if (MySqlUri.IsOne(text))
+        if (MySqlUri.IsMySql(text))
             _ = MySqlUri.TryRead(text, out _, out problems);
         else if (text.StartsWith("postgres", StringComparison.Ordinal))
             _ = PostgresUri.TryRead(text, out _, out problems);
@@ -19,8 +19,8 @@ public static class JournalAddress
     }
 
     /// <summary>The problems of the address, or what this host lacks to use such a server.</summary>
-    public static IReadOnlyList<string> Obstacles(string text) =>
+    public static IReadOnlyList<string> ProblemsOnThisHost(string text) =>
         Problems(text) is { Count: > 0 } problems ? problems
-        : MySqlUri.IsOne(text) && CompanionProcess.Obstacle is { } obstacle ? [obstacle]
+        : MySqlUri.IsMySql(text) && SidecarProcess.UnavailableReason is { } reason ? [reason]
         : [];
 }

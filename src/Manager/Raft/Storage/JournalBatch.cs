@@ -6,8 +6,8 @@ namespace Orchestrator.Manager.Raft.Storage;
 internal sealed class JournalBatch(JournalHead head)
 {
     private readonly List<Entry> entries = [];
-    private readonly List<PieceRow> pieces = [];
-    private readonly List<PieceRange> dropped = [];
+    private readonly List<ChunkRow> chunks = [];
+    private readonly List<ChunkRange> dropped = [];
     private ulong? cutFrom;
     private ulong forgetBelow;
     private SnapshotRow? snapshot;
@@ -29,7 +29,7 @@ internal sealed class JournalBatch(JournalHead head)
         Head = Head with { Last = write.Entries[^1].Index };
     }
 
-    internal void Put(PieceRow piece) => pieces.Add(piece);
+    internal void Put(ChunkRow chunk) => chunks.Add(chunk);
 
     internal void Save(SnapshotRow row)
     {
@@ -55,15 +55,15 @@ internal sealed class JournalBatch(JournalHead head)
         Head = Head with { First = to };
     }
 
-    internal void Drop(PieceRange range) => dropped.Add(range);
+    internal void Drop(ChunkRange range) => dropped.Add(range);
 
-    internal JournalRows Close(JournalSeal seal)
+    internal JournalRows Close(JournalCipher seal)
     {
         var rows = new EntryRow[entries.Count];
         for (var i = 0; i < rows.Length; i++)
         {
             var entry = entries[i];
-            var manifest = JournalManifest.Of(entry.Kind);
+            var manifest = JournalManifest.For(entry.Kind);
             rows[i] = new(entry.Index, entry.Term, JournalManifest.SealedOf(entry.Kind),
                 seal.Seal(manifest, entry.Index, entry.Term, entry.Data.Span));
         }
@@ -77,7 +77,7 @@ internal sealed class JournalBatch(JournalHead head)
             ForgetBelow = forgetBelow,
             Dropped = dropped,
             Entries = rows,
-            Pieces = pieces,
+            Chunks = chunks,
             Snapshot = snapshot,
         };
     }

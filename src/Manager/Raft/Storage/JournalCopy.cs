@@ -14,7 +14,7 @@ public sealed class JournalCopy(JournalOptions from, JournalOptions to)
 
     /// <summary>Copies the journal and compares both sides. Returns what was copied.</summary>
     /// <exception cref="JournalException">The copy failed or is not complete; the message says why. The source is unchanged.</exception>
-    public (int Entries, int Pieces) Run()
+    public (int Entries, int Chunks) Run()
     {
         if (from.Server == to.Server)
             throw new JournalException("source and target are the same journal");
@@ -29,24 +29,24 @@ public sealed class JournalCopy(JournalOptions from, JournalOptions to)
                 : $"{source.Name} holds an unfinished copy, or a journal of a version without encryption: start its manager once, then copy it");
         Demand(source.Name, head);
         Replace(head, source.Name);
-        int pieces;
+        int chunks;
         using (var target = Journals.Store(to))
         {
             target.Open();
-            pieces = Copy(source, target, rows, head);
+            chunks = Copy(source, target, rows, head);
         }
 
         using var written = Journals.Store(to);
         Compare(source, rows, written);
-        return (rows.Entries.Count, pieces);
+        return (rows.Entries.Count, chunks);
     }
 
     private static bool IsUnfinished(HeadRow row) => row.Payload.AsSpan().SequenceEqual(Unfinished);
 
     private void Demand(string name, HeadRow head)
     {
-        using var tip = new JournalTip(from.Directory, from.PersistenceId);
-        if (tip.Read() is var acknowledged && head.Head.Writes < acknowledged)
+        using var highWaterMark = new HighWaterMark(from.Directory, from.PersistenceId);
+        if (highWaterMark.Read() is var acknowledged && head.Head.Writes < acknowledged)
             throw new JournalException($"{name} is an outdated copy: it has {head.Head.Writes} transactions, but this manager has written {acknowledged}. Copy the journal that it used last");
     }
 
@@ -69,19 +69,19 @@ public sealed class JournalCopy(JournalOptions from, JournalOptions to)
     private int Copy(IJournalStore source, IJournalStore target, StoredRows rows, HeadRow head)
     {
         var copied = 0;
-        List<PieceRow> pieces = [];
+        List<ChunkRow> chunks = [];
         foreach (var (series, first, end) in rows.Series)
         {
             for (var number = first; number < end; number++)
             {
-                if (source.ReadPiece(series, number) is not { } bytes)
+                if (source.ReadChunk(series, number) is not { } bytes)
                     continue; // its snapshot is being deleted
-                pieces.Add(new(series, number, bytes));
+                chunks.Add(new(series, number, bytes));
                 copied++;
-                if (pieces.Sum(p => (long)p.Payload.Length) < StepBytes)
+                if (chunks.Sum(p => (long)p.Payload.Length) < StepBytes)
                     continue;
-                target.Commit(new() { Head = Step(), Pieces = pieces });
-                pieces = [];
+                target.Commit(new() { Head = Step(), Chunks = chunks });
+                chunks = [];
             }
         }
 
@@ -95,7 +95,7 @@ public sealed class JournalCopy(JournalOptions from, JournalOptions to)
             (from, size) = (i + 1, 0);
         }
 
-        target.Commit(new() { Head = head, Pieces = pieces, Entries = [.. rows.Entries.Skip(from)], Snapshot = rows.Snapshot });
+        target.Commit(new() { Head = head, Chunks = chunks, Entries = [.. rows.Entries.Skip(from)], Snapshot = rows.Snapshot });
         return copied;
     }
 
@@ -116,7 +116,7 @@ public sealed class JournalCopy(JournalOptions from, JournalOptions to)
                 e => e.First with { Payload = e.Second.Payload } == e.Second && e.First.Payload.AsSpan().SequenceEqual(e.Second.Payload))
             && rows.Series.All(
                 s => Enumerable.Range(s.From, s.To - s.From)
-                    .All(n => source.ReadPiece(s.Series, n).AsSpan().SequenceEqual(target.ReadPiece(s.Series, n))));
+                    .All(n => source.ReadChunk(s.Series, n).AsSpan().SequenceEqual(target.ReadChunk(s.Series, n))));
         if (!same)
             throw new JournalException($"the copy in {target.Name} differs from {source.Name}: the source is unchanged, so copy it again");
     }

@@ -7,11 +7,11 @@ public class JournalException(string message, Exception? inner = null) : Excepti
 public sealed class JournalLockedException(string message, Exception? inner = null) : JournalException(message, inner);
 
 /// <summary>The journal's server is unreachable, full or read-only. The journal can be opened again when the server takes writes.</summary>
-public sealed class JournalAwayException(string message, Exception? inner = null) : JournalException(message, inner)
+public sealed class JournalUnavailableException(string message, Exception? inner = null) : JournalException(message, inner)
 {
     /// <summary>Searches the failure and its causes for this exception. Returns null if it is not found.</summary>
-    public static JournalAwayException? In(Exception? failure) =>
-        failure is null or JournalAwayException ? (JournalAwayException?)failure : In(failure.InnerException);
+    public static JournalUnavailableException? In(Exception? failure) =>
+        failure is null or JournalUnavailableException ? (JournalUnavailableException?)failure : In(failure.InnerException);
 }
 
 /// <summary>

@@ -34,7 +34,7 @@ internal sealed class JournalKeyFile(string directory, Action<string> syncDirect
     {
         try
         {
-            WholeFile.Replace(Path, JsonSerializer.SerializeToUtf8Bytes(keys, JournalKeysJson.Default.StoredKeys), WholeFile.OwnerOnly);
+            AtomicFile.Replace(Path, JsonSerializer.SerializeToUtf8Bytes(keys, JournalKeysJson.Default.StoredKeys), AtomicFile.OwnerOnly);
             syncDirectory(directory);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

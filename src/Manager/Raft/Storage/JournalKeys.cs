@@ -110,7 +110,7 @@ internal sealed class JournalKeys
         RandomNumberGenerator.Fill(nonce);
         using var cipher = new AesGcm(by, TagBytes);
         cipher.Encrypt(
-            nonce, key.Key, wrapped.AsSpan(NonceBytes, key.Key.Length), wrapped.AsSpan(NonceBytes + key.Key.Length), Place(key.Number));
+            nonce, key.Key, wrapped.AsSpan(NonceBytes, key.Key.Length), wrapped.AsSpan(NonceBytes + key.Key.Length), AssociatedData(key.Number));
         return wrapped;
     }
 
@@ -121,7 +121,7 @@ internal sealed class JournalKeys
             var stored = key.Key.AsSpan();
             var plain = new byte[Math.Max(0, stored.Length - NonceBytes - TagBytes)];
             using var cipher = new AesGcm(by, TagBytes);
-            cipher.Decrypt(stored[..NonceBytes], stored[NonceBytes..^TagBytes], stored[^TagBytes..], plain, Place(key.Number));
+            cipher.Decrypt(stored[..NonceBytes], stored[NonceBytes..^TagBytes], stored[^TagBytes..], plain, AssociatedData(key.Number));
             return plain;
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
@@ -130,7 +130,7 @@ internal sealed class JournalKeys
         }
     }
 
-    private static byte[] Place(uint number) =>
+    private static byte[] AssociatedData(uint number) =>
         System.Text.Encoding.ASCII.GetBytes(string.Create(System.Globalization.CultureInfo.InvariantCulture, $"orch journal key {number}"));
 
     private sealed record OpenKey(uint Number, DateTimeOffset Created, byte[] Key)

@@ -9,9 +9,9 @@ internal static class JournalManifest
     internal const string State = "state";
 
     /// <summary>A snapshot's row that names its chunks.</summary>
-    internal const string Pieces = "pieces";
+    internal const string Chunks = "pieces";
 
-    internal const string Piece = "piece";
+    internal const string Chunk = "piece";
     internal const string Head = "head";
 
     /// <summary>
@@ -19,9 +19,9 @@ internal static class JournalManifest
     /// </summary>
     internal const string SealedPrefix = "sealed-";
 
-    private static readonly string[] SealedKinds = [.. Enum.GetValues<EntryKind>().Select(k => SealedPrefix + Of(k))];
+    private static readonly string[] SealedKinds = [.. Enum.GetValues<EntryKind>().Select(k => SealedPrefix + For(k))];
 
-    internal static string Of(EntryKind kind) => kind switch
+    internal static string For(EntryKind kind) => kind switch
     {
         EntryKind.Command => "command",
         EntryKind.Empty => "empty",

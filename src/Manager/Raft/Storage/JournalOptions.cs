@@ -18,7 +18,7 @@ public sealed record JournalOptions
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Receives how long each transaction takes, with its sync to disk.</summary>
-    internal Durations Commits { get; init; } = new(Durations.OfDisk);
+    internal Histogram Commits { get; init; } = new(Histogram.DiskBuckets);
 
     internal JournalOutage Outage { get; init; } = new();
 
@@ -29,7 +29,7 @@ public sealed record JournalOptions
     internal byte[]? UnlockKey { get; init; }
 
     /// <summary>The time for which writes wait for an unreachable server before the manager stops.</summary>
-    internal TimeSpan ServerPatience
+    internal TimeSpan ServerTimeout
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));

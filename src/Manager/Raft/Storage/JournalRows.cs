@@ -8,14 +8,14 @@ internal sealed record SnapshotRow(ulong Index, ulong Term, string Voters, strin
 
 /// <param name="Series">Identifies the snapshot. It is a random number, because two snapshots with the same index may be written at
 /// once.</param>
-internal readonly record struct PieceRow(long Series, int Number, byte[] Payload);
+internal readonly record struct ChunkRow(long Series, int Number, byte[] Payload);
 
 /// <param name="Payload">The encrypted head; null in a journal of format 1, which has only the hard state.</param>
 internal sealed record HeadRow(JournalHead Head, byte[]? Payload);
 
 /// <param name="From">The first chunk.</param>
 /// <param name="To">One after the last chunk.</param>
-internal readonly record struct PieceRange(long Series, int From, int To);
+internal readonly record struct ChunkRange(long Series, int From, int To);
 
 /// <summary>One transaction of a store. It deletes rows first, then adds new ones, then writes the head.</summary>
 internal sealed record JournalRows
@@ -28,11 +28,11 @@ internal sealed record JournalRows
     /// <summary>Deletes all entries before this index; zero: none.</summary>
     internal ulong ForgetBelow { get; init; }
 
-    internal IReadOnlyList<PieceRange> Dropped { get; init; } = [];
+    internal IReadOnlyList<ChunkRange> Dropped { get; init; } = [];
 
     internal IReadOnlyList<EntryRow> Entries { get; init; } = [];
 
-    internal IReadOnlyList<PieceRow> Pieces { get; init; } = [];
+    internal IReadOnlyList<ChunkRow> Chunks { get; init; } = [];
 
     /// <summary>Replaces the stored snapshot.</summary>
     internal SnapshotRow? Snapshot { get; init; }
@@ -43,7 +43,7 @@ internal sealed record JournalRows
 /// <param name="Series">All stored chunks, including those of unfinished or replaced snapshots.</param>
 /// <param name="TornTail">Describes an unfinished write that was found and dropped; null if there was none.</param>
 internal sealed record StoredRows(
-    HeadRow? Head, SnapshotRow? Snapshot, IReadOnlyList<EntryRow> Entries, IReadOnlyList<PieceRange> Series, string? TornTail = null);
+    HeadRow? Head, SnapshotRow? Snapshot, IReadOnlyList<EntryRow> Entries, IReadOnlyList<ChunkRange> Series, string? TornTail = null);
 
 /// <summary>Stores rows in a file or on a server. Used by one thread.</summary>
 internal interface IJournalStore : IDisposable
@@ -61,7 +61,7 @@ internal interface IJournalStore : IDisposable
     void Commit(JournalRows rows);
 
     /// <summary>The chunk's bytes, or null when it is not there.</summary>
-    byte[]? ReadPiece(long series, int number);
+    byte[]? ReadChunk(long series, int number);
 
     /// <summary>Deletes a journal that is not open here. The store cannot be used for anything else then.</summary>
     void Erase();

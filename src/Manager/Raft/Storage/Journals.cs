@@ -19,17 +19,17 @@ internal static class Journals
             return new SqliteStore(options);
         if (JournalAddress.Problems(options.Server) is { Count: > 0 } problems)
             throw new JournalException($"--journal: {string.Join("; ", problems)}");
-        return MySqlUri.IsOne(options.Server) ? new CompanionStore(options) : new PostgresStore(options);
+        return MySqlUri.IsMySql(options.Server) ? new SidecarStore(options) : new PostgresStore(options);
     }
 
     /// <summary>Deletes a server's rows of the journal in a directory, before the directory itself is deleted.</summary>
     /// <returns>Null, or why the rows could not be deleted and what to do.</returns>
     internal static string? Erase(string directory, string? server)
     {
-        var note = Path.Combine(directory, PostgresStore.NoteName);
-        if (!File.Exists(note))
+        var idFile = Path.Combine(directory, PostgresStore.IdFileName);
+        if (!File.Exists(idFile))
             return null;
-        var id = File.ReadAllText(note);
+        var id = File.ReadAllText(idFile);
         try
         {
             if (server is null)

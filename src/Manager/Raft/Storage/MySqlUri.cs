@@ -29,10 +29,10 @@ internal enum MySqlTls
 /// </summary>
 internal sealed partial record MySqlUri
 {
-    private const int UsualPort = 3306;
+    private const int DefaultPort = 3306;
 
     internal string Host { get; private init; } = "";
-    internal int Port { get; private init; } = UsualPort;
+    internal int Port { get; private init; } = DefaultPort;
 
     /// <summary>The server's socket on this host, instead of host and port; or null.</summary>
     internal string? Socket { get; private init; }
@@ -53,7 +53,7 @@ internal sealed partial record MySqlUri
     /// <summary>For messages: without user and password.</summary>
     public override string ToString() => $"mysql://{Socket ?? string.Create(CultureInfo.InvariantCulture, $"{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}")}/{Database}";
 
-    internal static bool IsOne(string text) =>
+    internal static bool IsMySql(string text) =>
         text.StartsWith("mysql://", StringComparison.Ordinal) || text.StartsWith("mariadb://", StringComparison.Ordinal);
 
     /// <exception cref="JournalException">The address is not valid; the message lists every problem, and never contains the
@@ -66,7 +66,7 @@ internal sealed partial record MySqlUri
         List<string> found = [];
         problems = found;
         read = null;
-        if (!IsOne(text) || (Plain(text) ?? Go(text)) is not var (uri, query))
+        if (!IsMySql(text) || (Plain(text) ?? Go(text)) is not var (uri, query))
         {
             found.Add("it has to be mysql://USER@HOST[:PORT]/DATABASE, or mysql://USER@localhost/DATABASE?socket=/run/mysqld/mysqld.sock for a server's socket");
             return false;
@@ -103,7 +103,7 @@ internal sealed partial record MySqlUri
         return (new()
         {
             Host = uri.IdnHost.Trim('[', ']'),
-            Port = uri.Port > 0 ? uri.Port : UsualPort,
+            Port = uri.Port > 0 ? uri.Port : DefaultPort,
             User = Uri.UnescapeDataString(at < 0 ? uri.UserInfo : uri.UserInfo[..at]),
             Password = at < 0 ? "" : Uri.UnescapeDataString(uri.UserInfo[(at + 1)..]),
             Database = Uri.UnescapeDataString(uri.AbsolutePath.TrimStart('/')),
@@ -119,7 +119,7 @@ internal sealed partial record MySqlUri
         if (Part("net") == "unix")
             return (uri with { Socket = Part("address") }, Part("query"));
         return Uri.TryCreate($"tcp://{Part("address")}", UriKind.Absolute, out var address) && address.Host.Length > 0
-            ? (uri with { Host = address.IdnHost.Trim('[', ']'), Port = address.Port > 0 ? address.Port : UsualPort }, Part("query"))
+            ? (uri with { Host = address.IdnHost.Trim('[', ']'), Port = address.Port > 0 ? address.Port : DefaultPort }, Part("query"))
             : null;
     }
 

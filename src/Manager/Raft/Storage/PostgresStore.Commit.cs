@@ -67,9 +67,9 @@ internal sealed partial class PostgresStore
         var now = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
         if (rows.Entries.Count > 0)
             WriteEntries(batch, rows.Entries, now);
-        foreach (var piece in rows.Pieces)
-            Add(batch, "INSERT INTO orch.snapshot_pieces VALUES ($1, $2, $3, $4)", Number(piece.Series),
-                new NpgsqlParameter<int> { TypedValue = piece.Number }, Bytes(piece.Payload));
+        foreach (var chunk in rows.Chunks)
+            Add(batch, "INSERT INTO orch.snapshot_pieces VALUES ($1, $2, $3, $4)", Number(chunk.Series),
+                new NpgsqlParameter<int> { TypedValue = chunk.Number }, Bytes(chunk.Payload));
         if (rows.Snapshot is { } snapshot)
             WriteSnapshot(batch, snapshot, now);
         return batch;

@@ -12,18 +12,18 @@ namespace Orchestrator.Manager.Raft.Storage;
 /// before it. The latter works even behind a proxy that shares sessions. While the server cannot be reached, writes wait and nothing is
 /// acknowledged. To Raft this is a slow disk, so the entry is committed by other managers or not at all. When the server is back, the
 /// number of its last transaction tells whether the interrupted one has to be repeated. If the server is unreachable for longer than
-/// <see cref="JournalOptions.ServerPatience"/>, the journal fails and the manager stops, so that a leader without a journal does not stay
+/// <see cref="JournalOptions.ServerTimeout"/>, the journal fails and the manager stops, so that a leader without a journal does not stay
 /// leader.
 /// </remarks>
 internal sealed partial class PostgresStore : IJournalStore
 {
     /// <summary>The file in the journal's directory that holds the persistence id of its rows on the server.</summary>
-    internal const string NoteName = "journal.id";
+    internal const string IdFileName = "journal.id";
 
     private readonly JournalOptions options;
     private readonly NpgsqlDataSource source;
     private readonly Guid owner = Guid.NewGuid();
-    private readonly ServerWait wait;
+    private readonly ServerRetry wait;
     private NpgsqlConnection? connection;
     private ulong writes;
 
@@ -54,7 +54,7 @@ internal sealed partial class PostgresStore : IJournalStore
             {
                 connection ??= Connect();
                 PrepareSchema();
-                File.WriteAllText(Path.Combine(options.Directory, NoteName), options.PersistenceId);
+                File.WriteAllText(Path.Combine(options.Directory, IdFileName), options.PersistenceId);
                 Claim();
                 var rows = PostgresTables.Read(connection, options.PersistenceId);
                 writes = rows.Head?.Head.Writes ?? 0;
@@ -63,7 +63,7 @@ internal sealed partial class PostgresStore : IJournalStore
         }
         catch (Exception e) when (e is InvalidCastException or FormatException or OverflowException)
         {
-            throw new JournalDamage(Name, options.Directory).Of($"its rows cannot be read: {e.Message}", e);
+            throw new JournalDamage(Name, options.Directory).Damaged($"its rows cannot be read: {e.Message}", e);
         }
         catch (NpgsqlException e)
         {
@@ -71,7 +71,7 @@ internal sealed partial class PostgresStore : IJournalStore
         }
     }
 
-    public byte[]? ReadPiece(long series, int number) => Persist(() =>
+    public byte[]? ReadChunk(long series, int number) => Persist(() =>
     {
         using var read = PostgresTables.Command(
             connection!, "SELECT payload FROM orch.snapshot_pieces WHERE persistence_id = $1 AND series = $2 AND number = $3",

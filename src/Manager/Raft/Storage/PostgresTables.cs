@@ -85,12 +85,12 @@ internal static class PostgresTables
         return entries;
     }
 
-    private static List<PieceRange> ReadSeries(NpgsqlConnection connection, string id)
+    private static List<ChunkRange> ReadSeries(NpgsqlConnection connection, string id)
     {
         using var read = Command(
             connection, "SELECT series, min(number), max(number) FROM orch.snapshot_pieces WHERE persistence_id = $1 GROUP BY series", id);
         using var row = read.ExecuteReader();
-        List<PieceRange> series = [];
+        List<ChunkRange> series = [];
         while (row.Read())
             series.Add(new(row.GetInt64(0), row.GetInt32(1), row.GetInt32(2) + 1));
         return series;

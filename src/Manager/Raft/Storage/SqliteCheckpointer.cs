@@ -17,13 +17,13 @@ namespace Orchestrator.Manager.Raft.Storage;
 internal sealed class SqliteCheckpointer : IDisposable
 {
     /// <summary>The length of the log in bytes from which it is copied.</summary>
-    internal const long Worthwhile = 4 << 20;
+    internal const long CheckpointBytes = 4 << 20;
 
     /// <summary>
     /// The length of the log in bytes from which commits wait for the last pages. A log that starts again is overwritten in place, so that
     /// the file system has to change neither blocks nor a size.
     /// </summary>
-    internal const long TooLong = 16 << 20;
+    internal const long MaxLogBytes = 16 << 20;
 
     private const int PageBytes = 4096;
     private readonly string path;
@@ -52,7 +52,7 @@ internal sealed class SqliteCheckpointer : IDisposable
         mayCommit.Wait();
         bool isWorthwhile;
         lock (committing)
-            isWorthwhile = (bytes += (long)work() * PageBytes) >= Worthwhile;
+            isWorthwhile = (bytes += (long)work() * PageBytes) >= CheckpointBytes;
         if (isWorthwhile)
             wake.Set();
     }
@@ -81,7 +81,7 @@ internal sealed class SqliteCheckpointer : IDisposable
             {
                 connection ??= Connect();
                 pin ??= new SqliteLogPin(Connect());
-                Bring(connection.Handle!, pin);
+                Checkpoint(connection.Handle!, pin);
             }
             catch (Exception e) when (e is SqliteException or IOException)
             {
@@ -106,10 +106,10 @@ internal sealed class SqliteCheckpointer : IDisposable
         return connection;
     }
 
-    private void Bring(sqlite3 db, SqliteLogPin pin)
+    private void Checkpoint(sqlite3 db, SqliteLogPin pin)
     {
         var (left, length) = PassBesideCommits(db, pin);
-        if (left == 0 || length < TooLong)
+        if (left == 0 || length < MaxLogBytes)
             return;
         RandomAccess.FlushToDisk(file);
         PassBesideCommits(db, pin); // the commits since the first pass, so that little is left for the pause

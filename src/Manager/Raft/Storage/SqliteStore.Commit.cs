@@ -16,9 +16,9 @@ internal sealed partial class SqliteStore
     private const int PagesWritten = 9;
 
     /// <summary>SQLITE_IOERR_SHMSIZE: the index of the write-ahead log could not grow. (sqlite.org/rescode.html)</summary>
-    private const int NoRoomForIndex = raw.SQLITE_IOERR | (19 << 8);
+    private const int IoErrorShmSize = raw.SQLITE_IOERR | (19 << 8);
 
-    private static readonly TimeSpan FullPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan DiskFullRetryDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly ManualResetEventSlim closing = new();
     private readonly byte[] id = Encoding.UTF8.GetBytes(options.PersistenceId);
@@ -41,7 +41,7 @@ internal sealed partial class SqliteStore
             {
                 CommitOnce(rows);
                 if (full != 0)
-                    options.Log.DiskHasRoom(Name, options.Time.GetElapsedTime(full));
+                    options.Log.DiskHasSpace(Name, options.Time.GetElapsedTime(full));
                 reserve.Restore();
                 return;
             }
@@ -53,7 +53,7 @@ internal sealed partial class SqliteStore
                     options.Log.DiskFull(Name);
                 }
 
-                if (!reserve.Spend() && closing.Wait(FullPause))
+                if (!reserve.Spend() && closing.Wait(DiskFullRetryDelay))
                     throw new JournalException($"{cause.Message}. Changes made during this time were not acknowledged; free some space and start this manager again", cause);
             }
         }
@@ -93,8 +93,8 @@ internal sealed partial class SqliteStore
         var now = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var entry in rows.Entries)
             Insert(entry, now);
-        foreach (var piece in rows.Pieces)
-            Insert(piece);
+        foreach (var chunk in rows.Chunks)
+            Insert(chunk);
         if (rows.Snapshot is { } snapshot)
             Replace(snapshot, now);
         WriteHead(rows.Head);
@@ -125,12 +125,12 @@ internal sealed partial class SqliteStore
         Step(s);
     }
 
-    private void Insert(PieceRow piece)
+    private void Insert(ChunkRow chunk)
     {
         using var s = PrepareOwned("INSERT INTO snapshot_pieces VALUES (?, ?, ?, ?)");
-        raw.sqlite3_bind_int64(s, 2, piece.Series);
-        raw.sqlite3_bind_int64(s, 3, piece.Number);
-        raw.sqlite3_bind_blob(s, 4, piece.Payload);
+        raw.sqlite3_bind_int64(s, 2, chunk.Series);
+        raw.sqlite3_bind_int64(s, 3, chunk.Number);
+        raw.sqlite3_bind_blob(s, 4, chunk.Payload);
         Step(s);
     }
 
@@ -193,7 +193,7 @@ internal sealed partial class SqliteStore
             return;
         var message = string.Create(
             CultureInfo.InvariantCulture, $"the journal {Name} failed at {what}: {raw.sqlite3_errmsg(Handle).utf8_to_string()} ({result})");
-        throw result is raw.SQLITE_FULL || raw.sqlite3_extended_errcode(Handle) is raw.SQLITE_FULL or NoRoomForIndex
+        throw result is raw.SQLITE_FULL || raw.sqlite3_extended_errcode(Handle) is raw.SQLITE_FULL or IoErrorShmSize
             ? new DiskFullException(message)
             : new JournalException(message);
     }

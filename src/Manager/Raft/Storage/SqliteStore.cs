@@ -25,7 +25,7 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
     {
         SqliteLibrary.Use();
         Own();
-        var tail = SqliteTail.Inspect(Name);
+        var tail = SqliteWalTail.Inspect(Name);
         if (tail.Damage is { } damage)
             throw Damaged(damage, null);
         while (true)
@@ -36,7 +36,7 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
                 reserve.Restore();
                 return rows;
             }
-            catch (SqliteException e) when (IsWithoutRoom(e))
+            catch (SqliteException e) when (IsDiskFull(e))
             {
                 Disconnect();
                 if (!reserve.Spend())
@@ -47,10 +47,10 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
     }
 
     /// <summary>The index of the write-ahead log needs space, too: it is created at each start.</summary>
-    private static bool IsWithoutRoom(SqliteException e) =>
-        e.SqliteErrorCode == raw.SQLITE_FULL || e.SqliteExtendedErrorCode == NoRoomForIndex;
+    private static bool IsDiskFull(SqliteException e) =>
+        e.SqliteErrorCode == raw.SQLITE_FULL || e.SqliteExtendedErrorCode == IoErrorShmSize;
 
-    private StoredRows Open(SqliteTail tail)
+    private StoredRows Open(SqliteWalTail tail)
     {
         connection = new SqliteConnection(
             new SqliteConnectionStringBuilder { DataSource = Name, Pooling = false, DefaultTimeout = 1 }.ToString());
@@ -62,8 +62,8 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
             Execute("PRAGMA wal_autocheckpoint=0"); // the checkpointer does it
             Execute("PRAGMA busy_timeout=5000"); // an operator may be reading it with sqlite3(1)
             PrepareSchema();
-            if (tables.Stranger(connection) is { } stranger)
-                throw Stranger(stranger);
+            if (tables.OtherOwner(connection) is { } otherOwner)
+                throw WrongOwner(otherOwner);
             var rows = tables.Read(connection, tail.Torn);
             begin = Prepare("BEGIN IMMEDIATE");
             commit = Prepare("COMMIT");
@@ -72,7 +72,7 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
             checkpointer = new(Name, options.Log);
             return rows;
         }
-        catch (SqliteException e) when (IsWithoutRoom(e))
+        catch (SqliteException e) when (IsDiskFull(e))
         {
             throw;
         }
@@ -91,7 +91,7 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
         }
     }
 
-    public byte[]? ReadPiece(long series, int number)
+    public byte[]? ReadChunk(long series, int number)
     {
         using var read = connection!.CreateCommand();
         read.CommandText = "SELECT payload FROM snapshot_pieces WHERE persistence_id = $id AND series = $series AND number = $number";
@@ -182,11 +182,11 @@ internal sealed partial class SqliteStore(JournalOptions options) : IJournalStor
     /// This manager must not start an empty journal under a number that was used with this one: each journal has a number of its own to
     /// prevent that.
     /// </summary>
-    private JournalException Stranger(string whose) => new(
+    private JournalException WrongOwner(string whose) => new(
         $"the journal {Name} belongs to {whose}, but this manager is {options.PersistenceId}: restore files that were all saved at the same time, or, if the swarm has other managers, remove the directory {options.Directory}: this manager then joins them again with an empty journal");
 
     private JournalException InUse(Exception cause) =>
         new($"the journal {Name} is in use by another process; is a second daemon running on this data root?", cause);
 
-    private JournalException Damaged(string what, Exception? cause) => new JournalDamage(Name, options.Directory).Of(what, cause);
+    private JournalException Damaged(string what, Exception? cause) => new JournalDamage(Name, options.Directory).Damaged(what, cause);
 }

@@ -17,7 +17,7 @@ internal sealed class SqliteTables(string persistenceId)
     internal const int ApplicationId = 0x6f726368;
     internal const int Version = 3;
 
-    private const string Pieces = """
+    private const string Chunks = """
         CREATE TABLE snapshot_pieces (
             persistence_id TEXT NOT NULL, series INTEGER NOT NULL, number INTEGER NOT NULL, payload BLOB NOT NULL,
             PRIMARY KEY (persistence_id, series, number));
@@ -40,7 +40,7 @@ internal sealed class SqliteTables(string persistenceId)
             persistence_id TEXT PRIMARY KEY, term INTEGER NOT NULL, vote INTEGER NOT NULL, commit_index INTEGER NOT NULL,
             writes INTEGER NOT NULL DEFAULT 0, first_number INTEGER NOT NULL DEFAULT 0, last_number INTEGER NOT NULL DEFAULT 0,
             snapshot_number INTEGER NOT NULL DEFAULT 0, payload BLOB);
-        {Pieces}
+        {Chunks}
         {Mark}
         """;
 
@@ -59,7 +59,7 @@ internal sealed class SqliteTables(string persistenceId)
         ALTER TABLE hard_state ADD COLUMN last_number INTEGER NOT NULL DEFAULT 0;
         ALTER TABLE hard_state ADD COLUMN snapshot_number INTEGER NOT NULL DEFAULT 0;
         ALTER TABLE hard_state ADD COLUMN payload BLOB;
-        {Pieces}
+        {Chunks}
         {FromVersion2}
         """;
 
@@ -75,7 +75,7 @@ internal sealed class SqliteTables(string persistenceId)
         new(ReadHead(connection), ReadSnapshot(connection), ReadEntries(connection), ReadSeries(connection), torn);
 
     /// <summary>The id of another manager whose journal is in this file; null: the file belongs to this manager.</summary>
-    internal string? Stranger(SqliteConnection connection)
+    internal string? OtherOwner(SqliteConnection connection)
     {
         using var read = Command(connection, "SELECT persistence_id FROM hard_state WHERE persistence_id != $id LIMIT 1");
         return read.ExecuteScalar() as string;
@@ -113,12 +113,12 @@ internal sealed class SqliteTables(string persistenceId)
         return entries;
     }
 
-    private List<PieceRange> ReadSeries(SqliteConnection connection)
+    private List<ChunkRange> ReadSeries(SqliteConnection connection)
     {
         using var read = Command(
             connection, "SELECT series, min(number), max(number) FROM snapshot_pieces WHERE persistence_id = $id GROUP BY series");
         using var row = read.ExecuteReader();
-        List<PieceRange> series = [];
+        List<ChunkRange> series = [];
         while (row.Read())
             series.Add(new(row.GetInt64(0), row.GetInt32(1), row.GetInt32(2) + 1));
         return series;

@@ -18,8 +18,8 @@ internal static partial class StorageLog
     public static partial void KeysKept(this ILogger log, Exception reason, string journal, uint key);
 
     [LoggerMessage(5, LogLevel.Warning,
-        "The journal {Journal} cannot be reached: {Reason}. Requests wait for up to {Patience}, and nothing is acknowledged")]
-    public static partial void ServerLost(this ILogger log, string journal, string reason, TimeSpan patience);
+        "The journal {Journal} cannot be reached: {Reason}. Requests wait for up to {Timeout}, and nothing is acknowledged")]
+    public static partial void ServerLost(this ILogger log, string journal, string reason, TimeSpan timeout);
 
     [LoggerMessage(6, LogLevel.Information, "The journal {Journal} can be reached again after {Gap}")]
     public static partial void ServerBack(this ILogger log, string journal, TimeSpan gap);
@@ -32,5 +32,5 @@ internal static partial class StorageLog
     public static partial void DiskFull(this ILogger log, string journal);
 
     [LoggerMessage(9, LogLevel.Information, "The journal {Journal} has room again after {Gap}")]
-    public static partial void DiskHasRoom(this ILogger log, string journal, TimeSpan gap);
+    public static partial void DiskHasSpace(this ILogger log, string journal, TimeSpan gap);
 }

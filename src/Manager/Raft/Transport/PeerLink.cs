@@ -18,10 +18,10 @@ internal sealed class PeerLink(
     private readonly Func<double> jitter = services.Jitter;
 
     // Full means that the peer is slow or gone: the newest message is dropped and counted, and Raft sends it again.
-    private readonly Mailbox<Message> queue = new(1024, WhenFull.DropNewest);
+    private readonly Mailbox<Message> queue = new(1024, OverflowPolicy.DropNewest);
     private readonly CancellationTokenSource stopping = new(); // never disposed: Abort may be called late
     private readonly RpcChannel channel = new(options);
-    private readonly Backoff backoff = new() { First = TimeSpan.FromMilliseconds(50), Most = TimeSpan.FromSeconds(2) };
+    private readonly Backoff backoff = new() { First = TimeSpan.FromMilliseconds(50), Max = TimeSpan.FromSeconds(2) };
     private Task running = Task.CompletedTask;
 
     internal long Dropped => queue.Dropped;
@@ -71,7 +71,7 @@ internal sealed class PeerLink(
                 reason = lost.Detail;
             }
 
-            if (time.GetElapsedTime(began) > backoff.Most)
+            if (time.GetElapsedTime(began) > backoff.Max)
                 attempt = 1;
             report(new PeerEvent.Broken(peer));
             var delay = backoff.Delay(attempt, jitter());

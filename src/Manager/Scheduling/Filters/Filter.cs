@@ -31,13 +31,13 @@ internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<Se
             (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new((task, node) => task.NetworksAttachments.All(a => node.CanHave(a.NetworkId)),
             (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
-        new(HasRoom, (_, _) => "max replicas per node limit exceed"),
+        new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
     ];
 
     private static string Nodes(int count) => count == 1 ? "1 node" : $"{count} nodes";
 
     private static string Subnets(ServiceTask task) =>
-        string.Join(", ", task.NetworksAttachments.SelectMany(a => a.Addresses).Select(Ipv4Subnet.Around).OfType<Ipv4Subnet>().Distinct());
+        string.Join(", ", task.NetworksAttachments.SelectMany(a => a.Addresses).Select(Ipv4Subnet.FromHostAddress).OfType<Ipv4Subnet>().Distinct());
 
     private static string Wanted(ServiceTask task)
     {
@@ -75,8 +75,8 @@ internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<Se
                 || Same(HostPlatform.ImageArchitecture(p.Architecture), HostPlatform.ImageArchitecture(own.Architecture))));
     }
 
-    private static bool HasRoom(ServiceTask task, Candidate node) =>
-        task.Spec.Placement?.MaxReplicas is not ({ } most and > 0) || (ulong)node.TasksOf(task.ServiceId) < most;
+    private static bool IsBelowMaxReplicas(ServiceTask task, Candidate node) =>
+        task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)node.TasksOf(task.ServiceId) < max;
 
     private static bool Same(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 }

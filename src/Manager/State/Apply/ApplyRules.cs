@@ -45,13 +45,13 @@ internal static class ApplyRules
     /// As <see cref="InForce(ClusterState)"/>, but also considers which release each manager says it runs at this moment. A manager that
     /// went back to an older release is noticed this way before the state says so. This can make the rules older, never newer.
     /// </summary>
-    internal static int InForce(ClusterState state, ImmutableArray<ManagerSight> sights)
+    internal static int InForce(ClusterState state, ImmutableArray<MemberStatus> statuses)
     {
         var common = InForce(state);
-        foreach (var sight in sights)
+        foreach (var status in statuses)
         {
-            if (common > 0 && state.Nodes.TryGetValue(sight.Node, out var node) && ClusterCapability.CountsAsManager(node)
-                && Version.TryParse(sight.Release, out var release))
+            if (common > 0 && state.Nodes.TryGetValue(status.Node, out var node) && ClusterCapability.CountsAsManager(node)
+                && Version.TryParse(status.Release, out var release))
                 common = Math.Min(common, GetNumber(release));
         }
 

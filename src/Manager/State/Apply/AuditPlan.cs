@@ -5,21 +5,21 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Records which client changed which object. Tasks are left out: the cluster itself creates and ends them.</summary>
 internal static class AuditPlan
 {
-    internal static ClusterState Note(ClusterState state, Command command, IEnumerable<ObjectChange> changes)
+    internal static ClusterState Record(ClusterState state, Command command, IEnumerable<ObjectChange> changes)
     {
         if (command.By is not { Length: > 0 } by || !ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditTrail))
             return state;
         var trail = state.Audit;
         foreach (var change in changes)
         {
-            if (Of(change) is var (type, action, id, name))
+            if (Describe(change) is var (type, action, id, name))
                 trail = trail.Add(new(state.Index, command.At, by, type, action, id, name));
         }
 
         return state with { Audit = trail };
     }
 
-    private static (string Type, string Action, string Id, string Name)? Of(ObjectChange change) => (change.After ?? change.Before) switch
+    private static (string Type, string Action, string Id, string Name)? Describe(ObjectChange change) => (change.After ?? change.Before) switch
     {
         // A removed service stays until its tasks have ended.
         Service { PendingDelete: true } s when change is { Before: Service { PendingDelete: true } } => null,
@@ -28,7 +28,7 @@ internal static class AuditPlan
         Node n => ("node", Action(change), n.Id.Value, n.Description?.Hostname ?? ""),
         Network n => ("network", Action(change), n.Id.Value, n.Name),
         StoredPayload p => (p.Noun, Action(change), p.Id, p.Content.Name),
-        RegistryAct a => (a.Type, Action(change), a.Id, a.Name),
+        RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
         Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),
         _ => null,
     };

@@ -33,7 +33,7 @@ internal static class DependencySteps
             .GroupBy(s => s.Spec.Name, StringComparer.Ordinal)
             .ToDictionary(g => g.Key, IReadOnlyList<string> (g) => [.. g.First().Spec.Orch!.DependsOn.Select(d => d.Service)],
                 StringComparer.Ordinal);
-        if (DependencyCircle.Find(needs) is { } circle && circle.Contains(spec.Name))
-            draft.Refuse(RefusalKind.Invalid, $"services wait for each other in a circle: {string.Join(" → ", circle)}", field);
+        if (DependencyCycle.Find(needs) is { } cycle && cycle.Contains(spec.Name))
+            draft.Refuse(RefusalKind.Invalid, $"services wait for each other in a circle: {string.Join(" → ", cycle)}", field);
     }
 }

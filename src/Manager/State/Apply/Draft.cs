@@ -83,7 +83,7 @@ internal sealed class Draft
     internal void Put(Swarm swarm)
     {
         var next = swarm with { Version = Version, UpdatedAt = At };
-        Note(typeof(Swarm), Swarm, next);
+        RecordChange(typeof(Swarm), Swarm, next);
         Swarm = next;
     }
 
@@ -94,11 +94,11 @@ internal sealed class Draft
     internal void Revoke(NodeId node, RevocationKind kind)
     {
         // No certificate lives longer than this: it is the default lifetime, or the configured one if that is longer.
-        var life = Swarm!.Spec.CaConfig.NodeCertExpiry;
+        var lifetime = Swarm!.Spec.CaConfig.NodeCertExpiry;
         var usual = new SwarmCaOptions().NodeCertExpiry;
         Revocations = Revocations.RemoveRange(Revocations.Values.Where(r => r.Until < At).Select(r => r.NodeId))
             .SetItem(node,
-                new() { NodeId = node, Removed = kind == RevocationKind.Removed, At = At, Until = At + (life > usual ? life : usual) });
+                new() { NodeId = node, Removed = kind == RevocationKind.Removed, At = At, Until = At + (lifetime > usual ? lifetime : usual) });
     }
 
     internal void Put(Node node) => Put(node, Version);
@@ -111,7 +111,7 @@ internal sealed class Draft
     private void Put(Node node, ObjectVersion version)
     {
         var next = node with { Version = version, UpdatedAt = At };
-        Note(node.Id, nodes.GetValueOrDefault(node.Id), next);
+        RecordChange(node.Id, nodes.GetValueOrDefault(node.Id), next);
         nodes[node.Id] = next;
     }
 
@@ -126,7 +126,7 @@ internal sealed class Draft
     private void Put(Service service, ObjectVersion version)
     {
         var next = service with { Version = version, UpdatedAt = At };
-        Note(service.Id, services.GetValueOrDefault(service.Id), next);
+        RecordChange(service.Id, services.GetValueOrDefault(service.Id), next);
         services[service.Id] = next;
     }
 
@@ -136,21 +136,21 @@ internal sealed class Draft
     internal void Put(ServiceTask task)
     {
         var next = task with { Version = Version, UpdatedAt = At };
-        Note(task.Id, tasks.GetValueOrDefault(task.Id), next);
+        RecordChange(task.Id, tasks.GetValueOrDefault(task.Id), next);
         tasks[task.Id] = next;
     }
 
     internal void Put(Network network)
     {
         var next = network with { Version = Version };
-        Note(network.Id, networks.GetValueOrDefault(network.Id), next);
+        RecordChange(network.Id, networks.GetValueOrDefault(network.Id), next);
         networks[network.Id] = next;
     }
 
     internal void Put(StoredPayload payload)
     {
         var next = payload with { Version = Version, UpdatedAt = At };
-        Note((payload.Noun, payload.Id), (StoredPayload?)secrets.GetValueOrDefault(payload.Id)
+        RecordChange((payload.Noun, payload.Id), (StoredPayload?)secrets.GetValueOrDefault(payload.Id)
             ?? configs.GetValueOrDefault(payload.Id), next);
         if (next is Secret secret)
             secrets[secret.Id] = secret;
@@ -160,7 +160,7 @@ internal sealed class Draft
 
     internal void Remove(StoredPayload payload)
     {
-        Note((payload.Noun, payload.Id), payload, after: null);
+        RecordChange((payload.Noun, payload.Id), payload, after: null);
         if (payload is Secret)
             secrets.Remove(payload.Id);
         else
@@ -169,20 +169,20 @@ internal sealed class Draft
 
     internal void Remove(NodeId id)
     {
-        Note(id, nodes[id], after: null);
+        RecordChange(id, nodes[id], after: null);
         nodes.Remove(id);
     }
 
     internal void Remove(ServiceId id)
     {
-        Note(id, services[id], after: null);
+        RecordChange(id, services[id], after: null);
         services.Remove(id);
         logins.Remove(id);
     }
 
     internal void Remove(TaskId id)
     {
-        Note(id, tasks[id], after: null);
+        RecordChange(id, tasks[id], after: null);
         tasks.Remove(id);
     }
 
@@ -190,7 +190,7 @@ internal sealed class Draft
     internal void Leave(NetworkId id)
     {
         var network = networks[id];
-        Note(id, network, after: null);
+        RecordChange(id, network, after: null);
         networks.Remove(id);
         leaving[id] = network;
     }
@@ -203,8 +203,8 @@ internal sealed class Draft
     internal void Detach(string attachment) => attachments.Remove(attachment);
 
     /// <summary>Records for the audit trail what a client did to the registry. Watchers get no more than that.</summary>
-    internal void Note(RegistryAct act, ChangeKind kind) =>
-        Note((object)act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
+    internal void RecordChange(RegistryChange act, ChangeKind kind) =>
+        RecordChange((object)act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
 
     internal ClusterState Finish() => start with
     {
@@ -242,7 +242,7 @@ internal sealed class Draft
         }
     }
 
-    private void Note(object key, object? before, object? after)
+    private void RecordChange(object key, object? before, object? after)
     {
         if (changes.TryGetValue(key, out var noted))
         {

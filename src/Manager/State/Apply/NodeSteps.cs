@@ -119,7 +119,7 @@ internal static class NodeSteps
         AttachmentSteps.DetachAll(draft, command.Id);
     }
 
-    internal static void BeginAnew(Draft draft, BeginAnew command)
+    internal static void ForceNewCluster(Draft draft, ForceNewCluster command)
     {
         foreach (var node in draft.Nodes.Values.Where(n => n.Spec.Role == NodeRole.Manager || n.ManagerStatus is not null).ToList())
         {

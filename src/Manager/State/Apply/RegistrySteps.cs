@@ -7,9 +7,9 @@ namespace Orchestrator.Manager.State.Apply;
 internal static class RegistrySteps
 {
     /// <summary>The maximum number of manifests in all repositories together. Every manager keeps their records in memory.</summary>
-    internal const int MostManifests = 50_000;
+    internal const int MaxManifests = 50_000;
 
-    internal const int MostTokens = 1000;
+    internal const int MaxTokens = 1000;
 
     /// <summary>The refusal is stored in the state, so its text must stay as release 0.10.0 writes it.</summary>
     private const string NeedsRelease = "the cluster's registry needs orch 0.5.0 or later on every manager: upgrade them first";
@@ -27,7 +27,7 @@ internal static class RegistrySteps
 
         if (draft.Refused is not null)
             return;
-        draft.Note(new RegistryAct("registry", "registry", ""),
+        draft.RecordChange(new RegistryChange("registry", "registry", ""),
             command.Spec is null ? ChangeKind.Removed : draft.Registry?.Spec is null ? ChangeKind.Created : ChangeKind.Updated);
         draft.Registry = (draft.Registry ?? new(null)) with { Spec = command.Spec };
     }
@@ -37,13 +37,13 @@ internal static class RegistrySteps
         if (IsTooOld(draft))
             return;
         var setup = draft.Registry ?? new(null);
-        if (setup.Tokens.Count >= MostTokens)
-            draft.Refuse(RefusalKind.Conflict, $"there are {MostTokens} tokens already: remove some with \"orch registry token rm\"");
+        if (setup.Tokens.Count >= MaxTokens)
+            draft.Refuse(RefusalKind.Conflict, $"there are {MaxTokens} tokens already: remove some with \"orch registry token rm\"");
         else if (setup.Tokens.Any(t => t.Id == command.Token.Id))
             draft.Refuse(RefusalKind.Conflict, $"token {command.Token.Id} already exists");
         if (draft.Refused is not null)
             return;
-        draft.Note(new RegistryAct("registry-token", command.Token.Id, command.Token.Name), ChangeKind.Created);
+        draft.RecordChange(new RegistryChange("registry-token", command.Token.Id, command.Token.Name), ChangeKind.Created);
         draft.Registry = setup with
         {
             Tokens = [.. setup.Tokens.Append(command.Token with { CreatedAt = draft.At }).OrderBy(t => t.Id, StringComparer.Ordinal)],
@@ -58,7 +58,7 @@ internal static class RegistrySteps
             return;
         }
 
-        draft.Note(new RegistryAct("registry-token", token.Id, token.Name), ChangeKind.Removed);
+        draft.RecordChange(new RegistryChange("registry-token", token.Id, token.Name), ChangeKind.Removed);
         draft.Registry = setup with { Tokens = [.. setup.Tokens.Where(t => t.Id != command.Id)] };
     }
 
@@ -70,9 +70,9 @@ internal static class RegistrySteps
         var isNew = !repository.Manifests.ContainsKey(command.Manifest.Digest);
         if (draft.Registry?.Spec is null)
             draft.Refuse(RefusalKind.Conflict, "the cluster's registry is off");
-        else if (isNew && draft.Repositories.Values.Sum(r => r.Manifests.Count) >= MostManifests)
+        else if (isNew && draft.Repositories.Values.Sum(r => r.Manifests.Count) >= MaxManifests)
             draft.Refuse(RefusalKind.Conflict,
-                $"the registry has {MostManifests} manifests, the most that it can hold: remove images with \"orch registry rm\"");
+                $"the registry has {MaxManifests} manifests, the most that it can hold: remove images with \"orch registry rm\"");
         foreach (var missing in command.Manifest.Manifests.Where(m => !repository.Manifests.ContainsKey(m)))
             draft.Refuse(RefusalKind.Invalid, $"manifest {missing} is not in repository {command.Repository}");
         if (draft.Refused is not null)
@@ -107,9 +107,9 @@ internal static class RegistrySteps
 
         if (!isTag)
             repository = Without(repository, manifest.Digest);
-        if (command.Whole)
-            repository = WithoutLoose(repository, manifest);
-        draft.Note(new RegistryAct("registry-image", manifest.Digest, $"{command.Repository}{(isTag ? ":" : "@")}{command.Reference}"),
+        if (command.Cascade)
+            repository = WithoutUnreferenced(repository, manifest);
+        draft.RecordChange(new RegistryChange("registry-image", manifest.Digest, $"{command.Repository}{(isTag ? ":" : "@")}{command.Reference}"),
             ChangeKind.Removed);
         draft.Repositories = repository.Manifests.IsEmpty
             ? draft.Repositories.Remove(command.Repository)
@@ -123,16 +123,16 @@ internal static class RegistrySteps
     };
 
     /// <summary>Removes the manifest unless a tag or an index still leads to it, and then what it alone led to.</summary>
-    private static Repository WithoutLoose(Repository repository, RegistryManifest former)
+    private static Repository WithoutUnreferenced(Repository repository, RegistryManifest former)
     {
-        var looked = new Stack<RegistryManifest>([former]);
-        while (looked.TryPop(out var next))
+        var pending = new Stack<RegistryManifest>([former]);
+        while (pending.TryPop(out var next))
         {
             if (repository.Tags.ContainsValue(next.Digest) || repository.Manifests.Values.Any(m => m.Manifests.Contains(next.Digest)))
                 continue;
             repository = Without(repository, next.Digest);
             foreach (var loose in repository.Manifests.Values.Where(m => next.Manifests.Contains(m.Digest) || m.Subject == next.Digest))
-                looked.Push(loose);
+                pending.Push(loose);
         }
 
         return repository;

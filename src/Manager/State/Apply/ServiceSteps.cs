@@ -54,7 +54,7 @@ internal static class ServiceSteps
         // A client that does not know orch's extensions sends a spec without them.
         var spec = SpecReferences.Resolve(draft, KeepOwn(command.Spec, service.Spec), "");
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
-            spec = SpecMeaning.KeepPlatforms(spec, service.Spec);
+            spec = SpecEquivalence.KeepPlatforms(spec, service.Spec);
         RefuseChangedIdentity(draft, service, spec, "");
         RefuseTakenPorts(draft, service.Id, spec, "");
         if (draft.Refused is not null)
@@ -163,11 +163,11 @@ internal static class ServiceSteps
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
         var isKept = ReferenceEquals(template, service.Spec.TaskTemplate)
-            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecMeaning.HasSameTasks(service.Spec, spec));
+            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(service.Spec, spec));
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
         {
             GiveTemplate(draft, service.Id, spec with { TaskTemplate = template });
-            if (SpecMeaning.HasSamePorts(service.Spec, spec))
+            if (SpecEquivalence.HasSamePorts(service.Spec, spec))
                 spec = spec with { EndpointSpec = service.Spec.EndpointSpec }; // the order of a task's host ports is compared with it
         }
 
@@ -186,7 +186,7 @@ internal static class ServiceSteps
     {
         var others = draft.Tasks.Values.Where(t => t.ServiceId == service && !ReferenceEquals(t.Spec, spec.TaskTemplate))
             .ToLookup(t => t.Spec, ReferenceEqualityComparer.Instance);
-        foreach (var same in others.Where(o => SpecMeaning.HasSameTasks(spec, spec with { TaskTemplate = (TaskSpec)o.Key! })))
+        foreach (var same in others.Where(o => SpecEquivalence.HasSameTasks(spec, spec with { TaskTemplate = (TaskSpec)o.Key! })))
         {
             foreach (var task in same)
                 draft.Put(task with { Spec = spec.TaskTemplate });
@@ -223,7 +223,7 @@ internal static class ServiceSteps
                 draft.Refuse(RefusalKind.Conflict, $"port '{port.PublishedPort}' is already in use by the cluster's registry", where,
                     "EndpointSpec.Ports");
             foreach (var (other, taken) in held[port.PublishedPort]
-                .Where(h => h.Taken.Meets(port) && (h.Taken.PublishMode == "ingress" || port.PublishMode == "ingress"))
+                .Where(h => h.Taken.ConflictsWith(port) && (h.Taken.PublishMode == "ingress" || port.PublishMode == "ingress"))
                 .DistinctBy(h => h.Other.Id))
             {
                 var role = taken.PublishMode == "ingress" ? "an ingress port" : "a host-published port";

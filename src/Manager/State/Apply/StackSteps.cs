@@ -90,13 +90,13 @@ internal static class StackSteps
         else if (!InStack(existing.Spec.Labels, command.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
-            stored = SpecMeaning.Complete(stored, existing.Spec);
+            stored = SpecEquivalence.Complete(stored, existing.Spec);
 
         // A drain tells the stated order stop-first from the default one.
         var isSameOrder = !draft.Has(ClusterCapabilities.ExplicitUpdateOrder)
             || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
         var isSame = draft.Has(ClusterCapabilities.EquivalentSpecs)
-            ? isSameOrder && SpecMeaning.IsSame(existing.Spec, stored)
+            ? isSameOrder && SpecEquivalence.IsSame(existing.Spec, stored)
             : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec);
         if (!isSame)
             LoginSteps.Update(draft, existing, stored);

@@ -25,7 +25,7 @@ internal static class TaskSteps
                 NodeId = plan.NodeId,
                 DesiredState = plan.DesiredState,
                 NotBefore = plan.NotBefore,
-                Relief = plan.Relief,
+                Replaces = plan.Replaces,
                 JobIteration = service.JobStatus?.JobIteration,
                 HostPorts = HostPorts(service.Spec),
                 Status = new() { Timestamp = draft.At, State = TaskState.New, Message = "created" },

@@ -19,7 +19,7 @@ namespace Orchestrator.Manager.State.Backups;
 public static class BackupFile
 {
     /// <summary>The largest backup in bytes. It is made and opened in memory.</summary>
-    public const int MostBytes = SwarmRestoreRequest.MaxBackupBytes;
+    public const int MaxBytes = SwarmRestoreRequest.MaxBackupBytes;
 
     private const string Mark = "orch-backup ";
     private const int Format = 1;
@@ -113,8 +113,8 @@ public static class BackupFile
             foreach (var line in StateSnapshot.Lines(state))
             {
                 packing.Write(line);
-                if (packed.Length > MostBytes - (1 << 20))
-                    throw new BackupException($"the swarm's state is too large for a backup, which has at most {MostBytes >> 20} MiB: remove secrets and configs that nothing uses");
+                if (packed.Length > MaxBytes - (1 << 20))
+                    throw new BackupException($"the swarm's state is too large for a backup, which has at most {MaxBytes >> 20} MiB: remove secrets and configs that nothing uses");
             }
         }
 

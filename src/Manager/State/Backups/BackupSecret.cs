@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.State.Backups;
 public sealed record BackupSecret
 {
     /// <summary>A program could find a shorter passphrase by trying all of them.</summary>
-    internal const int ShortestPassphrase = 8;
+    internal const int MinPassphraseLength = 8;
 
     internal const string WrongKey = "the key does not open this backup: it needs the private key whose public key sealed it";
 
@@ -21,7 +21,7 @@ public sealed record BackupSecret
     private const int Rounds = 600_000;
 
     /// <summary>No release writes more. A file that demands more would only keep this host busy.</summary>
-    private const int MostRounds = 10_000_000;
+    private const int MaxRounds = 10_000_000;
 
     private static readonly byte[] Purpose = "orch backup 1"u8.ToArray();
 
@@ -41,8 +41,8 @@ public sealed record BackupSecret
     /// <exception cref="BackupException">The passphrase is too short, or the key cannot be used.</exception>
     public void Check()
     {
-        if (passphrase is { Length: < ShortestPassphrase })
-            throw new BackupException($"the passphrase is too short: it needs at least {ShortestPassphrase} characters");
+        if (passphrase is { Length: < MinPassphraseLength })
+            throw new BackupException($"the passphrase is too short: it needs at least {MinPassphraseLength} characters");
         if (key is not null)
             Import(key).Dispose();
     }
@@ -69,7 +69,7 @@ public sealed record BackupSecret
     /// <exception cref="BackupException">The backup is sealed in the other way, or the key cannot be used.</exception>
     internal byte[] Open(BackupHeader header)
     {
-        if (header.SealedBy == BackupHeader.ByPassphrase && header.Rounds is > 0 and <= MostRounds)
+        if (header.SealedBy == BackupHeader.ByPassphrase && header.Rounds is > 0 and <= MaxRounds)
             return Stretch(passphrase ?? throw new BackupException("the backup is sealed with a passphrase, not with a key"), header);
         if (header is not { SealedBy: BackupHeader.ByKey, Sender: { } from })
             throw new BackupException($"the backup is sealed in a way that this release does not know ('{header.SealedBy}')");

@@ -10,7 +10,7 @@ public static class RestorePlan
     /// The distance between the backup's index and the start of the new log. The nodes have seen changes that were made after it, and
     /// refuse versions that are older than those (as etcd's <c>--bump-revision</c>).
     /// </summary>
-    private const ulong Ahead = 1_000_000_000;
+    private const ulong IndexBump = 1_000_000_000;
 
     /// <summary>
     /// The former manager that the new host replaces, with its id and labels; null if there is none. It is the one with the same address,
@@ -26,13 +26,13 @@ public static class RestorePlan
     /// <param name="self">The new host, as the only manager.</param>
     public static ClusterState Make(ClusterState backup, Node self, DateTimeOffset now)
     {
-        var anew = new BeginAnew(self.Id, self.ManagerStatus!.Addr, self.ManagerStatus.Member) { At = now, Rules = ApplyRules.Newest };
-        var applied = Applying.Run(backup, backup.Index + Ahead, anew, (draft, _) =>
+        var force = new ForceNewCluster(self.Id, self.ManagerStatus!.Addr, self.ManagerStatus.Member) { At = now, Rules = ApplyRules.Newest };
+        var applied = CommandApplier.Run(backup, backup.Index + IndexBump, force, (draft, _) =>
         {
             foreach (var manager in draft.Nodes.Values.Where(n => n.ManagerStatus is not null).ToList())
                 AttachmentSteps.DetachAll(draft, manager.Id); // containers that were not the swarm's, on disks that are lost
             draft.Put(self with { CreatedAt = draft.Nodes.GetValueOrDefault(self.Id)?.CreatedAt ?? now });
-            NodeSteps.BeginAnew(draft, anew);
+            NodeSteps.ForceNewCluster(draft, force);
             foreach (var task in draft.Tasks.Values.Where(t => t.NodeId == self.Id && !t.Status.State.IsTerminal()).ToList())
                 draft.Put(
                     task with

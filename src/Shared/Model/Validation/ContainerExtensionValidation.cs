@@ -6,13 +6,13 @@ public static class ContainerExtensionValidation
     /// <summary>Each problem names the member of <see cref="ContainerExtension"/>.</summary>
     public static IReadOnlyList<Problem> Check(TaskSpec task)
     {
-        var found = new Findings();
+        var found = new ProblemCollector();
         if (task.ContainerSpec is not { Orch: { } own } container)
             return found.Problems;
-        foreach (var problem in own.Devices.SelectMany(DeviceWords.Problems))
+        foreach (var problem in own.Devices.SelectMany(DeviceValidation.Problems))
             found.Add(nameof(own.Devices), problem);
         foreach (var rule in own.DeviceCgroupRules)
-            found.When(DeviceWords.Rule(rule, out var problem) is null, nameof(own.DeviceCgroupRules), problem);
+            found.When(DeviceValidation.Rule(rule, out var problem) is null, nameof(own.DeviceCgroupRules), problem);
         found.When(own.ShmSize < 0, nameof(own.ShmSize), "the size of /dev/shm must not be negative");
         Mode(found, nameof(own.IpcMode), own.IpcMode, "private", "shareable", "host", "none");
         Mode(found, nameof(own.PidMode), own.PidMode, "host");
@@ -22,16 +22,16 @@ public static class ContainerExtensionValidation
             "conflicting options: hostname and the UTS mode");
         foreach (var name in container.Sysctls.Keys.Where(n => own.IpcMode == "host" && !n.StartsWith("net.", StringComparison.Ordinal)))
             found.Add(nameof(own.IpcMode), $"sysctl '{name}' is not allowed in the IPC mode host: it would change the host's value");
-        foreach (var problem in LimitWords.Problems(
+        foreach (var problem in LimitValidation.Problems(
             task.Resources?.Limits?.MemoryBytes ?? 0, own.MemorySwap, own.MemorySwappiness, own.CpuShares))
             found.Add(problem.Where, problem.Message);
         found.When(
             own.CpusetCpus is { Length: > 0 } set
-                && LimitWords.HighestOf(set) is null, nameof(own.CpusetCpus), $"Invalid value {own.CpusetCpus} for cpuset cpus");
+                && LimitValidation.HighestOf(set) is null, nameof(own.CpusetCpus), $"Invalid value {own.CpusetCpus} for cpuset cpus");
         return found.Problems;
     }
 
-    private static void Mode(Findings found, string where, string? mode, params ReadOnlySpan<string> known)
+    private static void Mode(ProblemCollector found, string where, string? mode, params ReadOnlySpan<string> known)
     {
         if (!string.IsNullOrEmpty(mode) && !known.Contains(mode))
             found.Add(where, $"'{mode}' does not work in a service, because its containers can run on any host: use {string.Join(", ", known.ToArray())}");

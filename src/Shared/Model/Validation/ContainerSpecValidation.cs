@@ -4,7 +4,7 @@ internal static class ContainerSpecValidation
 {
     private const string Root = "TaskTemplate.ContainerSpec";
 
-    internal static void Check(Findings found, ContainerSpec spec)
+    internal static void Check(ProblemCollector found, ContainerSpec spec)
     {
         if (spec.Image.Trim().Length == 0)
             found.Add(Root + ".Image", "image reference must be provided");
@@ -34,7 +34,7 @@ internal static class ContainerSpecValidation
             found.Add(Root + ".Mounts", $"duplicate mount point: {twice.Key}");
     }
 
-    private static void Program(Findings found, IReadOnlyList<string> environment, string? directory, string where)
+    private static void Program(ProblemCollector found, IReadOnlyList<string> environment, string? directory, string where)
     {
         foreach (var variable in environment)
             found.When(variable.Length == 0 || variable[0] == '=', where + ".Env", $"invalid environment variable: '{variable}'");
@@ -42,7 +42,7 @@ internal static class ContainerSpecValidation
             $"working directory '{directory}' must be absolute");
     }
 
-    private static void Hooks(Findings found, IReadOnlyList<LifecycleHook> hooks, string where)
+    private static void Hooks(ProblemCollector found, IReadOnlyList<LifecycleHook> hooks, string where)
     {
         foreach (var hook in hooks)
         {
@@ -52,7 +52,7 @@ internal static class ContainerSpecValidation
     }
 
     /// <summary>Values that the kernel would refuse on every host. Without this check the task would be rejected again and again.</summary>
-    private static void Kernel(Findings found, ContainerSpec spec)
+    private static void Kernel(ProblemCollector found, ContainerSpec spec)
     {
         foreach (var (names, field) in new[] { (spec.CapabilityAdd, ".CapabilityAdd"), (spec.CapabilityDrop, ".CapabilityDrop") })
         {
@@ -82,7 +82,7 @@ internal static class ContainerSpecValidation
     }
 
     /// <summary>Checks the placeholders in all texts that are filled in for each task.</summary>
-    private static void Templates(Findings found, ContainerSpec spec)
+    private static void Templates(ProblemCollector found, ContainerSpec spec)
     {
         void Check(string? text, string field)
         {
@@ -104,7 +104,7 @@ internal static class ContainerSpecValidation
         }
     }
 
-    private static void Mount(Findings found, Mount mount)
+    private static void Mount(ProblemCollector found, Mount mount)
     {
         const string where = Root + ".Mounts";
         found.When(mount.Target.Length == 0 || mount.Target[0] != '/', where, $"mount target '{mount.Target}' must be an absolute path");
@@ -121,7 +121,7 @@ internal static class ContainerSpecValidation
             case "tmpfs":
                 found.When(!string.IsNullOrEmpty(mount.Source), where, $"the tmpfs mount at '{mount.Target}' must not have a source");
                 found.When(mount.TmpfsOptions?.SizeBytes < 0, where, $"the tmpfs at '{mount.Target}' has a negative size");
-                foreach (var problem in (mount.TmpfsOptions?.Options ?? []).Select(o => TmpfsWords.Problem(string.Join('=', o)))
+                foreach (var problem in (mount.TmpfsOptions?.Options ?? []).Select(o => TmpfsValidation.Problem(string.Join('=', o)))
                     .OfType<string>())
                     found.Add(where, $"the tmpfs at '{mount.Target}': {problem}");
                 break;

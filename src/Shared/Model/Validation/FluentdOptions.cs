@@ -20,8 +20,8 @@ public static class FluentdOptions
     /// <summary>Has no effect: lines wait in files on the host, whose size <c>cache-max-size</c> limits.</summary>
     private const string BufferLimit = "fluentd-buffer-limit";
 
-    private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(10);
 
     internal static string[] Names { get; } =
     [
@@ -38,9 +38,9 @@ public static class FluentdOptions
         options.GetValueOrDefault(name, "") is { Length: > 0 } text ? GoDuration.Parse(text) : null;
 
     /// <summary>Null: retries go on for ever.</summary>
-    public static int? MostRetries(IReadOnlyDictionary<string, string> options) =>
-        uint.TryParse(options.GetValueOrDefault(MaxRetries, ""), CultureInfo.InvariantCulture, out var most) && most < int.MaxValue
-            ? (int)most
+    public static int? GetMaxRetries(IReadOnlyDictionary<string, string> options) =>
+        uint.TryParse(options.GetValueOrDefault(MaxRetries, ""), CultureInfo.InvariantCulture, out var max) && max < int.MaxValue
+            ? (int)max
             : null;
 
     /// <summary>An error for the value of an option; null when it is valid, and for options of other drivers.</summary>
@@ -59,7 +59,7 @@ public static class FluentdOptions
                 : null,
         ReconnectInterval =>
             GoDuration.Parse(value) is { } interval
-                && (interval == TimeSpan.Zero || (interval >= ShortestInterval && interval <= LongestInterval))
+                && (interval == TimeSpan.Zero || (interval >= MinInterval && interval <= MaxInterval))
                 ? null
                 : $"invalid value for {name}: value ('{value}') must be between 100ms and 10s",
         _ => null,

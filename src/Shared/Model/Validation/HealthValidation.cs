@@ -3,7 +3,7 @@ namespace Orchestrator.Shared.Model.Validation;
 /// <summary>Checks a health check of a container or a service (moby, <c>validateHealthCheck</c>).</summary>
 public static class HealthValidation
 {
-    private static readonly TimeSpan Least = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromMilliseconds(1);
 
     public static IEnumerable<Problem> Check(HealthConfig? health, string where)
     {
@@ -18,7 +18,7 @@ public static class HealthValidation
             yield return new(where + ".Test", "a health check CMD-SHELL takes one string for the shell; use CMD for a list of arguments");
         foreach (var (name, time) in Times(health))
         {
-            if (time != TimeSpan.Zero && time < Least)
+            if (time != TimeSpan.Zero && time < MinDuration)
                 yield return new($"{where}.{name}", $"{name} in Healthcheck cannot be less than one millisecond");
         }
 

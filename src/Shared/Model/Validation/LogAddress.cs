@@ -17,7 +17,7 @@ public sealed record LogAddress(string Scheme, string Host, int Port, string Pat
     private const int FluentdPort = 24224;
 
     /// <summary>The longest path of a unix socket (unix(7)).</summary>
-    private const int MostBytes = 107;
+    private const int MaxPathBytes = 107;
 
     public override string ToString() =>
         Path.Length > 0 ? $"{Scheme}://{Path}" : $"{Scheme}://{(Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}";
@@ -34,8 +34,8 @@ public sealed record LogAddress(string Scheme, string Host, int Port, string Pat
                 return new LogAddress(uri.Scheme, uri.DnsSafeHost, uri.Port > 0 ? uri.Port : SyslogPort, "");
             case "unix" or "unixgram" when uri is { Host: "", AbsolutePath: ['/', _, ..] }:
                 var path = Uri.UnescapeDataString(uri.AbsolutePath);
-                problem = $"syslog-address '{text}' names a socket whose path is longer than {MostBytes} bytes";
-                return System.Text.Encoding.UTF8.GetByteCount(path) > MostBytes ? null : new LogAddress(uri.Scheme, "", 0, path);
+                problem = $"syslog-address '{text}' names a socket whose path is longer than {MaxPathBytes} bytes";
+                return System.Text.Encoding.UTF8.GetByteCount(path) > MaxPathBytes ? null : new LogAddress(uri.Scheme, "", 0, path);
             default:
                 return null;
         }
@@ -62,8 +62,8 @@ public sealed record LogAddress(string Scheme, string Host, int Port, string Pat
         {
             problem += rest.Trim('/').Length == 0
                 ? "path is empty"
-                : $"the path of a socket has at most {MostBytes} bytes and begins with /";
-            return rest is ['/', _, ..] && rest.Trim('/').Length > 0 && System.Text.Encoding.UTF8.GetByteCount(rest) <= MostBytes
+                : $"the path of a socket has at most {MaxPathBytes} bytes and begins with /";
+            return rest is ['/', _, ..] && rest.Trim('/').Length > 0 && System.Text.Encoding.UTF8.GetByteCount(rest) <= MaxPathBytes
                 ? new LogAddress(scheme, "", 0, rest)
                 : null;
         }

@@ -7,7 +7,7 @@ public static class NetworkValidation
 
     public static IReadOnlyList<Problem> Check(NetworkCreateRequest spec)
     {
-        var found = new Findings();
+        var found = new ProblemCollector();
         if (spec.Name.Length == 0)
             found.Add("Name", "a network needs a name");
         else if (!char.IsAsciiLetterOrDigit(spec.Name[0])
@@ -44,7 +44,7 @@ public static class NetworkValidation
         _ => $"network option '{name}' is not supported yet",
     };
 
-    private static void Addresses(Findings found, Ipam? ipam)
+    private static void Addresses(ProblemCollector found, Ipam? ipam)
     {
         if (ipam is null)
             return;

@@ -6,16 +6,16 @@ namespace Orchestrator.Shared.Model.Validation;
 /// </summary>
 public static class PayloadValidation
 {
-    private const int MostSecretBytes = 500 * 1024;
-    private const int MostConfigBytes = 1000 * 1024;
+    private const int MaxSecretBytes = 500 * 1024;
+    private const int MaxConfigBytes = 1000 * 1024;
 
     public static IReadOnlyList<Problem> Check(PayloadSpec spec) => Check(spec, dataNeeded: true);
 
     /// <param name="dataNeeded">False in a stack, where a secret without data refers to an existing one.</param>
     public static IReadOnlyList<Problem> Check(PayloadSpec spec, bool dataNeeded)
     {
-        var found = new Findings();
-        var (noun, most) = spec is SecretSpec ? ("secret", MostSecretBytes) : ("config", MostConfigBytes);
+        var found = new ProblemCollector();
+        var (noun, max) = spec is SecretSpec ? ("secret", MaxSecretBytes) : ("config", MaxConfigBytes);
         if (spec.Name.Length == 0)
             found.Add("Name", "name must be provided");
         else if (!IsName(spec.Name))
@@ -24,9 +24,9 @@ public static class PayloadValidation
             found.Add("Driver",
                 $"secret driver '{driver.Name}' is not supported: orch keeps a secret's data itself, so give Data and no driver");
         else if (spec.Data is { } data)
-            found.When(data.Length is 0 || data.Length >= most, "Data", $"{noun} data must be larger than 0 and less than {most} bytes");
+            found.When(data.Length is 0 || data.Length >= max, "Data", $"{noun} data must be larger than 0 and less than {max} bytes");
         else
-            found.When(dataNeeded, "Data", $"{noun} data must be larger than 0 and less than {most} bytes");
+            found.When(dataNeeded, "Data", $"{noun} data must be larger than 0 and less than {max} bytes");
         if (spec.Templating is { Name: not "" } templating)
         {
             found.When(templating.Name != "golang", "Templating.Name", $"template driver '{templating.Name}' is unknown: use golang");
@@ -40,7 +40,7 @@ public static class PayloadValidation
         name.Length <= 64 && char.IsAsciiLetterOrDigit(name[0]) && char.IsAsciiLetterOrDigit(name[^1])
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
 
-    internal static void References(Findings found, ContainerSpec spec, string root)
+    internal static void References(ProblemCollector found, ContainerSpec spec, string root)
     {
         Check(found, "secret", root + ".Secrets", [.. spec.Secrets.Select(s => (s.SecretId, s.SecretName, s.File))], SecretPath);
         Check(found, "config", root + ".Configs", [.. spec.Configs.Select(c => (c.ConfigId, c.ConfigName, c.File))], ConfigPath);
@@ -57,7 +57,7 @@ public static class PayloadValidation
     public static string ConfigPath(string target) => target.StartsWith('/') ? target : "/" + target;
 
     private static void Check(
-        Findings found, string noun, string where, IReadOnlyList<(string Id, string Name, ReferenceFile? File)> references,
+        ProblemCollector found, string noun, string where, IReadOnlyList<(string Id, string Name, ReferenceFile? File)> references,
         Func<string, string> pathOf)
     {
         var taken = new Dictionary<string, string>(StringComparer.Ordinal);

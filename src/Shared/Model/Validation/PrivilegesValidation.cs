@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Model.Validation;
 /// </summary>
 internal static class PrivilegesValidation
 {
-    internal static void Check(Findings found, Privileges privileges, string where)
+    internal static void Check(ProblemCollector found, Privileges privileges, string where)
     {
         found.When(privileges.CredentialSpec is not null, where + ".CredentialSpec", "credential specs are for Windows");
         found.When(

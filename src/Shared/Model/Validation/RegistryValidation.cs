@@ -3,20 +3,20 @@ namespace Orchestrator.Shared.Model.Validation;
 /// <summary>Checks settings and tokens of the cluster's registry. Returns every problem at once.</summary>
 public static class RegistryValidation
 {
-    private const int MostCopies = 9;
-    private const int MostNames = 100;
-    private const int MostMirrors = 20;
-    private const int LongestNote = 200;
+    private const int MaxCopies = 9;
+    private const int MaxNames = 100;
+    private const int MaxMirrors = 20;
+    private const int MaxTokenNameLength = 200;
 
     public static IReadOnlyList<Problem> Check(RegistrySpec spec)
     {
-        var found = new Findings();
+        var found = new ProblemCollector();
         found.When(spec.Port is < 1 or > 65535, "Port", $"port {spec.Port} is outside of 1 to 65535");
-        found.When(spec.Copies is < 1 or > MostCopies, "Copies", $"{spec.Copies} copies are outside of 1 to {MostCopies}");
-        found.When(spec.Names.Count > MostNames, "Names", $"{spec.Names.Count} names are too many: at most {MostNames}");
+        found.When(spec.Copies is < 1 or > MaxCopies, "Copies", $"{spec.Copies} copies are outside of 1 to {MaxCopies}");
+        found.When(spec.Names.Count > MaxNames, "Names", $"{spec.Names.Count} names are too many: at most {MaxNames}");
         foreach (var name in spec.Names.Where(n => Uri.CheckHostName(n) == UriHostNameType.Unknown))
             found.Add("Names", $"'{name}' is neither a host's name nor an address");
-        found.When(spec.Mirrors.Count > MostMirrors, "Mirrors", $"{spec.Mirrors.Count} mirrors are too many: at most {MostMirrors}");
+        found.When(spec.Mirrors.Count > MaxMirrors, "Mirrors", $"{spec.Mirrors.Count} mirrors are too many: at most {MaxMirrors}");
         foreach (var mirror in spec.Mirrors)
             Check(mirror, found);
         foreach (var twice in spec.Mirrors.GroupBy(m => m.Folder, StringComparer.Ordinal).Where(g => g.Count() > 1))
@@ -24,7 +24,7 @@ public static class RegistryValidation
         return found.Problems;
     }
 
-    private static void Check(RegistryMirror mirror, Findings found)
+    private static void Check(RegistryMirror mirror, ProblemCollector found)
     {
         found.When(
             !ImageReference.TryParse($"{mirror.Registry}/any", out var name, out _) || name!.Domain != mirror.Registry
@@ -39,9 +39,9 @@ public static class RegistryValidation
 
     public static IReadOnlyList<Problem> Check(RegistryToken token)
     {
-        var found = new Findings();
-        found.When(token.Name.Length > LongestNote || token.Name.Any(char.IsControl), "Name",
-            $"the name must have at most {LongestNote} characters and be one line");
+        var found = new ProblemCollector();
+        found.When(token.Name.Length > MaxTokenNameLength || token.Name.Any(char.IsControl), "Name",
+            $"the name must have at most {MaxTokenNameLength} characters and be one line");
         var repository = token.Repositories.EndsWith("/*", StringComparison.Ordinal) ? token.Repositories[..^2] : token.Repositories;
         found.When(
             repository.Length > 0 && !ImageReference.IsRepository(repository), "Repositories",

@@ -6,7 +6,7 @@ namespace Orchestrator.Shared.Model.Validation;
 public static class RemoteLogOptions
 {
     private const int Daemon = 3;
-    private const int MostFacility = 23;
+    private const int MaxFacility = 23;
 
     /// <summary>The names of syslog(3), indexed by number; 12 to 15 have no name.</summary>
     private static readonly string[] Facilities =
@@ -47,7 +47,7 @@ public static class RemoteLogOptions
             return Daemon;
         if (Array.IndexOf(Facilities, text) is >= 0 and var named)
             return named;
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= MostFacility
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= MaxFacility
             ? number
             : null;
     }
@@ -57,7 +57,7 @@ public static class RemoteLogOptions
     {
         "syslog-address" => value.Length == 0 || LogAddress.Syslog(value, out var problem) is not null ? null : problem,
         "syslog-facility" => Facility(value) is null
-            ? $"invalid syslog facility '{value}': use a name such as daemon or local0, or a number from 0 to {MostFacility}"
+            ? $"invalid syslog facility '{value}': use a name such as daemon or local0, or a number from 0 to {MaxFacility}"
             : null,
         "syslog-format" => value is "" or "rfc3164" or "rfc5424" or "rfc5424micro"
             ? null

@@ -5,13 +5,13 @@ namespace Orchestrator.Shared.Model.Validation;
 /// </summary>
 public static class ServiceSpecValidation
 {
-    private const long LeastMemory = 4 << 20;
-    private const long LeastNanoCpus = 1_000_000;
-    private const ulong MostTasks = 100_000;
+    private const long MinMemory = 4 << 20;
+    private const long MinNanoCpus = 1_000_000;
+    private const ulong MaxTasks = 100_000;
 
     public static IReadOnlyList<Problem> Check(ServiceSpec spec)
     {
-        var found = new Findings();
+        var found = new ProblemCollector();
         Name(found, spec.Name);
         Mode(found, spec.Mode);
         if (spec.TaskTemplate.ContainerSpec is { } container)
@@ -36,7 +36,7 @@ public static class ServiceSpecValidation
         return found.Problems;
     }
 
-    private static void Dependencies(Findings found, ServiceSpec spec)
+    private static void Dependencies(ProblemCollector found, ServiceSpec spec)
     {
         var needs = spec.Orch?.DependsOn ?? [];
         found.When(needs.Any(d => d.Service.Length == 0), "Orch.DependsOn", "a dependency needs the name of a service");
@@ -44,7 +44,7 @@ public static class ServiceSpecValidation
             found.Add("Orch.DependsOn", $"service {twice.Key} is listed twice as a dependency");
     }
 
-    private static void Name(Findings found, string name)
+    private static void Name(ProblemCollector found, string name)
     {
         if (name.Length == 0)
             found.Add("Name", "a service needs a name");
@@ -60,7 +60,7 @@ public static class ServiceSpecValidation
         name.Length > 0 && char.IsAsciiLetterOrDigit(name[0]) && char.IsAsciiLetterOrDigit(name[^1])
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
-    private static void Mode(Findings found, ServiceMode mode)
+    private static void Mode(ProblemCollector found, ServiceMode mode)
     {
         var set = new object?[] { mode.Replicated, mode.Global, mode.ReplicatedJob, mode.GlobalJob }.Count(m => m is not null);
         found.When(set > 1, "Mode", "a service has exactly one mode");
@@ -68,13 +68,13 @@ public static class ServiceSpecValidation
         found.When(mode.ReplicatedJob is { TotalCompletions: 0 }, "Mode.ReplicatedJob.TotalCompletions",
             "Total completed jobs must not be 0");
         found.When(
-            mode.ReplicatedJob?.TotalCompletions > MostTasks || mode.ReplicatedJob?.MaxConcurrent > MostTasks, "Mode.ReplicatedJob",
-            $"a job can have {MostTasks} completions at most");
-        found.When(mode.Replicated?.Replicas > MostTasks, "Mode.Replicated.Replicas",
-            $"{mode.Replicated?.Replicas} replicas are more than the {MostTasks} that a service can have");
+            mode.ReplicatedJob?.TotalCompletions > MaxTasks || mode.ReplicatedJob?.MaxConcurrent > MaxTasks, "Mode.ReplicatedJob",
+            $"a job can have {MaxTasks} completions at most");
+        found.When(mode.Replicated?.Replicas > MaxTasks, "Mode.Replicated.Replicas",
+            $"{mode.Replicated?.Replicas} replicas are more than the {MaxTasks} that a service can have");
     }
 
-    private static void Template(Findings found, TaskSpec task)
+    private static void Template(ProblemCollector found, TaskSpec task)
     {
         found.When(task.Runtime is not (null or "" or "container"), "TaskTemplate.Runtime",
             $"runtime '{task.Runtime}' is not supported yet: use container");
@@ -106,7 +106,7 @@ public static class ServiceSpecValidation
         }
     }
 
-    private static void Resources(Findings found, ResourceRequirements resources)
+    private static void Resources(ProblemCollector found, ResourceRequirements resources)
     {
         var (limits, reserved) = (resources.Limits ?? new(), resources.Reservations ?? new());
         Amounts(found, limits, "TaskTemplate.Resources.Limits");
@@ -122,20 +122,20 @@ public static class ServiceSpecValidation
             "TaskTemplate.Resources.Reservations.GenericResources", "generic resources");
     }
 
-    private static void Amounts(Findings found, ResourceAmounts amounts, string where)
+    private static void Amounts(ProblemCollector found, ResourceAmounts amounts, string where)
     {
         found.When(
-            amounts.NanoCpus < 0 || amounts.NanoCpus is > 0 and < LeastNanoCpus, where + ".NanoCPUs",
-            $"invalid cpu value {Cpus(amounts.NanoCpus)}: must be at least {Cpus(LeastNanoCpus)}");
+            amounts.NanoCpus < 0 || amounts.NanoCpus is > 0 and < MinNanoCpus, where + ".NanoCPUs",
+            $"invalid cpu value {Cpus(amounts.NanoCpus)}: must be at least {Cpus(MinNanoCpus)}");
         found.When(
-            amounts.MemoryBytes < 0 || amounts.MemoryBytes is > 0 and < LeastMemory, where + ".MemoryBytes",
+            amounts.MemoryBytes < 0 || amounts.MemoryBytes is > 0 and < MinMemory, where + ".MemoryBytes",
             $"invalid memory value {amounts.MemoryBytes}: must be at least 4MiB");
         found.When(amounts.Pids < -1, where + ".Pids", $"invalid process count {amounts.Pids}: -1 and 0 mean no limit");
     }
 
     private static string Cpus(long nano) => ((decimal)nano / 1_000_000_000).ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    private static void Rollout(Findings found, UpdateConfig? config, string where)
+    private static void Rollout(ProblemCollector found, UpdateConfig? config, string where)
     {
         if (config is null)
             return;
@@ -151,12 +151,12 @@ public static class ServiceSpecValidation
     }
 
     /// <summary>The published ports that a list has more than once for the same address.</summary>
-    public static IEnumerable<string> Twice(IReadOnlyList<PortConfig> ports)
+    public static IEnumerable<string> DuplicatePorts(IReadOnlyList<PortConfig> ports)
     {
         var (earlier, twice) = (new PortSet(), new List<string>());
         foreach (var port in ports.Where(p => p.PublishedPort != 0))
         {
-            if (earlier.Meets(port))
+            if (earlier.ConflictsWith(port))
                 twice.Add($"{port.PublishedPort}/{port.Protocol}");
             earlier.Add(port);
         }
@@ -164,7 +164,7 @@ public static class ServiceSpecValidation
         return twice.Distinct(StringComparer.Ordinal);
     }
 
-    private static void Endpoint(Findings found, ServiceSpec spec)
+    private static void Endpoint(ProblemCollector found, ServiceSpec spec)
     {
         if (spec.EndpointSpec is not { } endpoint)
             return;
@@ -197,7 +197,7 @@ public static class ServiceSpecValidation
                 $"a port in host mode needs a published port; automatic choice is not supported yet ({name})");
         }
 
-        foreach (var twice in Twice(endpoint.Ports))
+        foreach (var twice in DuplicatePorts(endpoint.Ports))
             found.Add(where, $"published port {twice} is listed twice");
     }
 }

@@ -5,7 +5,7 @@ public static class SwarmValidation
 {
     public static IReadOnlyList<Problem> Check(Swarm swarm)
     {
-        var found = new Findings();
+        var found = new ProblemCollector();
         found.When(swarm.SubnetSize is < 8 or > 29, "SubnetSize", $"subnet size {swarm.SubnetSize} is outside of 8 to 29");
         var pools = new List<Ipv4Subnet>();
         foreach (var text in swarm.DefaultAddrPool)
@@ -36,12 +36,12 @@ public static class SwarmValidation
     /// <summary>Checks the settings that an update may change.</summary>
     public static IReadOnlyList<Problem> CheckSpec(SwarmSpec spec)
     {
-        var found = new Findings();
+        var found = new ProblemCollector();
         Spec(spec, "", found);
         return found.Problems;
     }
 
-    private static void Spec(SwarmSpec spec, string path, Findings found)
+    private static void Spec(SwarmSpec spec, string path, ProblemCollector found)
     {
         found.When(spec.Dispatcher.HeartbeatPeriod < TimeSpan.FromMilliseconds(100), path + "Dispatcher.HeartbeatPeriod",
             "the heartbeat period must be at least 100ms");

@@ -5,7 +5,7 @@ namespace Orchestrator.Shared.Model.Validation;
 /// </summary>
 internal static class VolumeMountValidation
 {
-    internal static void Check(Findings found, Mount mount, string where)
+    internal static void Check(ProblemCollector found, Mount mount, string where)
     {
         var name = mount.Source ?? "";
         var template = name.Contains("{{", StringComparison.Ordinal);

@@ -5,19 +5,19 @@ using Orchestrator.Shared.Http;
 namespace Orchestrator.Worker.Api.Streams;
 
 /// <summary>The reason why a client's session at a program's stdio ended.</summary>
-internal enum StdioEnd
+internal enum StdioEndReason
 {
     /// <summary>The program's output has ended.</summary>
     Ended,
 
     /// <summary>The client closed its input, and the program's input stays open.</summary>
-    Left,
+    InputClosed,
 
     /// <summary>The detach keys were pressed.</summary>
     Detached,
 
     /// <summary>The connection broke, or the daemon stops.</summary>
-    Cut,
+    Aborted,
 }
 
 /// <summary>A program's streams and how they are shown to a client.</summary>
@@ -47,7 +47,7 @@ internal sealed record Stdio
     public Func<Task>? CloseInput { get; init; }
 
     /// <summary>
-    /// Completes when the program ends; its streams then have <see cref="StdioStream.LateOutput"/> to end as well. Null: only the streams'
+    /// Completes when the program ends; its streams then have <see cref="StdioStream.OutputGrace"/> to end as well. Null: only the streams'
     /// end counts.
     /// </summary>
     public Task? ProgramEnded { get; init; }
@@ -57,25 +57,25 @@ internal sealed record Stdio
 internal sealed class StdioStream(HijackedConnection client, Stdio program, TimeProvider time) : IDisposable
 {
     /// <summary>The time for which output is still read after the program has ended. Its children may keep the output open.</summary>
-    internal static readonly TimeSpan LateOutput = TimeSpan.FromSeconds(2);
+    internal static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(2);
 
-    private const int PieceSize = 32 << 10;
+    private const int ChunkSize = 32 << 10;
     private const int HeaderSize = 8;
 
     private readonly SemaphoreSlim writing = new(1);
 
     /// <summary>Returns when both directions have ended, or the client has left. The program's streams stay open.</summary>
-    internal async Task<StdioEnd> RunAsync()
+    internal async Task<StdioEndReason> RunAsync()
     {
-        await AnswerHead.WaitUntilReadAsync(client, time);
+        await ResponseHead.WaitUntilReadAsync(client, time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(client.Stopping);
         var outputs = CopyOutputsAsync(over.Token);
         var input = CopyInputAsync(over.Token);
-        var end = StdioEnd.Ended;
+        var end = StdioEndReason.Ended;
         if (await Task.WhenAny(outputs, input) == input)
         {
             end = await input;
-            if (end == StdioEnd.Ended) // the client has sent all its input but still reads output
+            if (end == StdioEndReason.Ended) // the client has sent all its input but still reads output
                 end = await outputs;
         }
         else
@@ -85,7 +85,7 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
 
         End(over);
         await Task.WhenAll(outputs, input);
-        return client.Stopping.IsCancellationRequested ? StdioEnd.Cut : end;
+        return client.Stopping.IsCancellationRequested ? StdioEndReason.Aborted : end;
     }
 
     public void Dispose() => writing.Dispose();
@@ -97,7 +97,7 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
         client.Input.CancelPendingRead();
     }
 
-    private async Task<StdioEnd> CopyOutputsAsync(CancellationToken stop)
+    private async Task<StdioEndReason> CopyOutputsAsync(CancellationToken stop)
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var copies = Task.WhenAll(CopyOutputAsync(program.Output, 1, program.HidesOutput, late.Token),
@@ -107,45 +107,45 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
             if (program.ProgramEnded is { } ended)
             {
                 await ended.WaitAsync(stop);
-                if (!copies.IsCompleted && await Task.WhenAny(copies, Task.Delay(LateOutput, time, stop)) != copies)
+                if (!copies.IsCompleted && await Task.WhenAny(copies, Task.Delay(OutputGrace, time, stop)) != copies)
                     await late.CancelAsync();
             }
 
             var ends = await copies;
-            return ends.Contains(StdioEnd.Cut) ? StdioEnd.Cut : StdioEnd.Ended;
+            return ends.Contains(StdioEndReason.Aborted) ? StdioEndReason.Aborted : StdioEndReason.Ended;
         }
         catch (OperationCanceledException)
         {
             await copies; // a stream allows one reader at a time, and the next session may start at once
-            return StdioEnd.Cut;
+            return StdioEndReason.Aborted;
         }
     }
 
-    private async Task<StdioEnd> CopyOutputAsync(Stream? from, byte kind, bool hidden, CancellationToken stop)
+    private async Task<StdioEndReason> CopyOutputAsync(Stream? from, byte kind, bool hidden, CancellationToken stop)
     {
         if (from is null)
-            return StdioEnd.Ended;
+            return StdioEndReason.Ended;
         var header = program.Framing == LogFraming.Multiplexed ? HeaderSize : 0;
-        var piece = ArrayPool<byte>.Shared.Rent(header + PieceSize);
+        var chunk = ArrayPool<byte>.Shared.Rent(header + ChunkSize);
         var first = true;
         try
         {
             while (true)
             {
-                var count = await from.ReadAsync(piece.AsMemory(header, PieceSize), stop);
+                var count = await from.ReadAsync(chunk.AsMemory(header, ChunkSize), stop);
                 if (count == 0)
-                    return StdioEnd.Ended;
+                    return StdioEndReason.Ended;
                 if (hidden)
                     continue;
                 if (header > 0)
                 {
-                    piece.AsSpan(0, 4).Clear();
-                    piece[0] = kind;
-                    BinaryPrimitives.WriteInt32BigEndian(piece.AsSpan(4), count);
+                    chunk.AsSpan(0, 4).Clear();
+                    chunk[0] = kind;
+                    BinaryPrimitives.WriteInt32BigEndian(chunk.AsSpan(4), count);
                 }
 
-                if (!await SendAsync(piece.AsMemory(0, header + count), stop))
-                    return StdioEnd.Cut;
+                if (!await SendAsync(chunk.AsMemory(0, header + count), stop))
+                    return StdioEndReason.Aborted;
                 if (first)
                     await Task.Yield(); // leave the caller's thread: a program may write for a long time
                 first = false;
@@ -153,24 +153,24 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
         }
         catch (OperationCanceledException)
         {
-            return StdioEnd.Ended;
+            return StdioEndReason.Ended;
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            return StdioEnd.Ended; // a terminal ends this way, and so does a session whose runtime has gone
+            return StdioEndReason.Ended; // a terminal ends this way, and so does a session whose runtime has gone
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(piece);
+            ArrayPool<byte>.Shared.Return(chunk);
         }
     }
 
-    private async Task<bool> SendAsync(ReadOnlyMemory<byte> piece, CancellationToken stop)
+    private async Task<bool> SendAsync(ReadOnlyMemory<byte> chunk, CancellationToken stop)
     {
         await writing.WaitAsync(stop);
         try
         {
-            return !(await client.Output.WriteAsync(piece, stop)).IsCompleted;
+            return !(await client.Output.WriteAsync(chunk, stop)).IsCompleted;
         }
         finally
         {
@@ -178,8 +178,8 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
         }
     }
 
-    /// <summary>Returns <see cref="StdioEnd.Ended"/> when the client has sent all its input but may still read output.</summary>
-    private async Task<StdioEnd> CopyInputAsync(CancellationToken stop)
+    /// <summary>Returns <see cref="StdioEndReason.Ended"/> when the client has sent all its input but may still read output.</summary>
+    private async Task<StdioEndReason> CopyInputAsync(CancellationToken stop)
     {
         var typed = new ArrayBufferWriter<byte>();
         try
@@ -188,30 +188,30 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
             {
                 var read = await client.Input.ReadAsync(stop);
                 if (read.IsCanceled)
-                    return StdioEnd.Ended;
+                    return StdioEndReason.Ended;
                 var left = Scan(read.Buffer, typed);
                 client.Input.AdvanceTo(read.Buffer.End);
                 if (!await WriteAsync(typed, stop))
                     return await DropRestAsync(stop);
                 if (left)
-                    return StdioEnd.Detached;
+                    return StdioEndReason.Detached;
                 if (!read.IsCompleted)
                     continue;
                 if (program.Input is null)
-                    return StdioEnd.Ended;
+                    return StdioEndReason.Ended;
                 if (program.CloseInput is null)
-                    return StdioEnd.Left;
+                    return StdioEndReason.InputClosed;
                 await program.CloseInput();
-                return StdioEnd.Ended;
+                return StdioEndReason.Ended;
             }
         }
         catch (OperationCanceledException)
         {
-            return StdioEnd.Ended;
+            return StdioEndReason.Ended;
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            return StdioEnd.Cut; // the client's connection was reset
+            return StdioEndReason.Aborted; // the client's connection was reset
         }
     }
 
@@ -219,11 +219,11 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
     {
         if (program.Input is null)
             return false;
-        foreach (var piece in bytes)
+        foreach (var chunk in bytes)
         {
             if (program.Keys is not { } keys)
-                typed.Write(piece.Span);
-            else if (keys.Take(piece.Span, typed))
+                typed.Write(chunk.Span);
+            else if (keys.Take(chunk.Span, typed))
                 return true;
         }
 
@@ -251,14 +251,14 @@ internal sealed class StdioStream(HijackedConnection client, Stdio program, Time
     /// <summary>
     /// Discards the rest of the client's input, because the program has closed its own. The session then ends with the program's output.
     /// </summary>
-    private async Task<StdioEnd> DropRestAsync(CancellationToken stop)
+    private async Task<StdioEndReason> DropRestAsync(CancellationToken stop)
     {
         while (true)
         {
             var read = await client.Input.ReadAsync(stop);
             client.Input.AdvanceTo(read.Buffer.End);
             if (read.IsCompleted || read.IsCanceled)
-                return StdioEnd.Ended;
+                return StdioEndReason.Ended;
         }
     }
 }

@@ -4,7 +4,7 @@ namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 
 /// <summary>A repository of another registry that the cluster's registry mirrors.</summary>
 /// <param name="Path">The repository there.</param>
-internal sealed record Mirrored(RegistryMirror Mirror, string Path)
+internal sealed record MirroredRepository(RegistryMirror Mirror, string Path)
 {
     /// <summary>The repository here, in which what was fetched is kept.</summary>
     internal string Local { get; } = $"{Mirror.Folder}/{Path}";
@@ -20,7 +20,7 @@ internal static class MirrorPlan
     /// <param name="repository">In the call's path: <c>quay.io/team/app</c>, or <c>team/app</c>.</param>
     /// <param name="registry">The registry that the caller would ask without the mirror; null: it did not say.</param>
     /// <returns>Null: the repository is the cluster's own, or no mirror fits.</returns>
-    internal static Mirrored? Find(string repository, string? registry, IReadOnlyList<RegistryMirror> mirrors)
+    internal static MirroredRepository? Find(string repository, string? registry, IReadOnlyList<RegistryMirror> mirrors)
     {
         if (mirrors.FirstOrDefault(m => m.Registry == registry) is { } named)
             return new(named, PathOf(named, repository));
@@ -30,7 +30,7 @@ internal static class MirrorPlan
     }
 
     /// <summary>Docker's daemon does not say which registry it means, because it knows mirrors of Docker Hub only.</summary>
-    internal static Mirrored? OfHub(string repository, IReadOnlyList<RegistryMirror> mirrors) =>
+    internal static MirroredRepository? OfHub(string repository, IReadOnlyList<RegistryMirror> mirrors) =>
         Find(repository, RegistryNames.Hub, mirrors);
 
     private static string PathOf(RegistryMirror mirror, string repository) =>

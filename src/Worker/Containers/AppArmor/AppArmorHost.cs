@@ -9,10 +9,10 @@ namespace Orchestrator.Worker.Containers.AppArmor;
 /// <summary>The parts of the host that <see cref="AppArmorHost"/> uses.</summary>
 /// <param name="IsLoaded">Whether the kernel has a profile; null if its list cannot be read.</param>
 /// <param name="IsUnconfined">Whether the process with a pid has no profile.</param>
-/// <param name="Obstacle">The reason why this host is not equipped to load profiles; null if it is.</param>
+/// <param name="UnsupportedReason">The reason why this host is not equipped to load profiles; null if it is.</param>
 /// <param name="Load">Loads the default profile, and returns the reason if that fails.</param>
 internal sealed record AppArmorKernel(
-    Func<string, bool?> IsLoaded, Func<int, bool> IsUnconfined, Func<string?> Obstacle, Func<Task<string?>> Load);
+    Func<string, bool?> IsLoaded, Func<int, bool> IsUnconfined, Func<string?> UnsupportedReason, Func<Task<string?>> Load);
 
 /// <summary>
 /// AppArmor on this host: keeps the default profile loaded, and finds the profile of each process of a container. Where the default profile
@@ -43,7 +43,7 @@ public sealed class AppArmorHost
         if (!SecurityModules.IsAppArmorEnabled())
             return Disabled;
         var real = new AppArmorKernel(
-            SecurityModules.IsAppArmorProfileLoaded, SecurityModules.IsUnconfined, AppArmorParser.Obstacle, AppArmorParser.LoadAsync);
+            SecurityModules.IsAppArmorProfileLoaded, SecurityModules.IsUnconfined, AppArmorParser.UnsupportedReason, AppArmorParser.LoadAsync);
         var host = new AppArmorHost(real, conditions);
         _ = host.LoadAsync(real); // kept in the field loading
         return host;
@@ -101,10 +101,10 @@ public sealed class AppArmorHost
     /// <summary>Keeps a profile that is loaded already, because the operator may have put another one in its place.</summary>
     private async Task LoadMissingAsync(AppArmorKernel host)
     {
-        var obstacle = host.Obstacle();
-        problem = host.IsLoaded(AppArmorPlan.DefaultProfile) == true ? null : obstacle ?? await host.Load();
+        var unsupportedReason = host.UnsupportedReason();
+        problem = host.IsLoaded(AppArmorPlan.DefaultProfile) == true ? null : unsupportedReason ?? await host.Load();
 
         // A host without AppArmor's tools has chosen not to use it. That is no fault, so only info warns of it.
-        conditions.Set(ConditionTypes.AppArmorFailed, "", obstacle is null ? Problem : null);
+        conditions.Set(ConditionTypes.AppArmorFailed, "", unsupportedReason is null ? Problem : null);
     }
 }

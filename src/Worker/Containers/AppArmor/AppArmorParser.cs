@@ -17,7 +17,7 @@ public static class AppArmorParser
     internal static Task<string?> LoadAsync() => RunAsync("--replace", AppArmorPlan.DefaultProfile);
 
     /// <summary>The reason why no profile can be loaded on this host; null if an attempt is worthwhile.</summary>
-    internal static string? Obstacle() =>
+    internal static string? UnsupportedReason() =>
         !SecurityModules.HasAppArmorFiles() ? "securityfs is not mounted on /sys/kernel/security"
         : FindProgram() is null ? "apparmor_parser is not installed (package apparmor)"
         : null;
@@ -26,8 +26,8 @@ public static class AppArmorParser
 
     private static async Task<string?> RunAsync(string action, string name)
     {
-        if (Obstacle() is { } obstacle)
-            return obstacle;
+        if (UnsupportedReason() is { } unsupportedReason)
+            return unsupportedReason;
         using var timeout = new CancellationTokenSource(Timeout);
         try
         {

@@ -4,7 +4,7 @@ namespace Orchestrator.Worker.Containers.Execs;
 internal sealed class ExecRegistry : IDisposable
 {
     /// <summary>The time for which an ended exec is kept: at least as long as with Docker.</summary>
-    internal static readonly TimeSpan Memory = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan Retention = TimeSpan.FromMinutes(5);
 
     private readonly Lock guard = new();
     private readonly Dictionary<string, Exec> byId = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed class ExecRegistry : IDisposable
     internal ExecRegistry(TimeProvider time)
     {
         this.time = time;
-        sweeper = time.CreateTimer(_ => Sweep(), null, Memory, Memory);
+        sweeper = time.CreateTimer(_ => Sweep(), null, Retention, Retention);
     }
 
     internal void Add(Exec exec)
@@ -37,7 +37,7 @@ internal sealed class ExecRegistry : IDisposable
     }
 
     /// <summary>The container's execs that have not ended, as inspect shows them; null when there are none.</summary>
-    internal IReadOnlyList<string>? Of(string containerId)
+    internal IReadOnlyList<string>? ActiveIdsFor(string containerId)
     {
         lock (guard)
         {
@@ -60,7 +60,7 @@ internal sealed class ExecRegistry : IDisposable
 
     private void Sweep()
     {
-        var until = time.GetUtcNow() - Memory;
+        var until = time.GetUtcNow() - Retention;
         lock (guard)
         {
             foreach (var exec in byId.Values.Where(e => e.State.EndedAt <= until).ToList())

@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.Containers.Execs;
 /// <summary>Keeps a part of a program's output. The rest is read and discarded, so that the program does not block.</summary>
 internal abstract class ProgramOutput
 {
-    private const int Piece = 4096;
+    private const int ChunkSize = 4096;
 
     internal abstract void Add(ReadOnlySpan<byte> bytes);
 
@@ -13,28 +13,28 @@ internal abstract class ProgramOutput
     {
         if (source is null)
             return;
-        var buffer = new byte[Piece];
+        var buffer = new byte[ChunkSize];
         while (await source.ReadAsync(buffer, stop) is var read and > 0)
             Add(buffer.AsSpan(0, read));
     }
 }
 
 /// <summary>Keeps the end of the output, where a program that fails gives the reason.</summary>
-internal sealed class OutputEnd : ProgramOutput
+internal sealed class OutputTail : ProgramOutput
 {
-    internal const int Most = 2048;
+    internal const int MaxBytes = 2048;
 
-    private readonly byte[] kept = new byte[Most];
+    private readonly byte[] kept = new byte[MaxBytes];
     private readonly Lock guard = new();
     private int length;
 
     internal override void Add(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length > Most)
-            bytes = bytes[^Most..];
+        if (bytes.Length > MaxBytes)
+            bytes = bytes[^MaxBytes..];
         lock (guard)
         {
-            var stays = Math.Min(length, Most - bytes.Length);
+            var stays = Math.Min(length, MaxBytes - bytes.Length);
             kept.AsSpan(length - stays, stays).CopyTo(kept);
             bytes.CopyTo(kept.AsSpan(stays));
             length = stays + bytes.Length;

@@ -28,7 +28,7 @@ internal sealed record ContainerSize(long Written, long Root);
 internal sealed class ContainerContent(ContainerServices services, ContainerIndex index)
 {
     /// <summary>People read these lists. A directory can have millions of files.</summary>
-    internal const int MostListed = 5000;
+    internal const int MaxListed = 5000;
 
     internal Task<PathStat> StatPathAsync(string reference, string path, CancellationToken stop) =>
         index.Find(reference).WithRootAsync(write: false, root => Stat(new RootedPaths(root), reference, path).Stat, stop);
@@ -39,16 +39,16 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         index.Find(reference).WithRootAsync<IReadOnlyList<PathStat>>(write: false, root =>
         {
             var paths = new RootedPaths(root);
-            var folder = paths.Resolve(path, LastLink.Followed);
+            var folder = paths.Resolve(path, FinalSymlink.Followed);
             using var opened = paths.Directory(folder) ?? throw new ContainerPathException(reference, path);
             return
             [
-                .. from name in FileTree.Names(opened).Order(StringComparer.Ordinal).Take(MostListed)
+                .. from name in FileTree.Names(opened).Order(StringComparer.Ordinal).Take(MaxListed)
                    let status = FileOps.Status(opened, name)
                    where status is not null // else it has just been removed
                    select status.Value.Kind == FileKind.Symlink
-                       ? Link(paths, $"{folder}/{name}", PathStat.Of(name, status.Value, ""))
-                       : PathStat.Of(name, status.Value, ""),
+                       ? Link(paths, $"{folder}/{name}", PathStat.From(name, status.Value, ""))
+                       : PathStat.From(name, status.Value, ""),
             ];
         }, stop);
 
@@ -59,15 +59,15 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     /// <exception cref="ContainerPathException">The path does not exist.</exception>
     internal Task ReadArchiveAsync(string reference, string path, Func<PathStat, Stream> begin, CancellationToken stop)
     {
-        var life = index.Find(reference);
-        return life.WithRootAsync(write: false, root =>
+        var supervisor = index.Find(reference);
+        return supervisor.WithRootAsync(write: false, root =>
         {
             var paths = new RootedPaths(root);
             var (stat, resolved) = Stat(paths, reference, path);
             using var parent = resolved.Length == 0
                 ? FileOps.OpenDirectory(root, ".")
                 : paths.Parent(resolved, out _) ?? throw new ContainerPathException(reference, path);
-            new ArchiveWriter(begin(stat), new SeenIds(life.Snapshot.Container.Remap), stop)
+            new ArchiveWriter(begin(stat), new OwnerMapper(supervisor.Snapshot.Container.Remap), stop)
                 .Write(parent, resolved.Length == 0 ? "." : Path.GetFileName(resolved), stat.Name == "/" ? "." : stat.Name);
             return true;
         }, stop);
@@ -78,11 +78,11 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     /// <exception cref="ContainerReadOnlyException">The root or the volume is read-only.</exception>
     internal Task ExtractAsync(string reference, string path, UploadOptions options, Stream archive, CancellationToken stop)
     {
-        var life = index.Find(reference);
-        return life.WithRootAsync(write: true, root =>
+        var supervisor = index.Find(reference);
+        return supervisor.WithRootAsync(write: true, root =>
         {
             var paths = new RootedPaths(root);
-            var into = paths.Resolve(path, LastLink.Followed);
+            var into = paths.Resolve(path, FinalSymlink.Followed);
             if (paths.Status(into) is not { } status)
                 throw new ContainerPathException(reference, path);
             if (status.Kind != FileKind.Directory)
@@ -90,9 +90,9 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
             using var reader = new ArchiveReader(paths, into, new ExtractOptions
             {
                 KeepKinds = options.KeepKinds,
-                Owner = options.OwnByUser ? Owner(life.Snapshot, root) : null,
-                Ids = new SeenIds(life.Snapshot.Container.Remap),
-                MappedDevice = life.Snapshot.State.Pid > 0 ? null : FileOps.Status(root, ".")!.Value.Device,
+                Owner = options.OwnByUser ? Owner(supervisor.Snapshot, root) : null,
+                Ids = new OwnerMapper(supervisor.Snapshot.Container.Remap),
+                MappedDevice = supervisor.Snapshot.State.Pid > 0 ? null : FileOps.Status(root, ".")!.Value.Device,
             });
             try
             {
@@ -101,7 +101,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
             catch (LinuxException e) when (e.Errno == Errno.EROFS)
             {
                 throw new ContainerReadOnlyException(
-                    life.Snapshot.Container.HostConfig.ReadonlyRootfs
+                    supervisor.Snapshot.Container.HostConfig.ReadonlyRootfs
                         ? "container rootfs is marked read-only"
                         : "mounted volume is marked read-only", e);
             }
@@ -114,9 +114,9 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     internal async Task<IReadOnlyList<FilesystemChange>> ChangesAsync(string reference, CancellationToken stop)
     {
         var container = index.Find(reference).Snapshot.Container;
-        var (directory, layers, places) = await LayersAsync(container, stop);
-        var ids = new SeenIds(container.Remap);
-        return await Task.Run(() => new LayerChanges(directory.Upper, layers, places, ids).All(), stop);
+        var (directory, layers, mountPoints) = await LayersAsync(container, stop);
+        var ids = new OwnerMapper(container.Remap);
+        return await Task.Run(() => new LayerChanges(directory.Upper, layers, mountPoints, ids).All(), stop);
     }
 
     /// <summary>Writes the whole root file system as a tar, volumes left out.</summary>
@@ -128,15 +128,15 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         var (directory, layers, _) = await LayersAsync(container, stop);
         await Task.Run(() =>
         {
-            var (tar, ids) = (new TarComposer(to), new SeenIds(container.Remap));
+            var (tar, ids) = (new TarComposer(to), new OwnerMapper(container.Remap));
             var files = new LayeredView(imageOnly ? [.. layers, directory.MakeEmpty()] : [directory.Upper, .. layers]);
-            foreach (var (entry, host) in ViewEntries.Of(files.Find("")!, ""))
+            foreach (var (entry, host) in ViewEntries.From(files.Find("")!, ""))
             {
                 stop.ThrowIfCancellationRequested();
                 if (entry.Name is "/" or "")
                     continue;
                 using var content = entry.Size > 0 ? FileOps.OpenForReading(host) : null;
-                tar.Write(ids.Seen(entry), content);
+                tar.Write(ids.ToContainer(entry), content);
             }
 
             tar.Finish();
@@ -149,9 +149,9 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     {
         var container = index.Find(reference).Snapshot.Container;
         RootAccess.RefuseRemapped(container);
-        var (directory, layers, places) = await LayersAsync(container, stop);
-        var ids = new SeenIds(container.Remap);
-        return new ContainerLayer(container, directory.Upper, new LayerChanges(directory.Upper, layers, places, ids).IsPlace, ids.Seen);
+        var (directory, layers, mountPoints) = await LayersAsync(container, stop);
+        var ids = new OwnerMapper(container.Remap);
+        return new ContainerLayer(container, directory.Upper, new LayerChanges(directory.Upper, layers, mountPoints, ids).IsMountPoint, ids.ToContainer);
     }
 
     /// <summary>Null when the container does not exist.</summary>
@@ -160,7 +160,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         if (index.TryGet(id)?.Snapshot.Container is not { } container)
             return null;
         var upper = new ContainerDirectory(services.Root, container.Id).Upper;
-        var written = await Task.Run(() => TreeSize.Of(upper, stop), stop);
+        var written = await Task.Run(() => TreeSize.Measure(upper, stop), stop);
         var image = await services.Images.ResolveAsync(container.ImageId, stop);
         return new ContainerSize(written, written + (image?.Size ?? 0));
     }
@@ -176,7 +176,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
 
     private static PathStat Link(RootedPaths paths, string path, PathStat link)
     {
-        var target = paths.Resolve(path, LastLink.Followed);
+        var target = paths.Resolve(path, FinalSymlink.Followed);
         return link with
         {
             LinkTarget = "/" + target,
@@ -189,26 +189,26 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         var asked = "/" + path.TrimStart('/');
         // A slash or dot at the end means the target of a link, not the link itself.
         var ends = asked.EndsWith('/') || asked.EndsWith("/.", StringComparison.Ordinal);
-        var resolved = paths.Resolve(asked, ends ? LastLink.Followed : LastLink.Kept);
+        var resolved = paths.Resolve(asked, ends ? FinalSymlink.Followed : FinalSymlink.Kept);
         if (paths.Status(resolved) is not { } status || (ends && status.Kind != FileKind.Directory))
             throw new ContainerPathException(container, path);
-        var target = status.Kind == FileKind.Symlink ? "/" + paths.Resolve(asked, LastLink.Followed) : "";
+        var target = status.Kind == FileKind.Symlink ? "/" + paths.Resolve(asked, FinalSymlink.Followed) : "";
         // As Go's filepath.Base: "/dir/." is ".", the content of dir, while "/dir" and "/dir/" are dir itself.
         var name = asked.TrimEnd('/') is { Length: > 0 } bare ? bare[(bare.LastIndexOf('/') + 1)..] : "/";
-        return (PathStat.Of(name, status, target), resolved);
+        return (PathStat.From(name, status, target), resolved);
     }
 
-    private async Task<(ContainerDirectory Directory, ImmutableArray<string> Layers, IReadOnlySet<string> Places)> LayersAsync(
+    private async Task<(ContainerDirectory Directory, ImmutableArray<string> Layers, IReadOnlySet<string> MountPointPaths)> LayersAsync(
         StoredContainer container, CancellationToken stop)
     {
         var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
-        var places = SpecDefaults.Mounts(container.HostConfig.ShmSize).Select(m => m.Destination)
+        var mountPoints = SpecDefaults.Mounts(container.HostConfig.ShmSize).Select(m => m.Destination)
             .Concat(SpecPlan.GeneratedFiles.Select(f => f.Target))
             .Concat(VolumePlan.Points(container).Select(p => p.Destination))
             .Concat(container.MemoryFiles ?? [])
-            .Append(ContainerMark.Name)
+            .Append(DockerEnvFile.Name)
             .Select(p => p.Trim('/')).ToHashSet(StringComparer.Ordinal);
-        return (new ContainerDirectory(services.Root, container.Id), layers.LowerDirs, places);
+        return (new ContainerDirectory(services.Root, container.Id), layers.LowerDirs, mountPoints);
     }
 
     /// <summary>The ids of the container's user, looked up in the container's own files. Null when it has no user.</summary>
@@ -223,6 +223,6 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
 
 /// <summary>A container's writable layer.</summary>
 /// <param name="Upper">The overlay's upper directory.</param>
-/// <param name="IsPlace">Whether a path exists only as a mount point.</param>
-/// <param name="Seen">Returns an entry with the owners that the container sees.</param>
-internal sealed record ContainerLayer(StoredContainer Container, string Upper, Func<string, bool> IsPlace, Func<TarEntry, TarEntry> Seen);
+/// <param name="IsMountPoint">Whether a path exists only as a mount point.</param>
+/// <param name="MapOwners">Returns an entry with the owners that the container sees.</param>
+internal sealed record ContainerLayer(StoredContainer Container, string Upper, Func<string, bool> IsMountPoint, Func<TarEntry, TarEntry> MapOwners);

@@ -7,7 +7,7 @@ using Orchestrator.Runtime.Spec;
 namespace Orchestrator.Worker.Containers.Files;
 
 /// <summary>The treatment of changes to a stopped container's root.</summary>
-internal enum RootChanges
+internal enum RootWriteMode
 {
     /// <summary>They are lost with the mount, and the container may start at the same time.</summary>
     Lost,
@@ -26,11 +26,11 @@ internal static class ContainerRoot
     /// <param name="lowers">Its image's layers, the topmost first.</param>
     /// <param name="mounts">Binds, in the order of their depth.</param>
     internal static PrivateMounts Mount(
-        ContainerDirectory directory, ImmutableArray<string> lowers, ImmutableArray<OciMount> mounts, RootChanges changes) =>
+        ContainerDirectory directory, ImmutableArray<string> lowers, ImmutableArray<OciMount> mounts, RootWriteMode changes) =>
             PrivateMounts.Make(() =>
     {
         var (root, upper, work) = (directory.Merged, directory.Upper, directory.Work);
-        if (changes == RootChanges.Lost)
+        if (changes == RootWriteMode.Lost)
         {
             Mounts.Mount("tmpfs", directory.Merged, "tmpfs", 0, "mode=700");
             (upper, work, root) = ($"{directory.Merged}/upper", $"{directory.Merged}/work", $"{directory.Merged}/root");
@@ -44,7 +44,7 @@ internal static class ContainerRoot
         var paths = new RootedPaths(opened);
         foreach (var mount in mounts)
             Bind(paths, mount);
-        if (changes == RootChanges.Refused)
+        if (changes == RootWriteMode.Refused)
             Mounts.Mount(null, root, null, Mounts.ReadOnlyFlag | Mounts.BindFlag | 32 /* MS_REMOUNT */, null);
         return opened;
     });
@@ -56,13 +56,13 @@ internal static class ContainerRoot
         using var tree = MountTree.Copy(mount.Source!, recursive: mount.Options.Contains("rbind"));
         if (mount.Options.Contains("ro"))
             MountTree.SetAttributes(tree, MountTree.AttrReadOnly, 0, recursive: mount.Options.Contains("rro"), mount.Destination);
-        using var place = Place(paths, mount.Destination, source.Kind == FileKind.Directory);
-        MountTree.Attach(tree, FileOps.PathOf(place));
+        using var mountPoint = OpenMountPoint(paths, mount.Destination, source.Kind == FileKind.Directory);
+        MountTree.Attach(tree, FileOps.PathOf(mountPoint));
     }
 
-    private static SafeFileHandle Place(RootedPaths paths, string destination, bool isDirectory)
+    private static SafeFileHandle OpenMountPoint(RootedPaths paths, string destination, bool isDirectory)
     {
-        var path = paths.Resolve(destination, LastLink.Followed);
+        var path = paths.Resolve(destination, FinalSymlink.Followed);
         var parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         for (var i = 1; i <= parts.Length; i++)
         {
@@ -77,7 +77,7 @@ internal static class ContainerRoot
                 FileOps.CreateFile(parent, leaf, 0x1a4).Dispose();
         }
 
-        return FileOps.FindInRoot(paths.Root, path, LastLink.Kept) ?? throw new IOException(
+        return FileOps.FindInRoot(paths.Root, path, FinalSymlink.Kept) ?? throw new IOException(
             $"cannot mount {destination}: it was just removed");
     }
 }

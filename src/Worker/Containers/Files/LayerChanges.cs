@@ -13,9 +13,9 @@ namespace Orchestrator.Worker.Containers.Files;
 /// <param name="upper">What the container wrote.</param>
 /// <param name="lowers">The image's layers.</param>
 /// <param name="ids">Owners as the container sees them.</param>
-/// <param name="places">The engine's mount points, without a leading slash. What the engine creates there is not a change by the
+/// <param name="mountPoints">The engine's mount points, without a leading slash. What the engine creates there is not a change by the
 /// container.</param>
-internal sealed class LayerChanges(string upper, ImmutableArray<string> lowers, IReadOnlySet<string> places, SeenIds ids)
+internal sealed class LayerChanges(string upper, ImmutableArray<string> lowers, IReadOnlySet<string> mountPoints, OwnerMapper ids)
 {
     private const int Modified = 0, Added = 1, Deleted = 2;
 
@@ -25,23 +25,23 @@ internal sealed class LayerChanges(string upper, ImmutableArray<string> lowers, 
     internal IReadOnlyList<FilesystemChange> All() => [.. Below("").OrderBy(c => c.Path, StringComparer.Ordinal)];
 
     /// <summary>True when the path is in the upper directory only because something is mounted on it or below it.</summary>
-    internal bool IsPlace(string path) =>
-        FileOps.Status($"{upper}/{path}") is { } status && image.FindLink(path) is var before && OnlyPlace(path, status, before);
+    internal bool IsMountPoint(string path) =>
+        FileOps.Status($"{upper}/{path}") is { } status && image.FindLink(path) is var before && IsOnlyMountPoint(path, status, before);
 
-    private bool OnlyPlace(string path, FileStatus status, ViewNode? before) => status.Kind switch
+    private bool IsOnlyMountPoint(string path, FileStatus status, ViewNode? before) => status.Kind switch
     {
-        FileKind.Regular => before is null && status.Size == 0 && places.Contains(path),
-        FileKind.Directory => IsAbovePlace(path)
-            && (before is null || (before.Status.Kind == FileKind.Directory && !Differs(ids.Seen(status), before.Status)))
-            && Names(path).All(n => Inner(path, n) is { } child && IsPlace(child)),
+        FileKind.Regular => before is null && status.Size == 0 && mountPoints.Contains(path),
+        FileKind.Directory => IsAboveMountPoint(path)
+            && (before is null || (before.Status.Kind == FileKind.Directory && !Differs(ids.ToContainer(status), before.Status)))
+            && Names(path).All(n => Inner(path, n) is { } child && IsMountPoint(child)),
         _ => false,
     };
 
-    private bool IsAbovePlace(string path) => places.Any(p => p == path || p.StartsWith(path + "/", StringComparison.Ordinal));
+    private bool IsAboveMountPoint(string path) => mountPoints.Any(p => p == path || p.StartsWith(path + "/", StringComparison.Ordinal));
 
     private List<FilesystemChange> Below(string folder)
     {
-        FileTree.DemandDepth(folder);
+        FileTree.EnsureStackSpace(folder);
         var changes = new List<FilesystemChange>();
         foreach (var name in Names(folder))
         {
@@ -49,7 +49,7 @@ internal sealed class LayerChanges(string upper, ImmutableArray<string> lowers, 
             if (FileOps.Status($"{upper}/{path}") is not { } status)
                 continue;
             var before = image.FindLink(path);
-            if (OnlyPlace(path, status, before))
+            if (IsOnlyMountPoint(path, status, before))
                 continue;
             if (status is { Kind: FileKind.Character, Major: 0, Minor: 0 })
             {
@@ -65,7 +65,7 @@ internal sealed class LayerChanges(string upper, ImmutableArray<string> lowers, 
                     LayeredView.List(before).Except(Names(path)).Select(gone => new FilesystemChange($"/{path}/{gone}", Deleted)));
             if (before is null)
                 changes.Add(new FilesystemChange("/" + path, Added));
-            else if (inner.Count > 0 || Differs(ids.Seen(status), before.Status))
+            else if (inner.Count > 0 || Differs(ids.ToContainer(status), before.Status))
                 changes.Add(new FilesystemChange("/" + path, Modified));
             changes.AddRange(inner);
         }

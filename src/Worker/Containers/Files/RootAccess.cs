@@ -61,7 +61,7 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
             var mounts = await Task.Run(
                 () => ContainerRoot.Mount(
                     recorded.Directory, layers.LowerDirs, binds,
-                    !write ? RootChanges.Lost : container.HostConfig.ReadonlyRootfs ? RootChanges.Refused : RootChanges.Kept));
+                    !write ? RootWriteMode.Lost : container.HostConfig.ReadonlyRootfs ? RootWriteMode.Refused : RootWriteMode.Kept));
             return new OpenedRoot(mounts.Root, mounts, DropAsync);
         }
         catch (VolumeException e)
@@ -89,7 +89,7 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
         {
             Destination = f.Target, Source = recorded.Directory.File(f.Name), Type = "bind", Options = ["bind", "rw"],
         });
-        var binds = services.DockerSocket.Resolve(MountPlan.Of(container.HostConfig, []).Mounts).Where(m => m.Type == "bind").Concat(own)
+        var binds = services.DockerSocket.Resolve(MountPlan.Build(container.HostConfig, []).Mounts).Where(m => m.Type == "bind").Concat(own)
             .ToList();
         return [.. binds.Concat(generated.Where(g => !binds.Exists(b => b.Destination == g.Destination)))
             .OrderBy(m => m.Destination.Count(c => c == '/'))];

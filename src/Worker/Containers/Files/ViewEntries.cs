@@ -10,9 +10,9 @@ namespace Orchestrator.Worker.Containers.Files;
 internal static class ViewEntries
 {
     /// <param name="name">Its name in the archive; empty: it is the archive's root.</param>
-    internal static IEnumerable<(TarEntry Entry, string HostPath)> Of(ViewNode top, string name) => Of(top, name, []);
+    internal static IEnumerable<(TarEntry Entry, string HostPath)> From(ViewNode top, string name) => From(top, name, []);
 
-    private static IEnumerable<(TarEntry, string)> Of(ViewNode node, string name, Dictionary<(ulong, ulong), string> inodes)
+    private static IEnumerable<(TarEntry, string)> From(ViewNode node, string name, Dictionary<(ulong, ulong), string> inodes)
     {
         if (HostEntries.Describe(node.HostPath, name, node.Status) is not { } entry)
             yield break;
@@ -33,7 +33,7 @@ internal static class ViewEntries
         {
             if (LayeredView.Child(node, child) is not { } below)
                 continue;
-            foreach (var inner in Of(below, name.Length == 0 ? child : $"{name}/{child}", inodes))
+            foreach (var inner in From(below, name.Length == 0 ? child : $"{name}/{child}", inodes))
                 yield return inner;
         }
     }

@@ -9,18 +9,18 @@ namespace Orchestrator.Worker.Containers.Forwarding;
 /// <summary>Reads the options of the log driver fluentd. Their defaults are Docker's.</summary>
 internal static class FluentdDestination
 {
-    private static readonly TimeSpan RetryWait = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestRetryWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The time that Fluentd's own sender waits for an acknowledgement. Docker waits for ever, also when the receiver's host is gone.
     /// </summary>
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(190);
+    private static readonly TimeSpan AckTimeout = TimeSpan.FromSeconds(190);
 
     /// <param name="container">The container, whose log options have been checked.</param>
     /// <param name="log">Its log options.</param>
     /// <param name="tag">The tag of its events.</param>
-    internal static LogDestination Of(StoredContainer container, LogConfig log, string tag)
+    internal static LogDestination Create(StoredContainer container, LogConfig log, string tag)
     {
         var options = log.Config;
         var fields = new Dictionary<string, string>(StringComparer.Ordinal)
@@ -30,27 +30,27 @@ internal static class FluentdDestination
         };
         foreach (var (name, value) in LogPlan.Descriptions(log, container))
             fields[name] = value;
-        var messages = new FluentdMessages
+        var messages = new FluentdEncoder
         {
             Tag = tag,
             Fields = fields,
             HasNanoseconds = FluentdOptions.IsOn(options, FluentdOptions.SubSecondPrecision),
-            IsConfirmed = FluentdOptions.IsOn(options, FluentdOptions.RequestAck),
+            RequestsAck = FluentdOptions.IsOn(options, FluentdOptions.RequestAck),
             NewId = static () => Convert.ToBase64String(RandomNumberGenerator.GetBytes(16)),
         };
-        var first = Given(options, FluentdOptions.RetryWait) ?? RetryWait;
+        var first = Given(options, FluentdOptions.RetryWait) ?? RetryDelay;
         var address = LogAddress.Fluentd(options.GetValueOrDefault(FluentdOptions.Address, ""), out _)!;
         return new LogDestination(address, messages)
         {
             Tls = address.Scheme == LogAddress.FluentdTls ? new LogTls() : null,
-            Retries = new Backoff { First = first, Factor = 1.5, Most = first > LongestRetryWait ? first : LongestRetryWait },
-            MostRetries = FluentdOptions.MostRetries(options),
-            MayComeLater = FluentdOptions.IsOn(options, FluentdOptions.Async) || FluentdOptions.IsOn(options, FluentdOptions.AsyncConnect),
-            Limits = new LogLimits
+            Retries = new Backoff { First = first, Factor = 1.5, Max = first > MaxRetryDelay ? first : MaxRetryDelay },
+            MaxRetries = FluentdOptions.GetMaxRetries(options),
+            AllowsMissingSocket = FluentdOptions.IsOn(options, FluentdOptions.Async) || FluentdOptions.IsOn(options, FluentdOptions.AsyncConnect),
+            Timeouts = new LogTimeouts
             {
                 Write = Given(options, FluentdOptions.WriteTimeout),
-                Answer = Given(options, FluentdOptions.ReadTimeout) ?? AnswerPatience,
-                Life = Given(options, FluentdOptions.ReconnectInterval),
+                Ack = Given(options, FluentdOptions.ReadTimeout) ?? AckTimeout,
+                MaxConnectionAge = Given(options, FluentdOptions.ReconnectInterval),
             },
         };
     }

@@ -7,28 +7,28 @@ namespace Orchestrator.Worker.Containers.Forwarding;
 /// <summary>A connection to a log receiver. It is opened for the first message, and again after a failure.</summary>
 internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     private Socket? socket;
     private SecureLogStream? secure;
     private long opened;
 
-    public LogLimits Limits { get; init; } = new();
+    public LogTimeouts Timeouts { get; init; } = new();
 
     /// <summary>Whether there is a connection that the receiver has not closed.</summary>
     internal bool IsOpen => socket is not null && !(secure?.IsClosed ?? IsClosed(socket));
 
     /// <param name="message">The message, or its chunks as separate datagrams.</param>
-    /// <param name="answer">The acknowledgement that the receiver must send; empty: it sends none.</param>
+    /// <param name="expectedAck">The acknowledgement that the receiver must send; empty: it sends none.</param>
     /// <param name="stop">Ends the call before the message is sent.</param>
     /// <exception cref="SocketException">The message was not sent completely; with TLS also an <see cref="IOException"/>.</exception>
     /// <exception cref="IOException">The receiver did not acknowledge the message.</exception>
     /// <exception cref="System.Security.Authentication.AuthenticationException">
     /// One side does not accept the other's certificate.
     /// </exception>
-    internal async Task SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> message, ReadOnlyMemory<byte> answer, CancellationToken stop)
+    internal async Task SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> message, ReadOnlyMemory<byte> expectedAck, CancellationToken stop)
     {
-        if (!IsOpen || time.GetElapsedTime(opened) > Limits.Life)
+        if (!IsOpen || time.GetElapsedTime(opened) > Timeouts.MaxConnectionAge)
             Close();
         try
         {
@@ -36,13 +36,13 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
                 (socket, opened) = (await ConnectAsync(stop), time.GetTimestamp());
             if (tls is not null)
                 secure ??= await SecureAsync(socket, tls.Read(address.Host), stop);
-            if (answer.IsEmpty)
+            if (expectedAck.IsEmpty)
                 secure?.Watch();
             var open = socket;
-            foreach (var piece in message)
-                await InTimeAsync(Limits.Write, soon => SendAsync(open, piece, soon), stop);
-            if (!answer.IsEmpty)
-                await InTimeAsync(Limits.Answer, soon => ReceiveAsync(open, answer, soon), stop);
+            foreach (var chunk in message)
+                await WithTimeoutAsync(Timeouts.Write, soon => SendAsync(open, chunk, soon), stop);
+            if (!expectedAck.IsEmpty)
+                await WithTimeoutAsync(Timeouts.Ack, soon => ReceiveAsync(open, expectedAck, soon), stop);
         }
         catch
         {
@@ -67,23 +67,23 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
         (secure, socket) = (null, null);
     }
 
-    private async Task<int> SendAsync(Socket plain, ReadOnlyMemory<byte> piece, CancellationToken stop)
+    private async Task<int> SendAsync(Socket plain, ReadOnlyMemory<byte> chunk, CancellationToken stop)
     {
         if (secure is not null)
         {
-            await secure.SendAsync(piece, stop);
-            return piece.Length;
+            await secure.SendAsync(chunk, stop);
+            return chunk.Length;
         }
 
         var sent = 0;
-        while (sent < piece.Length)
-            sent += await plain.SendAsync(piece[sent..], stop);
+        while (sent < chunk.Length)
+            sent += await plain.SendAsync(chunk[sent..], stop);
         return sent;
     }
 
-    private async Task<int> ReceiveAsync(Socket plain, ReadOnlyMemory<byte> answer, CancellationToken stop)
+    private async Task<int> ReceiveAsync(Socket plain, ReadOnlyMemory<byte> expectedAck, CancellationToken stop)
     {
-        var got = new byte[answer.Length];
+        var got = new byte[expectedAck.Length];
         for (var count = 0; count < got.Length;)
         {
             var rest = got.AsMemory(count);
@@ -93,13 +93,13 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
             count += more;
         }
 
-        return got.AsSpan().SequenceEqual(answer.Span)
+        return got.AsSpan().SequenceEqual(expectedAck.Span)
             ? got.Length
             : throw new IOException("the receiver answered something other than the confirmation of the line");
     }
 
     private Task<SecureLogStream> SecureAsync(Socket plain, SslClientAuthenticationOptions options, CancellationToken stop) =>
-        InTimeAsync(Patience, soon => SecureLogStream.OpenAsync(plain, options, soon), stop);
+        WithTimeoutAsync(ConnectTimeout, soon => SecureLogStream.OpenAsync(plain, options, soon), stop);
 
     private async Task<Socket> ConnectAsync(CancellationToken stop)
     {
@@ -129,7 +129,7 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
     {
         try
         {
-            return await InTimeAsync(Patience, async soon =>
+            return await WithTimeoutAsync(ConnectTimeout, async soon =>
             {
                 if (address.Path.Length > 0)
                     await made.ConnectAsync(new UnixDomainSocketEndPoint(address.Path), soon);
@@ -145,11 +145,11 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
         }
     }
 
-    private async Task<T> InTimeAsync<T>(TimeSpan? limit, Func<CancellationToken, Task<T>> work, CancellationToken stop)
+    private async Task<T> WithTimeoutAsync<T>(TimeSpan? limit, Func<CancellationToken, Task<T>> work, CancellationToken stop)
     {
-        if (limit is not { } patience)
+        if (limit is not { } timeout)
             return await work(stop);
-        using var late = new CancellationTokenSource(patience, time);
+        using var late = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {

@@ -8,7 +8,7 @@ using Orchestrator.Worker.Containers.Plan;
 namespace Orchestrator.Worker.Containers.Forwarding;
 
 /// <summary>The receiver to which a container's log is sent, in addition to the copy on its host, and the format.</summary>
-internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
+internal sealed record LogDestination(LogAddress Address, LogEncoder Encoder)
 {
     private const string DefaultTag = "{{.ID}}";
 
@@ -19,32 +19,32 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
     public LogTls? Tls { get; init; }
 
     /// <summary>The delays between attempts to send a line.</summary>
-    public Backoff Retries { get; init; } = new() { First = TimeSpan.FromMilliseconds(250), Most = TimeSpan.FromSeconds(10) };
+    public Backoff Retries { get; init; } = new() { First = TimeSpan.FromMilliseconds(250), Max = TimeSpan.FromSeconds(10) };
 
     /// <summary>The number of retries before a line is dropped; null: no limit.</summary>
-    public int? MostRetries { get; init; }
+    public int? MaxRetries { get; init; }
 
-    public LogLimits Limits { get; init; } = new();
+    public LogTimeouts Timeouts { get; init; } = new();
 
     /// <summary>Whether a container may start before the receiver's socket on this host exists.</summary>
-    public bool MayComeLater { get; init; }
+    public bool AllowsMissingSocket { get; init; }
 
     /// <summary>Null for a log that stays on its host.</summary>
     /// <param name="container">The container, whose log options have been checked.</param>
-    internal static LogDestination? Of(StoredContainer container, string hostname, TimeZoneInfo zone)
+    internal static LogDestination? For(StoredContainer container, string hostname, TimeZoneInfo zone)
     {
         var log = container.HostConfig.LogConfig ?? new LogConfig();
-        var tag = LogTag.Of(log.Config.GetValueOrDefault("tag", "") is { Length: > 0 } given ? given : DefaultTag, container);
+        var tag = LogTag.Expand(log.Config.GetValueOrDefault("tag", "") is { Length: > 0 } given ? given : DefaultTag, container);
         return log.Type switch
         {
             LogOptions.Syslog => Syslog(log.Config, tag, hostname, zone),
             LogOptions.Gelf => Gelf(container, log, tag, hostname),
-            LogOptions.Journald => new LogDestination(Journal, new JournalMessages
+            LogOptions.Journald => new LogDestination(Journal, new JournaldEncoder
             {
                 Epoch = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)),
                 Fields = JournalFields(container, log, tag),
             }),
-            LogOptions.Fluentd => FluentdDestination.Of(container, log, tag),
+            LogOptions.Fluentd => FluentdDestination.Create(container, log, tag),
             _ => null,
         };
     }
@@ -54,7 +54,7 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
         var address = options.GetValueOrDefault("syslog-address", "") is { Length: > 0 } given
             ? LogAddress.Syslog(given, out _)!
             : LocalSyslog;
-        var messages = new SyslogMessages
+        var messages = new SyslogEncoder
         {
             Facility = RemoteLogOptions.Facility(options.GetValueOrDefault("syslog-facility", ""))
                 ?? throw new System.Diagnostics.UnreachableException(),
@@ -64,7 +64,7 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
             ProcessId = Environment.ProcessId,
             Zone = zone,
         };
-        return new LogDestination(address, messages) { Tls = address.Scheme == LogAddress.Tls ? LogTls.Of(options) : null };
+        return new LogDestination(address, messages) { Tls = address.Scheme == LogAddress.Tls ? LogTls.FromOptions(options) : null };
     }
 
     private static LogDestination Gelf(StoredContainer container, LogConfig log, string tag, string hostname)
@@ -72,7 +72,7 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
         var address = LogAddress.Gelf(log.Config["gelf-address"], out _)!;
         var fields = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            ["_command"] = LogTag.Of("{{.Command}}", container),
+            ["_command"] = LogTag.Expand("{{.Command}}", container),
             ["_container_id"] = container.Id,
             ["_container_name"] = container.Name,
             ["_created"] = container.Created.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.FFFFFFFZ", CultureInfo.InvariantCulture),
@@ -82,7 +82,7 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
         };
         foreach (var (name, value) in LogPlan.Descriptions(log, container))
             fields[name.StartsWith('_') ? name : "_" + name] = value;
-        var messages = new GelfMessages
+        var messages = new GelfEncoder
         {
             Hostname = hostname,
             Fields = fields,
@@ -90,13 +90,13 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
             Level = Number(log, "gelf-compression-level") ?? 1,
             NewId = static () => RandomNumberGenerator.GetBytes(8),
         };
-        var destination = new LogDestination(address, messages) { MostRetries = Number(log, "gelf-tcp-max-reconnect") };
+        var destination = new LogDestination(address, messages) { MaxRetries = Number(log, "gelf-tcp-max-reconnect") };
         return Number(log, "gelf-tcp-reconnect-delay") is { } seconds
             ? destination with
             {
                 Retries = new Backoff
                 {
-                    First = TimeSpan.FromMilliseconds(Math.Max(1, seconds * 1000L)), Factor = 1, Most = TimeSpan.FromDays(1),
+                    First = TimeSpan.FromMilliseconds(Math.Max(1, seconds * 1000L)), Factor = 1, Max = TimeSpan.FromDays(1),
                 },
             }
             : destination;
@@ -115,7 +115,7 @@ internal sealed record LogDestination(LogAddress Address, LogMessages Messages)
         };
         foreach (var (name, value) in LogPlan.Descriptions(log, container))
         {
-            if (JournalMessages.FieldName(name) is { Length: > 0 } field)
+            if (JournaldEncoder.FieldName(name) is { Length: > 0 } field)
                 fields[field] = value;
         }
 

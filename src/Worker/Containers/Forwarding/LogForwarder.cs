@@ -13,17 +13,17 @@ namespace Orchestrator.Worker.Containers.Forwarding;
 /// </summary>
 internal sealed class LogForwarder(string id, LogDestination destination, LogPaths paths, LogWatch watch, LoopServices services)
 {
-    private const int MostUnmarked = 1000;
+    private const int MaxLinesPerCheckpoint = 1000;
 
     private readonly TimeProvider time = services.Time;
     private readonly ILogger log = services.Log;
     private bool gapLogged;
 
     /// <summary>Whether the destination cannot be reached at the moment.</summary>
-    internal bool IsAway { get; private set; }
+    internal bool IsUnreachable { get; private set; }
 
     /// <summary>Receives the reason when the destination cannot be reached, and null when it takes lines again.</summary>
-    internal Action<string?> AwayChanged { get; init; } = _ => { };
+    internal Action<string?> ReachabilityChanged { get; init; } = _ => { };
 
     /// <summary>Sends the existing lines and then new ones, until the log has ended and all of it was sent.</summary>
     internal async Task RunAsync(Task ended, CancellationToken stop)
@@ -52,9 +52,9 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
     private async Task FollowAsync(Task ended, CancellationToken stop)
     {
         using var changes = watch.Subscribe(Path.GetDirectoryName(paths.Log)!);
-        using var mark = new SentMark(paths.Mark);
-        using var connection = new LogConnection(destination.Address, destination.Tls, time) { Limits = destination.Limits };
-        await using var trail = await LogTrail.FromAsync(paths.Log, LogCodec.Of(Runtime.LogFormat.Compact), mark.Place, stop);
+        using var mark = new ForwardingCheckpoint(paths.Checkpoint);
+        using var connection = new LogConnection(destination.Address, destination.Tls, time) { Timeouts = destination.Timeouts };
+        await using var trail = await RotatingLogReader.FromAsync(paths.Log, LogCodec.For(Runtime.LogFormat.Compact), mark.Cursor, stop);
         while (true)
         {
             var isOver = ended.IsCompleted;
@@ -65,10 +65,10 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
         }
     }
 
-    private async Task SendAllAsync(LogTrail trail, LogConnection connection, SentMark mark, CancellationToken stop)
+    private async Task SendAllAsync(RotatingLogReader trail, LogConnection connection, ForwardingCheckpoint mark, CancellationToken stop)
     {
         var unmarked = 0;
-        TrailPlace? sent = null;
+        ContainerLogCursor? sent = null;
         try
         {
             while (await trail.NextAsync(stop) is { } record)
@@ -77,8 +77,8 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
                     log.LogHasGap(id, destination.Address.ToString());
                 gapLogged |= trail.HasGap;
                 await SendAsync(connection, record, stop);
-                sent = trail.Place;
-                if (++unmarked % MostUnmarked == 0)
+                sent = trail.Cursor;
+                if (++unmarked % MaxLinesPerCheckpoint == 0)
                     mark.Set(sent.Value);
             }
         }
@@ -94,7 +94,7 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
         IReadOnlyList<ReadOnlyMemory<byte>> message;
         try
         {
-            message = destination.Messages.Of(record);
+            message = destination.Encoder.Encode(record);
         }
         catch (InvalidDataException e)
         {
@@ -106,30 +106,30 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
         {
             try
             {
-                await connection.SendAsync(message, destination.Messages.Answer, stop);
-                if (IsAway)
+                await connection.SendAsync(message, destination.Encoder.ExpectedAck, stop);
+                if (IsUnreachable)
                 {
-                    log.LogGoesOn(id, destination.Address.ToString());
-                    AwayChanged(null);
+                    log.LogResumed(id, destination.Address.ToString());
+                    ReachabilityChanged(null);
                 }
 
-                IsAway = false;
+                IsUnreachable = false;
                 return;
             }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.MessageSize || attempt > destination.MostRetries)
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.MessageSize || attempt > destination.MaxRetries)
             {
                 log.LineIsLost(id, destination.Address.ToString(), e.Message);
                 return;
             }
             catch (Exception e) when (e is SocketException or IOException or AuthenticationException)
             {
-                if (!IsAway)
+                if (!IsUnreachable)
                 {
                     log.LogWaits(id, destination.Address.ToString(), e.Message);
-                    AwayChanged(e.Message);
+                    ReachabilityChanged(e.Message);
                 }
 
-                IsAway = true;
+                IsUnreachable = true;
             }
 
             await Task.Delay(destination.Retries.Delay(attempt, jitter: 0), time, stop);
@@ -138,7 +138,7 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
 }
 
 /// <param name="Log">The newest file of the log.</param>
-/// <param name="Mark">
+/// <param name="Checkpoint">
 /// The file that records how much was sent. It is not in the log's directory, because that directory is watched for changes.
 /// </param>
-internal readonly record struct LogPaths(string Log, string Mark);
+internal readonly record struct LogPaths(string Log, string Checkpoint);

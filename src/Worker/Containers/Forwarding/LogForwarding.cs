@@ -11,7 +11,7 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
     /// <summary>
     /// The maximum time that a removal waits until the rest of the log is sent. It does not wait for a destination that cannot be reached.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock guard = new();
     private readonly Dictionary<string, Running> running = new(StringComparer.Ordinal);
@@ -41,15 +41,15 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
     }
 
     private LogDestination? Destination(StoredContainer container) =>
-        LogDestination.Of(container, services.Facts.Hostname, services.Time.LocalTimeZone);
+        LogDestination.For(container, services.Facts.Hostname, services.Time.LocalTimeZone);
 
     private void Send(StoredContainer container, LogDestination destination, Task ended)
     {
         var directory = new ContainerDirectory(services.Root, container.Id);
-        var paths = new LogPaths(LogPlan.Of(directory, container).Path, directory.File("log.sent"));
+        var paths = new LogPaths(LogPlan.TargetFor(directory, container).Path, directory.File("log.sent"));
         var forwarder = new LogForwarder(container.Id, destination, paths, watch, new(services.Time, services.Log))
         {
-            AwayChanged = reason => services.Conditions.Set(
+            ReachabilityChanged = reason => services.Conditions.Set(
                 ConditionTypes.ExportFailing, container.Name,
                 reason is null ? null : $"the log of container {container.Name} cannot be sent to {destination.Address}: {reason}"),
         };
@@ -66,7 +66,7 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
                 if (former is not null)
                     await former.Done;
                 await forwarder.RunAsync(ended, stop.Token);
-                forwarder.AwayChanged(null);
+                forwarder.ReachabilityChanged(null);
             }));
         }
     }
@@ -79,8 +79,8 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
             running.Remove(id, out last);
         if (last is null)
             return;
-        if (!last.Forwarder.IsAway)
-            await last.Done.WaitAsync(Patience, services.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!last.Forwarder.IsUnreachable)
+            await last.Done.WaitAsync(FlushTimeout, services.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!last.Done.IsCompleted)
             services.Log.LogEndIsLost(id, last.Address);
         await last.Stop.CancelAsync();
@@ -117,7 +117,7 @@ internal sealed class LogForwarding(ContainerServices services, LogWatch watch) 
     private static void Check(StoredContainer container, LogDestination destination)
     {
         var path = destination.Address.Path;
-        if (path.Length > 0 && !destination.MayComeLater && !File.Exists(path))
+        if (path.Length > 0 && !destination.AllowsMissingSocket && !File.Exists(path))
         {
             var missing = container.HostConfig.LogConfig!.Type switch
             {

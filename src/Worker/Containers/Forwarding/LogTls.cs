@@ -20,7 +20,7 @@ internal sealed record LogTls
     public bool SkipVerify { get; init; }
 
     /// <summary>As with Docker, <c>syslog-tls-skip-verify</c> counts with any value.</summary>
-    internal static LogTls Of(IReadOnlyDictionary<string, string> options) => new()
+    internal static LogTls FromOptions(IReadOnlyDictionary<string, string> options) => new()
     {
         Authority = options.GetValueOrDefault("syslog-tls-ca-cert", ""),
         Certificate = options.GetValueOrDefault("syslog-tls-cert", ""),
@@ -39,7 +39,7 @@ internal sealed record LogTls
         if (Certificate.Length > 0)
             Read("syslog-tls-cert", Certificate,
                 () => own.Add(X509Certificate2.CreateFromPem(InputFile.ReadText(Certificate), InputFile.ReadText(Key))));
-        var options = new OutsideTls(authorities, own).Options(verified: !SkipVerify);
+        var options = new ExternalTls(authorities, own).Options(verified: !SkipVerify);
         options.TargetHost = host;
         return options;
     }

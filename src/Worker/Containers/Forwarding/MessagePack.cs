@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Containers.Forwarding;
 /// <summary>Writes the types of MessagePack (github.com/msgpack/msgpack/blob/master/spec.md) that log messages need.</summary>
 internal static class MessagePack
 {
-    private const int MostInByte = 31;
+    private const int MaxInByte = 31;
 
     /// <param name="into">Where the array begins. Its elements follow.</param>
     /// <param name="count">At most 15.</param>
@@ -44,7 +44,7 @@ internal static class MessagePack
         var head = into.GetSpan(5);
         switch (text.Length)
         {
-            case <= MostInByte:
+            case <= MaxInByte:
                 head[0] = (byte)(0xa0 | text.Length);
                 into.Advance(1);
                 break;

@@ -17,7 +17,7 @@ internal sealed record HealthCheck
     public TimeSpan StartInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Null when the container has no health check.</summary>
-    internal static HealthCheck? Of(ContainerConfig config)
+    internal static HealthCheck? From(ContainerConfig config)
     {
         if (config.Healthcheck is not { Test.Count: > 1 } asked || asked.Test[0] == "NONE")
             return null;

@@ -5,14 +5,14 @@ namespace Orchestrator.Worker.Containers.Health;
 /// <summary>Decides how a probe changes a container's health, and when the next probe is due (moby, <c>daemon/health.go</c>).</summary>
 internal static class HealthPlan
 {
-    private const int MostProbes = 5;
+    private const int MaxProbes = 5;
 
     /// <summary>The health of a container that has just started. The probes of its last run stay visible.</summary>
     internal static ContainerHealth Begin(ContainerHealth? before) => new() { Status = HealthStatus.Starting, Log = before?.Log ?? [] };
 
     internal static ContainerHealth After(HealthCheck check, ContainerHealth before, HealthProbe probe, DateTimeOffset startedAt)
     {
-        IReadOnlyList<HealthProbe> log = [.. before.Log.TakeLast(MostProbes - 1), probe];
+        IReadOnlyList<HealthProbe> log = [.. before.Log.TakeLast(MaxProbes - 1), probe];
         if (probe.ExitCode == 0)
             return new() { Status = HealthStatus.Healthy, FailingStreak = 0, Log = log };
 
@@ -27,7 +27,7 @@ internal static class HealthPlan
     /// The time from the container's start, or from the end of a probe, to the next probe. A start interval longer than the start
     /// period does not put off the probe that is due one interval after that period.
     /// </summary>
-    internal static TimeSpan Pause(HealthCheck check, ContainerHealth health, DateTimeOffset startedAt, DateTimeOffset now)
+    internal static TimeSpan NextProbeDelay(HealthCheck check, ContainerHealth health, DateTimeOffset startedAt, DateTimeOffset now)
     {
         var left = check.StartPeriod - (now - startedAt);
         if (health.Status != HealthStatus.Starting || left <= TimeSpan.Zero)
@@ -45,15 +45,15 @@ internal static class HealthPlan
     };
 
     /// <summary>The output of the newest probe in one line; null when the probe succeeded.</summary>
-    internal static string? Complaint(ContainerHealth health)
+    internal static string? FailureOutput(ContainerHealth health)
     {
         if (health.Log.Count == 0 || health.Log[^1] is not { ExitCode: not 0 } probe)
             return null;
         var printed = string.Join(' ', probe.Output.Split(['\n', '\r', '\t', ' '], StringSplitOptions.RemoveEmptyEntries));
-        if (printed.Length > MostComplaint)
-            printed = printed[..MostComplaint] + "…";
+        if (printed.Length > MaxFailureOutputLength)
+            printed = printed[..MaxFailureOutputLength] + "…";
         return printed.Length > 0 ? printed : $"the health check exited with {probe.ExitCode} and printed nothing";
     }
 
-    private const int MostComplaint = 500;
+    private const int MaxFailureOutputLength = 500;
 }

@@ -6,9 +6,9 @@ namespace Orchestrator.Worker.Containers.Health;
 /// <summary>The beginning of what a probe prints, as Docker keeps it.</summary>
 internal sealed class ProbeOutput : ProgramOutput
 {
-    internal const int Most = 4096;
+    internal const int MaxBytes = 4096;
 
-    private readonly byte[] kept = new byte[Most];
+    private readonly byte[] kept = new byte[MaxBytes];
     private readonly Lock guard = new();
     private int length;
     private bool truncated;
@@ -17,7 +17,7 @@ internal sealed class ProbeOutput : ProgramOutput
     {
         lock (guard)
         {
-            var taken = Math.Min(bytes.Length, Most - length);
+            var taken = Math.Min(bytes.Length, MaxBytes - length);
             bytes[..taken].CopyTo(kept.AsSpan(length));
             length += taken;
             truncated |= taken < bytes.Length;

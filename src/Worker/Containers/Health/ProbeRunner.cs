@@ -11,7 +11,7 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
     /// <summary>
     /// The time for which output is still read after the probe has ended. A process that it left behind may keep the output open.
     /// </summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
     /// <exception cref="OperationCanceledException">The caller has cancelled the probe.</exception>
     internal async Task<HealthProbe> RunAsync(string container, OciProcess process, TimeSpan timeout, CancellationToken stop)
@@ -19,7 +19,7 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
         var start = time.GetUtcNow();
         var output = new ProbeOutput();
         int code;
-        using var limit = new CancellationTokenSource(timeout.Held(), time);
+        using var limit = new CancellationTokenSource(timeout.Clamp(), time);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
@@ -30,7 +30,7 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
             try
             {
                 code = (await session.Ended.WaitAsync(ends.Token)).ExitCode;
-                reads.CancelAfter(Rest);
+                reads.CancelAfter(OutputGrace);
             }
             catch (OperationCanceledException)
             {
@@ -60,7 +60,7 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
 
         return Probe(code, output.ToString());
 
-        HealthProbe Probe(int exit, string said) => new() { Start = start, End = time.GetUtcNow(), ExitCode = exit, Output = said };
+        HealthProbe Probe(int exit, string probeOutput) => new() { Start = start, End = time.GetUtcNow(), ExitCode = exit, Output = probeOutput };
     }
 
     private static string Text(TimeSpan time) => time.TotalSeconds >= 1

@@ -20,7 +20,7 @@ internal sealed class ClusterAddresses(IClusterNetworks cluster, RecordedContain
             return endpoints;
         var addressed = ImmutableArray.CreateBuilder<EndpointRequest>();
         foreach (var endpoint in endpoints)
-            addressed.Add(HostNetwork.IsClusters(endpoint.NetworkId) ? endpoint with { Address = await FindAsync(endpoint) } : endpoint);
+            addressed.Add(HostNetwork.IsClusterId(endpoint.NetworkId) ? endpoint with { Address = await FindAsync(endpoint) } : endpoint);
         return addressed.ToImmutable();
     }
 

@@ -40,7 +40,7 @@ internal sealed class ContainerConnections(
         await RewireAsync(
             next ?? recorded.Container, endpoint is null ? null : () =>
                 services.Networks.DisconnectAsync(recorded.Id, endpoint.NetworkId, CancellationToken.None));
-        if (EndpointPlan.Find(network, known) is { } left)
+        if (ContainerNetworkPlan.Find(network, known) is { } left)
             addresses.Release(left.Id);
     }
 

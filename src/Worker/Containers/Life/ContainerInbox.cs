@@ -8,7 +8,7 @@ internal sealed class ContainerInbox(string id, ILogger log)
 {
     private const int Capacity = 256;
 
-    private readonly Mailbox<(string Name, Func<Task> Do, Action? Refuse)> mailbox = new(Capacity, WhenFull.Wait);
+    private readonly Mailbox<(string Name, Func<Task> Do, Action? Refuse)> mailbox = new(Capacity, OverflowPolicy.Wait);
     private bool isAbandoned;
 
     /// <summary>Runs the operations until the inbox is closed. An operation that fails is logged, and the next one runs.</summary>
@@ -35,7 +35,7 @@ internal sealed class ContainerInbox(string id, ILogger log)
 
     /// <summary>Queues work and waits for its result. If the work fails, the caller gets the exception.</summary>
     /// <exception cref="ContainerNotFoundException">The container was removed.</exception>
-    internal async Task<T> AskAsync<T>(string name, Func<Task<T>> work, CancellationToken stop)
+    internal async Task<T> InvokeAsync<T>(string name, Func<Task<T>> work, CancellationToken stop)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var taken = await mailbox.SendAsync((name, async () =>
@@ -52,8 +52,8 @@ internal sealed class ContainerInbox(string id, ILogger log)
         return taken ? await done.Task.WaitAsync(stop) : throw new ContainerNotFoundException(id);
     }
 
-    /// <inheritdoc cref="AskAsync{T}"/>
-    internal Task AskAsync(string name, Func<Task> work, CancellationToken stop) => AskAsync(name, async () =>
+    /// <inheritdoc cref="InvokeAsync{T}"/>
+    internal Task InvokeAsync(string name, Func<Task> work, CancellationToken stop) => InvokeAsync(name, async () =>
     {
         await work();
         return true;
@@ -61,11 +61,11 @@ internal sealed class ContainerInbox(string id, ILogger log)
 
     /// <summary>Queues work that nobody waits for. Does nothing when the inbox is closed.</summary>
     /// <param name="stop">Cancels the wait for a full inbox.</param>
-    internal async Task TellAsync(string name, Func<Task> work, CancellationToken stop) =>
+    internal async Task PostAsync(string name, Func<Task> work, CancellationToken stop) =>
         await mailbox.SendAsync((name, work, null), stop);
 
     /// <summary>The same for a caller that cannot wait. False when the inbox is full or closed.</summary>
-    internal bool TryTell(string name, Func<Task> work) => mailbox.TrySend((name, work, null));
+    internal bool TryPost(string name, Func<Task> work) => mailbox.TrySend((name, work, null));
 
     /// <summary>Takes no more work; what is already here still runs.</summary>
     internal void Close() => mailbox.Close();

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Containers.Life;
 
 /// <summary>Signals and pauses the container's processes, and changes their limits while they run.</summary>
 /// <param name="check">Called when the runtime refuses: finds out whether the container has just ended, and then handles its end.</param>
-internal sealed class ContainerProcesses(ContainerServices services, RecordedContainer recorded, HealthProbing health, Func<Task> check)
+internal sealed class ContainerProcesses(ContainerServices services, RecordedContainer recorded, HealthMonitor health, Func<Task> check)
 {
     internal async Task SignalAsync(int signal)
     {
@@ -55,7 +55,7 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
                 $"Cannot update container {recorded.Id}: container is marked for removal and cannot be \"update\"");
         var problems = new List<Problem>();
         var warnings = new List<string>();
-        var plan = UpdatePlan.Of(recorded.Container.HostConfig, request, services.Facts, problems, warnings);
+        var plan = ContainerUpdatePlan.Build(recorded.Container.HostConfig, request, services.Facts, problems, warnings);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
         // The kernel first: a recorded limit that the kernel refuses would prevent the next start.

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Containers.Life;
 internal sealed class InboxTimer(ContainerInbox inbox, TimeProvider time)
 {
     /// <summary>The delay before a full inbox is tried again. The timer's thread cannot wait for free space.</summary>
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private ITimer? timer;
 
@@ -15,9 +15,9 @@ internal sealed class InboxTimer(ContainerInbox inbox, TimeProvider time)
         timer?.Dispose();
         timer = time.CreateTimer(_ =>
         {
-            if (!inbox.TryTell(name, work))
-                timer?.Change(Again, Timeout.InfiniteTimeSpan);
-        }, null, due.Held(), Timeout.InfiniteTimeSpan);
+            if (!inbox.TryPost(name, work))
+                timer?.Change(RetryDelay, Timeout.InfiniteTimeSpan);
+        }, null, due.Clamp(), Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Stops the timer. Work that it has already put into the inbox still runs.</summary>

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Containers.Life;
 /// </summary>
 internal sealed class RecordedContainer
 {
-    private static readonly TimeSpan Again = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly ContainerServices services;
     private readonly InboxTimer retry;
@@ -63,7 +63,7 @@ internal sealed class RecordedContainer
         {
             services.Log.NotRecorded(Id, e.Message);
             Show(next);
-            retry.Set(Again, "record", RecordAsync);
+            retry.Set(RetryDelay, "record", RecordAsync);
         }
     }
 
@@ -115,7 +115,7 @@ internal sealed class RecordedContainer
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            retry.Set(Again, "record", RecordAsync); // the first failure is already logged
+            retry.Set(RetryDelay, "record", RecordAsync); // the first failure is already logged
         }
 
         return Task.CompletedTask;

@@ -16,7 +16,7 @@ internal sealed record StartedRun(StartedContainer Process, IReadOnlyList<Stored
 /// in the runtime.
 /// </summary>
 internal sealed class RunResources(
-    ContainerServices services, RecordedContainer recorded, ContainerLaunch launch, SharedMemory memory, LogForwarding forwarding)
+    ContainerServices services, RecordedContainer recorded, ContainerLauncher launch, SharedMemory memory, LogForwarding forwarding)
 {
     private readonly ContainerVolumes volumes = new(services.Volumes, services.Log);
     private Task detaching = Task.CompletedTask;
@@ -123,11 +123,11 @@ internal sealed class RunResources(
     {
         var problems = new List<Problem>();
         var (container, host) = (recorded.Container, recorded.Container.HostConfig);
-        var asked = ContainerNetworks.Asked(host, container.Networking, container.LeftMode);
+        var asked = ContainerNetworks.Requested(host, container.Networking, container.LeftMode);
         var known = await ContainerNetworks.FindAsync(services, container.Config, asked, recorded.State.Attached, CancellationToken.None);
         if (services.Facts.Defaults.HostAddress is { } address)
             known = [.. known.Select(n => n with { Bridge = n.Bridge with { HostAddress = n.Bridge.HostAddress ?? address } })];
-        var plan = EndpointPlan.Of(container, known, problems);
+        var plan = ContainerNetworkPlan.Build(container, known, problems);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
         if (plan.HostNetwork || plan.Joins is not null)
@@ -140,7 +140,7 @@ internal sealed class RunResources(
                 Name = container.Name,
                 OwnerPath = services.UserPath(container.Remap),
                 Endpoints = await addresses.FillAsync(plan.Endpoints),
-                HostPorts = EndpointPlan.Again(plan.Ports, recorded.State.Ports),
+                HostPorts = ContainerNetworkPlan.PreferPreviousPorts(plan.Ports, recorded.State.Ports),
                 MayLackAddresses = ContainerNetworks.IsTask(container.Config),
                 DnsServers = [.. host.Dns],
                 DnsSearch = [.. host.DnsSearch],

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Containers.Logs;
 internal sealed class LogAssembler
 {
     /// <summary>A line that grows beyond this size is returned in parts.</summary>
-    internal const int MostHeld = 1 << 20;
+    internal const int MaxBufferedBytes = 1 << 20;
 
     private readonly Dictionary<string, (LogRecord First, MemoryStream Bytes)> open = new(StringComparer.Ordinal);
 
@@ -23,7 +23,7 @@ internal sealed class LogAssembler
         }
 
         line.Bytes.Write(record.Line.Span);
-        return complete || line.Bytes.Length >= MostHeld ? Take(record.Stream) : null;
+        return complete || line.Bytes.Length >= MaxBufferedBytes ? Take(record.Stream) : null;
     }
 
     /// <summary>The incomplete lines at the end of the log, oldest first.</summary>

@@ -11,7 +11,7 @@ internal abstract class LogCodec
 
     private static LogCodec Compact { get; } = new CompactCodec();
 
-    internal static LogCodec Of(LogFormat format) => format == LogFormat.Compact ? Compact : Json;
+    internal static LogCodec For(LogFormat format) => format == LogFormat.Compact ? Compact : Json;
 
     /// <summary>Null when the line is incomplete, because a crash interrupted the write.</summary>
     internal abstract LogRecord? Parse(ReadOnlySpan<byte> line);

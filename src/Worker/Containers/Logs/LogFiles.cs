@@ -8,15 +8,15 @@ namespace Orchestrator.Worker.Containers.Logs;
 internal static class LogFiles
 {
     /// <summary>Opens all files that exist, the oldest first. An open file stays the same when it is rotated.</summary>
-    internal static List<LogPart> OpenAll(string path)
+    internal static List<LogSegment> OpenAll(string path)
     {
-        var parts = new List<LogPart>();
+        var parts = new List<LogSegment>();
         var missing = 0;
         // Starts with the newest file. A file that is rotated during the loop appears again under the next number and is recognised. During
         // a rotation one number can be missing; two missing numbers mean the end.
         for (var i = 0; missing < 2; i++)
         {
-            var part = LogPart.TryOpen(LogRotation.NameOf(path, i));
+            var part = LogSegment.TryOpen(LogRotation.NameOf(path, i));
             missing = part is null ? missing + 1 : 0;
             if (part is null)
                 continue;
@@ -33,7 +33,7 @@ internal static class LogFiles
     /// <summary>The file that follows this one, when it has been rotated away; null while it is the newest.</summary>
     /// <param name="path">The newest file of the log.</param>
     /// <param name="isKept">False: rotation has deleted the file, and perhaps newer ones as well.</param>
-    internal static LogPart? Next(string path, LogPart current, out bool isKept)
+    internal static LogSegment? Next(string path, LogSegment current, out bool isKept)
     {
         var all = OpenAll(path);
         var at = all.FindLastIndex(p => p.IsSame(current));
@@ -45,5 +45,5 @@ internal static class LogFiles
         return next;
     }
 
-    private static void Close(LogPart part) => part.DisposeAsync().AsTask().GetAwaiter().GetResult();
+    private static void Close(LogSegment part) => part.DisposeAsync().AsTask().GetAwaiter().GetResult();
 }

@@ -17,14 +17,14 @@ internal static class LogReader
         codec ??= LogCodec.Json;
         // Subscribe before the first read, so that no later change is missed.
         using var changes = query.Follow ? watch.Subscribe(Path.GetDirectoryName(path)!) : null;
-        var files = new Queue<LogPart>(LogFiles.OpenAll(path));
+        var files = new Queue<LogSegment>(LogFiles.OpenAll(path));
         if (query.Tail is { } tail)
             SkipTo(files, tail, codec);
         // A container may write faster than its log is read. Unless it is followed, the log ends where it ends now.
         var newest = query.Follow ? null : files.LastOrDefault();
         var end = newest?.Lines.Length ?? 0;
         var isInNewest = false;
-        await using var trail = new LogTrail(path, codec, files);
+        await using var trail = new RotatingLogReader(path, codec, files);
         var assembler = new LogAssembler();
         while (true)
         {
@@ -54,7 +54,7 @@ internal static class LogReader
         {
             var isNewest = ReferenceEquals(trail.Current, newest);
             isInNewest |= isNewest;
-            return newest is not null && isInNewest && (!isNewest || trail.Place.Offset > end);
+            return newest is not null && isInNewest && (!isNewest || trail.Cursor.Offset > end);
         }
     }
 
@@ -73,7 +73,7 @@ internal static class LogReader
         }
     }
 
-    private static void SkipTo(Queue<LogPart> files, int tail, LogCodec codec)
+    private static void SkipTo(Queue<LogSegment> files, int tail, LogCodec codec)
     {
         var all = files.ToList();
         var missing = tail;

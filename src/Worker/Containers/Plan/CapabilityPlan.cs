@@ -15,7 +15,7 @@ internal static class CapabilityPlan
     ];
 
     /// <summary>The set that is kept. Names come with or without <c>CAP_</c>, in any case; <c>ALL</c> is every one.</summary>
-    internal static ImmutableArray<string> Of(IReadOnlyList<string> add, IReadOnlyList<string> drop, List<Problem> problems)
+    internal static ImmutableArray<string> Build(IReadOnlyList<string> add, IReadOnlyList<string> drop, List<Problem> problems)
     {
         var added = Normalise("CapAdd", add, problems);
         var dropped = Normalise("CapDrop", drop, problems);

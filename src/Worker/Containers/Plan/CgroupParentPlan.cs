@@ -22,7 +22,7 @@ internal static class CgroupParentPlan
 
     /// <param name="own">The instance's group, <c>/orch-INSTANCE</c> or below the daemon's parent.</param>
     /// <param name="parent">The parent that the container asks for; null: the daemon's.</param>
-    internal static string Of(string own, string? parent, string id) => string.IsNullOrEmpty(parent)
+    internal static string PathFor(string own, string? parent, string id) => string.IsNullOrEmpty(parent)
         ? $"{own}/{id}"
         : $"/{parent.Trim('/')}/{own[(own.LastIndexOf('/') + 1)..]}/{id}";
 }

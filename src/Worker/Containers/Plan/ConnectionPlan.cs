@@ -12,7 +12,7 @@ internal static class ConnectionPlan
     internal static (StoredContainer Next, EndpointRequest Endpoint)? Join(
         StoredContainer container, string network, EndpointSettings? settings, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
     {
-        var mode = EndpointPlan.NameOf(container.HostConfig.NetworkMode);
+        var mode = ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode);
         void Refuse(string message) => problems.Add(new Problem("Container", message));
 
         if (network == Host)
@@ -21,12 +21,12 @@ internal static class ConnectionPlan
             Refuse("container sharing network namespace with another container or host cannot be connected to any other network");
         else if (network == None || (mode == None && !container.LeftMode))
             Refuse("container cannot be connected to multiple networks with one of the networks in private (none) mode");
-        else if (EndpointPlan.Find(network, networks) is not { } found)
+        else if (ContainerNetworkPlan.Find(network, networks) is not { } found)
             Refuse($"network {network} not found");
         else
             return (With(container, Others(container, network, networks).Append(new(found.Name, settings))),
-                EndpointPlan.Endpoint(
-                    found, settings, EndpointPlan.NamesOf(container.Name, container.Id, container.Config.Hostname), problems));
+                ContainerNetworkPlan.Endpoint(
+                    found, settings, ContainerNetworkPlan.NamesOf(container.Name, container.Id, container.Config.Hostname), problems));
         return null;
     }
 
@@ -34,14 +34,14 @@ internal static class ConnectionPlan
     internal static StoredContainer? Leave(
         StoredContainer container, string network, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
     {
-        var mode = EndpointPlan.NameOf(container.HostConfig.NetworkMode);
+        var mode = ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode);
         if (network == Host)
         {
             problems.Add(new Problem("Container", "container cannot be disconnected from host network or connected to host network"));
             return null;
         }
 
-        var leavesMode = !container.LeftMode && Means(mode, network, networks);
+        var leavesMode = !container.LeftMode && RefersTo(mode, network, networks);
         var others = Others(container, network, networks).ToList();
         return leavesMode || others.Count < (container.Networking?.EndpointsConfig.Count ?? 0)
             ? With(container, others) with { LeftMode = container.LeftMode || leavesMode }
@@ -54,9 +54,9 @@ internal static class ConnectionPlan
     private static IEnumerable<KeyValuePair<string, EndpointSettings?>> Others(
         StoredContainer container, string network, IReadOnlyList<HostNetwork> networks) =>
         (container.Networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>())
-            .Where(e => !Means(EndpointPlan.NameOf(e.Key), network, networks));
+            .Where(e => !RefersTo(ContainerNetworkPlan.NameOf(e.Key), network, networks));
 
     /// <summary>Whether a reference means the network. Requests use its name, its id, or the beginning of its id.</summary>
-    private static bool Means(string reference, string network, IReadOnlyList<HostNetwork> networks) =>
-        reference == network || (EndpointPlan.Find(reference, networks) is { } found && found.Name == network);
+    private static bool RefersTo(string reference, string network, IReadOnlyList<HostNetwork> networks) =>
+        reference == network || (ContainerNetworkPlan.Find(reference, networks) is { } found && found.Name == network);
 }

@@ -13,6 +13,6 @@ internal static class ConsoleSizes
     }
 
     /// <summary>Null when no size is given. Clients without a terminal send 0 by 0.</summary>
-    internal static ConsoleSize? Of(IReadOnlyList<int> size) =>
+    internal static ConsoleSize? From(IReadOnlyList<int> size) =>
         size is [var rows, var columns] && (rows > 0 || columns > 0) ? new ConsoleSize(rows, columns) : null;
 }

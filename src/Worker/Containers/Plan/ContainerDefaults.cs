@@ -25,8 +25,8 @@ public sealed record ContainerDefaults
         DnsOptions = host.DnsOptions.Count > 0 ? host.DnsOptions : DnsOptions,
         DnsSearch = host.DnsSearch.Count > 0 ? host.DnsSearch : DnsSearch,
         Init = host.Init ?? (Init ? true : null),
-        SecurityOpt = NoNewPrivileges && !host.SecurityOpt.Any(SecurityPlan.IsAboutPrivileges)
-            ? [.. host.SecurityOpt, SecurityPlan.NoNew]
+        SecurityOpt = NoNewPrivileges && !host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutPrivileges)
+            ? [.. host.SecurityOpt, ContainerSecurityPlan.NoNew]
             : host.SecurityOpt,
     };
 }

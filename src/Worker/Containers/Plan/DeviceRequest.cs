@@ -9,15 +9,15 @@ internal static class DeviceRequest
 {
     internal static void Check(HostConfig host, List<Problem> problems)
     {
-        problems.AddRange(host.Devices.SelectMany(DeviceWords.Problems).Select(p => new Problem("HostConfig.Devices", p)));
+        problems.AddRange(host.Devices.SelectMany(DeviceValidation.Problems).Select(p => new Problem("HostConfig.Devices", p)));
         foreach (var rule in host.DeviceCgroupRules)
         {
-            if (DeviceWords.Rule(rule, out var problem) is null)
+            if (DeviceValidation.Rule(rule, out var problem) is null)
                 problems.Add(new Problem("HostConfig.DeviceCgroupRules", problem));
         }
     }
 
     /// <summary>Null when the text is not a valid rule.</summary>
-    internal static OciDeviceRule? Rule(string text) => DeviceWords.Rule(text, out _) is not { } rule ? null
+    internal static OciDeviceRule? Rule(string text) => DeviceValidation.Rule(text, out _) is not { } rule ? null
         : new OciDeviceRule { Allow = true, Type = rule.Type, Major = rule.Major, Minor = rule.Minor, Access = rule.Access };
 }

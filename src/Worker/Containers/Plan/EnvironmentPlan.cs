@@ -15,7 +15,7 @@ internal static class EnvironmentPlan
     /// <summary>
     /// The engine's own variables, then the container's. The last value of a name wins, and a name without <c>=</c> removes the variable.
     /// </summary>
-    internal static ImmutableArray<string> Of(string hostname, string home, bool terminal, IReadOnlyList<string> configured)
+    internal static ImmutableArray<string> Build(string hostname, string home, bool terminal, IReadOnlyList<string> configured)
     {
         List<string> own = ["PATH=" + SearchPath.Default, "HOSTNAME=" + hostname];
         if (terminal)

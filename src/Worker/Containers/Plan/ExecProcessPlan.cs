@@ -20,11 +20,11 @@ internal static class ExecProcessPlan
     }
 
     /// <param name="container">The container's own process, but with the user of the request.</param>
-    internal static OciProcess Of(ExecCreateRequest request, OciProcess container, ContainerConfig config, string hostname, string home) =>
+    internal static OciProcess Build(ExecCreateRequest request, OciProcess container, ContainerConfig config, string hostname, string home) =>
         container with
     {
         Args = [.. request.Cmd],
-        Env = EnvironmentPlan.Of(hostname, home, request.Tty, [.. config.Env, .. request.Env]),
+        Env = EnvironmentPlan.Build(hostname, home, request.Tty, [.. config.Env, .. request.Env]),
         Cwd = string.IsNullOrEmpty(request.WorkingDir) ? container.Cwd : request.WorkingDir,
         Terminal = request.Tty,
         Capabilities = request.Privileged

@@ -12,7 +12,7 @@ public sealed record HostFacts
     public required string Hostname { get; init; }
 
     /// <summary>The limits that the host can enforce.</summary>
-    public LimitFacts Limits { get; init; } = LimitFacts.Everything;
+    public CgroupSupport Limits { get; init; } = CgroupSupport.Everything;
 
     /// <summary>The parent of the containers' cgroups.</summary>
     public required string CgroupParent { get; init; }

@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>The text of a container's <c>/etc/hosts</c>.</summary>
 internal static class HostsFile
 {
-    internal static string Of(
+    internal static string Build(
         string hostname, string? domainname, IReadOnlyList<IPAddress> addresses, IPAddress? gateway, IReadOnlyList<string> extraHosts)
     {
         var text = new StringBuilder(
@@ -20,7 +20,7 @@ internal static class HostsFile
     }
 
     /// <summary>The text for a container on the host's network: the host's own file and the added lines.</summary>
-    internal static string OfHost(string text, IReadOnlyList<string> extraHosts) =>
+    internal static string BuildForHostNetwork(string text, IReadOnlyList<string> extraHosts) =>
         extraHosts.Count == 0 || text.Length == 0 || text.EndsWith('\n')
             ? text + Extra(extraHosts, gateway: null)
             : text + "\n" + Extra(extraHosts, gateway: null);

@@ -38,7 +38,7 @@ internal static class IoLimitPlan
             .Concat(Throttles(host).SelectMany(t => t.Devices.Select(d => (t.Field, d.Path))));
 
     /// <param name="numbers">Major and minor of every device that is named.</param>
-    internal static OciBlockIo? Of(HostConfig host, ImmutableDictionary<string, (uint Major, uint Minor)> numbers)
+    internal static OciBlockIo? Build(HostConfig host, ImmutableDictionary<string, (uint Major, uint Minor)> numbers)
     {
         if (host.BlkioWeight == 0 && !Devices(host).Any())
             return null;

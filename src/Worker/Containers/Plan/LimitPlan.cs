@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 internal static class LimitPlan
 {
     /// <param name="warnings">Receives a warning for each limit that is dropped.</param>
-    internal static HostConfig Adapt(HostConfig host, LimitFacts facts, List<string> warnings)
+    internal static HostConfig Adapt(HostConfig host, CgroupSupport facts, List<string> warnings)
     {
         void Discard(string what, string discarded) =>
             warnings.Add($"Your kernel does not support {what} or the cgroup is not mounted. {discarded} discarded.");
@@ -70,7 +70,7 @@ internal static class LimitPlan
         return Io(host, facts, Discard);
     }
 
-    private static HostConfig Io(HostConfig host, LimitFacts facts, Action<string, string> discard)
+    private static HostConfig Io(HostConfig host, CgroupSupport facts, Action<string, string> discard)
     {
         if (host.BlkioWeight > 0 && !facts.IoWeight)
         {

@@ -21,7 +21,7 @@ internal static class LinkPlan
     private const string Field = "HostConfig.Links";
 
     /// <summary>A longer chain of containers that each join the next one's network counts as a cycle.</summary>
-    private const int MostSteps = 16;
+    private const int MaxDepth = 16;
 
     /// <summary>
     /// Reads <c>container</c> or <c>container:alias</c>, and the form that inspect shows, <c>/container:/owner/alias</c>. Null: neither.
@@ -37,11 +37,11 @@ internal static class LinkPlan
     internal static string Malformed(string text) => $"bad format for links: '{text}': write CONTAINER or CONTAINER:ALIAS";
 
     /// <summary>The links of a new container. Only containers on the default network have links.</summary>
-    internal static IReadOnlyList<StoredLink> Of(HostConfig host, Func<string, ContainerSnapshot?> find, List<Problem> problems)
+    internal static IReadOnlyList<StoredLink> Build(HostConfig host, Func<string, ContainerSnapshot?> find, List<Problem> problems)
     {
-        void Refuse(int place, string message) => problems.Add(new Problem($"{Field}[{place}]", message));
+        void Refuse(int position, string message) => problems.Add(new Problem($"{Field}[{position}]", message));
 
-        var mode = EndpointPlan.NameOf(host.NetworkMode);
+        var mode = ContainerNetworkPlan.NameOf(host.NetworkMode);
         if (host.Links.Count > 0 && (mode == NamespaceModes.Host || NamespaceModes.ContainerOf(mode) is not null))
         {
             problems.Add(new Problem(Field, $"conflicting options: {(mode == NamespaceModes.Host ? "host" : "container")} type networking can't be used with links. This would result in undefined behavior"));
@@ -53,7 +53,7 @@ internal static class LinkPlan
         {
             if (Parse(host.Links[i]) is not var (name, alias))
                 Refuse(i, Malformed(host.Links[i]));
-            else if (mode != EndpointPlan.DefaultNetwork)
+            else if (mode != ContainerNetworkPlan.DefaultNetwork)
                 continue;
             else if (Owner(name, find) is not { } target)
                 Refuse(i, $"could not get container for {name}: No such container: {name}");
@@ -69,7 +69,7 @@ internal static class LinkPlan
     }
 
     /// <summary>The reason why the container cannot start: one of its links has no usable target.</summary>
-    internal static string? Obstacle(StoredContainer container, Func<string, ContainerSnapshot?> find)
+    internal static string? StartError(StoredContainer container, Func<string, ContainerSnapshot?> find)
     {
         if (!IsOnDefault(container))
             return null;
@@ -164,16 +164,16 @@ internal static class LinkPlan
     private static ContainerSnapshot? Owner(string reference, Func<string, ContainerSnapshot?> find)
     {
         var found = find(reference);
-        for (var step = 0; step < MostSteps && found is not null
+        for (var step = 0; step < MaxDepth && found is not null
             && NamespaceModes.ContainerOf(found.Container.HostConfig.NetworkMode ?? "") is { } next; step++)
             found = NamespaceModes.Find(found.Container, next, find);
         return found;
     }
 
     private static bool IsOnDefault(StoredContainer container) =>
-        (!container.LeftMode && EndpointPlan.NameOf(container.HostConfig.NetworkMode) == EndpointPlan.DefaultNetwork)
-        || (container.Networking?.EndpointsConfig.Keys.Any(k => EndpointPlan.NameOf(k) == EndpointPlan.DefaultNetwork) ?? false);
+        (!container.LeftMode && ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode) == ContainerNetworkPlan.DefaultNetwork)
+        || (container.Networking?.EndpointsConfig.Keys.Any(k => ContainerNetworkPlan.NameOf(k) == ContainerNetworkPlan.DefaultNetwork) ?? false);
 
     private static string? AddressOf(ContainerSnapshot target) =>
-        target.State.Endpoints.FirstOrDefault(e => e.NetworkName == EndpointPlan.DefaultNetwork)?.Address;
+        target.State.Endpoints.FirstOrDefault(e => e.NetworkName == ContainerNetworkPlan.DefaultNetwork)?.Address;
 }

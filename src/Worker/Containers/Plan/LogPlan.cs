@@ -37,9 +37,9 @@ internal static class LogPlan
     /// The log's path as inspect shows it. It is empty except for json-file, the only format that is meant for other programs.
     /// </summary>
     internal static string ShownPath(ContainerDirectory directory, StoredContainer container) =>
-        Of(directory, container).Format == LogFormat.Json ? directory.Log : "";
+        TargetFor(directory, container).Format == LogFormat.Json ? directory.Log : "";
 
-    internal static LogTarget Of(ContainerDirectory directory, StoredContainer container)
+    internal static LogTarget TargetFor(ContainerDirectory directory, StoredContainer container)
     {
         var log = container.HostConfig.LogConfig ?? new LogConfig();
         var target = log.Type switch
@@ -78,7 +78,7 @@ internal static class LogPlan
     private static ImmutableDictionary<string, string> Attributes(LogConfig log, StoredContainer container)
     {
         var noted = Descriptions(log, container);
-        return log.Config.TryGetValue("tag", out var tag) && tag.Length > 0 ? noted.SetItem("tag", LogTag.Of(tag, container)) : noted;
+        return log.Config.TryGetValue("tag", out var tag) && tag.Length > 0 ? noted.SetItem("tag", LogTag.Expand(tag, container)) : noted;
     }
 
     /// <summary>
@@ -91,12 +91,12 @@ internal static class LogPlan
     {
         var noted = ImmutableDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         var config = container.Config;
-        Note("labels", config.Labels);
-        Note("env", config.Env.Select(e => e.Split('=', 2)).Where(e => e.Length == 2).DistinctBy(e => e[0])
+        AddSelected("labels", config.Labels);
+        AddSelected("env", config.Env.Select(e => e.Split('=', 2)).Where(e => e.Length == 2).DistinctBy(e => e[0])
             .ToDictionary(e => e[0], e => e[1], StringComparer.Ordinal));
         return noted.ToImmutable();
 
-        void Note(string option, IReadOnlyDictionary<string, string> values)
+        void AddSelected(string option, IReadOnlyDictionary<string, string> values)
         {
             foreach (var name in log.Config.GetValueOrDefault(option, "")
                 .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))

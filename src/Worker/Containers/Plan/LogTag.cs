@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>The option <c>tag</c>: text with <c>{{.Field}}</c> of the container in it.</summary>
 internal static class LogTag
 {
-    internal static string Of(string tag, StoredContainer container) =>
+    internal static string Expand(string tag, StoredContainer container) =>
         LogOptions.TagField.Replace(tag, match => match.Groups["field"].Value switch
     {
         "ID" => container.Id[..12],

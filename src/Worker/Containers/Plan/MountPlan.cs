@@ -15,7 +15,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 internal sealed record BindSource(string Path, bool Create, string Where);
 
 /// <summary>A volume that a container asks for.</summary>
-internal sealed record VolumeWant
+internal sealed record VolumeMountRequest
 {
     /// <summary>Empty for an anonymous volume.</summary>
     public string Name { get; init; } = "";
@@ -44,17 +44,17 @@ internal sealed record MountPlan
     public ImmutableArray<MountPoint> Points { get; init; } = [];
 
     /// <summary>Named and anonymous volumes from the request's binds and mounts.</summary>
-    public ImmutableArray<VolumeWant> Volumes { get; init; } = [];
+    public ImmutableArray<VolumeMountRequest> Volumes { get; init; } = [];
 
     /// <summary>The driver of volumes that the image or the request declares without a name (<c>--volume-driver</c>).</summary>
     public string VolumeDriver { get; init; } = "";
 
     private static readonly string[] Propagations = ["private", "rprivate", "slave", "rslave", "shared", "rshared"];
 
-    internal static MountPlan Of(HostConfig host, List<Problem> problems)
+    internal static MountPlan Build(HostConfig host, List<Problem> problems)
     {
         var found = new List<(OciMount Mount, BindSource? Source, MountPoint Point)>();
-        var volumes = new List<VolumeWant>();
+        var volumes = new List<VolumeMountRequest>();
         for (var i = 0; i < host.Binds.Count; i++)
             AddBind(host.Binds[i], $"HostConfig.Binds[{i}]", found, volumes, problems);
         volumes = [.. volumes.Select(v => v with { Driver = host.VolumeDriver ?? "" })];
@@ -64,12 +64,12 @@ internal sealed record MountPlan
         {
             const string where = "HostConfig.Tmpfs";
             ImmutableArray<string> words = [.. options.Split(',', StringSplitOptions.RemoveEmptyEntries)];
-            if (CheckWords(words, where, problems) & CheckTarget(target, where, problems))
+            if (CheckOptions(words, where, problems) & CheckTarget(target, where, problems))
                 found.Add((Tmpfs(target, words), null, TmpfsPoint(target)));
         }
 
-        var places = found.Select(f => f.Mount.Destination).Concat(volumes.Select(v => v.Target));
-        foreach (var twice in places.GroupBy(p => p, StringComparer.Ordinal).Where(g => g.Count() > 1))
+        var paths = found.Select(f => f.Mount.Destination).Concat(volumes.Select(v => v.Target));
+        foreach (var twice in paths.GroupBy(p => p, StringComparer.Ordinal).Where(g => g.Count() > 1))
             problems.Add(new Problem("HostConfig.Mounts", $"Duplicate mount point: {twice.Key}"));
 
         var ordered = found.OrderBy(f => f.Mount.Destination.Count(c => c == '/')).ToList();
@@ -85,13 +85,13 @@ internal sealed record MountPlan
 
     /// <summary><c>SOURCE:TARGET[:ro,rw,z,Z,PROPAGATION]</c>, <c>VOLUME:TARGET[:ro,rw,z,Z,nocopy]</c> or <c>TARGET</c></summary>
     private static void AddBind(
-        string text, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeWant> volumes, List<Problem> problems)
+        string text, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes, List<Problem> problems)
     {
         var parts = text.Split(':');
         if (parts is [['/', ..] only])
         {
             if (CheckTarget(only, where, problems))
-                volumes.Add(new VolumeWant { Target = Clean(only) });
+                volumes.Add(new VolumeMountRequest { Target = Clean(only) });
             return;
         }
 
@@ -109,7 +109,7 @@ internal sealed record MountPlan
             return;
         }
 
-        var bind = new BindWish(parts[0], parts[1], where) { Mode = parts.Length == 3 ? parts[2] : "" };
+        var bind = new BindRequest(parts[0], parts[1], where) { Mode = parts.Length == 3 ? parts[2] : "" };
         foreach (var option in parts.Length == 3 ? parts[2].Split(',') : [])
         {
             if (option is "ro" or "readonly")
@@ -126,13 +126,13 @@ internal sealed record MountPlan
         Add(bind, found);
     }
 
-    private static void AddNamed(string[] parts, string where, List<VolumeWant> volumes, List<Problem> problems)
+    private static void AddNamed(string[] parts, string where, List<VolumeMountRequest> volumes, List<Problem> problems)
     {
         VolumeRequestPlan.CheckName(parts[0], where, problems);
         var options = parts.Length == 3 ? parts[2].Split(',') : [];
         if (options.Any(o => o is not ("ro" or "readonly" or "rw" or "z" or "Z" or "nocopy")))
             problems.Add(new Problem(where, $"invalid mode: {parts[2]}"));
-        volumes.Add(new VolumeWant
+        volumes.Add(new VolumeMountRequest
         {
             Name = parts[0],
             Target = Clean(parts[1]),
@@ -142,7 +142,7 @@ internal sealed record MountPlan
         });
     }
 
-    private static void AddVolume(Mount mount, string where, List<VolumeWant> volumes, List<Problem> problems)
+    private static void AddVolume(Mount mount, string where, List<VolumeMountRequest> volumes, List<Problem> problems)
     {
         var options = mount.VolumeOptions;
         if (!string.IsNullOrEmpty(mount.Source))
@@ -155,7 +155,7 @@ internal sealed record MountPlan
             problems.Add(
                 new Problem(
                     where, $"invalid mount config for type \"volume\": subpath '{subpath}' must be a relative path within the volume"));
-        volumes.Add(new VolumeWant
+        volumes.Add(new VolumeMountRequest
         {
             Name = mount.Source ?? "",
             Driver = options?.DriverConfig?.Name ?? "",
@@ -170,7 +170,7 @@ internal sealed record MountPlan
     }
 
     private static void AddMount(
-        Mount mount, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeWant> volumes, List<Problem> problems)
+        Mount mount, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes, List<Problem> problems)
     {
         if (!CheckTarget(mount.Target, where, problems))
             return;
@@ -207,7 +207,7 @@ internal sealed record MountPlan
                 if (mount.TmpfsOptions is { SizeBytes: > 0 and var size })
                     options.Add($"size={size}");
                 var asked = mount.TmpfsOptions?.Options.Select(o => string.Join('=', o)).ToList() ?? [];
-                CheckWords(asked, where, problems);
+                CheckOptions(asked, where, problems);
                 options.AddRange(asked);
                 found.Add((Tmpfs(mount.Target, [.. options]), null, TmpfsPoint(mount.Target)));
                 break;
@@ -222,7 +222,7 @@ internal sealed record MountPlan
 
     /// <summary>A bind mount as a request asks for it.</summary>
     /// <param name="Where">The member of the request, for errors.</param>
-    private sealed record BindWish(string Source, string Target, string Where)
+    private sealed record BindRequest(string Source, string Target, string Where)
     {
         /// <summary>The options as the user wrote them.</summary>
         internal string Mode { get; init; } = "";
@@ -235,21 +235,21 @@ internal sealed record MountPlan
         internal bool Creates { get; init; } = true;
     }
 
-    private static void Add(BindWish wish, List<(OciMount, BindSource?, MountPoint)> found)
+    private static void Add(BindRequest bindRequest, List<(OciMount, BindSource?, MountPoint)> found)
     {
-        var (source, clean, readOnly) = (wish.Source, Clean(wish.Target), wish.ReadOnly);
+        var (source, clean, readOnly) = (bindRequest.Source, Clean(bindRequest.Target), bindRequest.ReadOnly);
         found.Add((
-            BindMounts.Create(source, clean, readOnly, wish.Propagation, wish.Submounts),
-            new BindSource(source, wish.Creates, wish.Where),
+            BindMounts.Create(source, clean, readOnly, bindRequest.Propagation, bindRequest.Submounts),
+            new BindSource(source, bindRequest.Creates, bindRequest.Where),
             new MountPoint
             {
-                Type = "bind", Source = source, Destination = clean, Mode = wish.Mode, Rw = !readOnly, Propagation = wish.Propagation,
+                Type = "bind", Source = source, Destination = clean, Mode = bindRequest.Mode, Rw = !readOnly, Propagation = bindRequest.Propagation,
             }));
     }
 
-    private static bool CheckWords(IReadOnlyList<string> words, string where, List<Problem> problems)
+    private static bool CheckOptions(IReadOnlyList<string> words, string where, List<Problem> problems)
     {
-        var wrong = words.Select(TmpfsWords.Problem).OfType<string>().ToList();
+        var wrong = words.Select(TmpfsValidation.Problem).OfType<string>().ToList();
         problems.AddRange(wrong.Select(w => new Problem(where, w)));
         return wrong.Count == 0;
     }

@@ -11,7 +11,7 @@ internal sealed record NamespaceModes
     internal const string None = "none";
     internal const string Remap = "remap";
 
-    private const string OfContainer = "container:";
+    private const string ContainerPrefix = "container:";
     private const string Where = "HostConfig.";
 
     public required string Pid { get; init; }
@@ -25,7 +25,7 @@ internal sealed record NamespaceModes
     /// </summary>
     public required string User { get; init; }
 
-    internal static NamespaceModes Of(HostConfig host) => new()
+    internal static NamespaceModes From(HostConfig host) => new()
     {
         Pid = host.PidMode ?? "",
         Ipc = string.IsNullOrEmpty(host.IpcMode) ? Private : host.IpcMode,
@@ -38,7 +38,7 @@ internal sealed record NamespaceModes
 
     /// <summary>The container of <c>container:REFERENCE</c>.</summary>
     internal static string? ContainerOf(string mode) =>
-        mode.StartsWith(OfContainer, StringComparison.Ordinal) && mode.Length > OfContainer.Length ? mode[OfContainer.Length..] : null;
+        mode.StartsWith(ContainerPrefix, StringComparison.Ordinal) && mode.Length > ContainerPrefix.Length ? mode[ContainerPrefix.Length..] : null;
 
     /// <summary>
     /// Replaces the names of joined containers by their ids, so that a renamed container is still found.
@@ -56,7 +56,7 @@ internal sealed record NamespaceModes
                 return mode;
             if (reference.TrimStart('/') == other.Container.Name)
                 names[other.Id] = other.Container.Name;
-            return OfContainer + other.Id;
+            return ContainerPrefix + other.Id;
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed record NamespaceModes
                 problems.Add(new Problem(Where + field, message));
         }
 
-        var modes = Of(host);
+        var modes = From(host);
         Refuse(modes.Pid is not ("" or Host) && ContainerOf(modes.Pid) is null, "PidMode", $"invalid PID mode: {modes.Pid}");
         Refuse(modes.Ipc is not (Private or Shareable or Host or None) && ContainerOf(modes.Ipc) is null, "IpcMode",
             $"invalid IPC mode: {modes.Ipc}");

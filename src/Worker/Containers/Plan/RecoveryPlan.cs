@@ -13,7 +13,7 @@ internal sealed record FoundContainer(string Id, StoredContainer? Container, Sto
 /// <summary>A container that is taken over.</summary>
 /// <param name="WasRunning">Whether the container was running when the last daemon ended.</param>
 /// <param name="Changed">Whether the state differs from the one on the disk.</param>
-internal sealed record TakenContainer(StoredContainer Container, StoredState State, bool WasRunning, bool Changed);
+internal sealed record RecoveredContainer(StoredContainer Container, StoredState State, bool WasRunning, bool Changed);
 
 /// <summary>
 /// Combines the containers on the disk with those that the runtime knows. For a running container, the runtime's state counts.
@@ -21,12 +21,12 @@ internal sealed record TakenContainer(StoredContainer Container, StoredState Sta
 /// <param name="Keep">Containers to take over.</param>
 /// <param name="Remove">Incomplete containers, and runs without a record. Everything that is left of them is to be removed.</param>
 /// <param name="Forget">Kept containers whose exits are already on the disk, so that the runtime can forget them.</param>
-internal sealed record RecoveryPlan(ImmutableArray<TakenContainer> Keep, ImmutableArray<string> Remove, ImmutableArray<string> Forget)
+internal sealed record RecoveryPlan(ImmutableArray<RecoveredContainer> Keep, ImmutableArray<string> Remove, ImmutableArray<string> Forget)
 {
-    internal static RecoveryPlan Of(
+    internal static RecoveryPlan Build(
         IReadOnlyList<FoundContainer> found, IReadOnlyDictionary<string, ContainerRecord> running, DateTimeOffset now)
     {
-        var keep = ImmutableArray.CreateBuilder<TakenContainer>();
+        var keep = ImmutableArray.CreateBuilder<RecoveredContainer>();
         var remove = ImmutableArray.CreateBuilder<string>();
         foreach (var one in found.OrderBy(f => f.Id, StringComparer.Ordinal))
         {
@@ -48,11 +48,11 @@ internal sealed record RecoveryPlan(ImmutableArray<TakenContainer> Keep, Immutab
         record.Exit is not null && state.Status is ContainerStatus.Exited or ContainerStatus.Restarting
             && state.StartedAt == record.StartedAt;
 
-    private static TakenContainer Take(StoredContainer container, StoredState state, ContainerRecord? record, DateTimeOffset now)
+    private static RecoveredContainer Take(StoredContainer container, StoredState state, ContainerRecord? record, DateTimeOffset now)
     {
         var wasRunning = state.Status == ContainerStatus.Running || record is not null;
         if (state.Status is ContainerStatus.Removing or ContainerStatus.Dead || (record is not null && IsRecorded(state, record)))
-            return new TakenContainer(container, state, wasRunning, Changed: false);
+            return new RecoveredContainer(container, state, wasRunning, Changed: false);
         if (record is not null)
         {
             // If the container has ended, the watch for exits reports it. Until then its state is that of a running container.
@@ -64,12 +64,12 @@ internal sealed record RecoveryPlan(ImmutableArray<TakenContainer> Keep, Immutab
                 StartedAt = record.StartedAt,
                 StoppedByUser = state.Status == ContainerStatus.Running && state.StoppedByUser,
             };
-            return new TakenContainer(container, taken, WasRunning: true, Changed: true);
+            return new RecoveredContainer(container, taken, WasRunning: true, Changed: true);
         }
 
         if (state.Status != ContainerStatus.Running)
-            return new TakenContainer(container, state, wasRunning, Changed: false);
-        return new TakenContainer(
+            return new RecoveredContainer(container, state, wasRunning, Changed: false);
+        return new RecoveredContainer(
             container,
             state with
             {

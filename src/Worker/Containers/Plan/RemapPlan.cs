@@ -16,14 +16,14 @@ internal static class RemapPlan
     /// </summary>
     internal const string DefaultUser = "dockremap";
 
-    private const uint LeastIds = 65536;
+    private const uint MinIds = 65536;
 
     /// <param name="subuid">Text of /etc/subuid.</param>
     /// <param name="subgid">Text of /etc/subgid.</param>
     /// <param name="passwd">Text of /etc/passwd.</param>
     /// <param name="group">Text of /etc/group.</param>
     /// <returns>The mapping, or why there is none.</returns>
-    internal static (UserRemap? Remap, string? Problem) Of(string flag, string subuid, string subgid, string passwd, string group)
+    internal static (UserRemap? Remap, string? Problem) Build(string flag, string subuid, string subgid, string passwd, string group)
     {
         var parts = (flag == "default" ? DefaultUser : flag).Split(':');
         if (parts.Length > 2 || parts.Any(p => p.Length == 0 || p.Any(char.IsWhiteSpace)))
@@ -44,8 +44,8 @@ internal static class RemapPlan
                 return (null, $"{file} has no ids for '{name}': add a line such as {name}:100000:65536");
             if (ranges.Any(r => r.HostId == 0))
                 return (null, $"{file} gives '{name}' the host's id 0 (root), which containers must not get: use another range");
-            if (ranges.Aggregate(0UL, (sum, r) => sum + r.Size) < LeastIds)
-                return (null, $"{file} gives '{name}' fewer than {LeastIds} ids, which images need");
+            if (ranges.Aggregate(0UL, (sum, r) => sum + r.Size) < MinIds)
+                return (null, $"{file} gives '{name}' fewer than {MinIds} ids, which images need");
         }
 
         return (new UserRemap { Uids = uids, Gids = gids }, null);

@@ -30,14 +30,14 @@ internal static partial class RequestCheck
 
         ConsoleSizes.Check(host.ConsoleSize, "HostConfig.ConsoleSize", problems);
         ResourcePlan.Check(host, facts, problems);
-        RestartPlan.Check(host.RestartPolicy, host.AutoRemove, problems);
+        ContainerRestartPlan.Check(host.RestartPolicy, host.AutoRemove, problems);
         HostsFile.Check(host.ExtraHosts, problems);
         problems.AddRange(ResolverValidation.Check("Hostname", config.Hostname));
         problems.AddRange(ResolverValidation.Check("Domainname", config.Domainname));
         problems.AddRange(ResolverValidation.Check("HostConfig.DnsSearch", host.DnsSearch));
         problems.AddRange(ResolverValidation.Check("HostConfig.DnsOptions", host.DnsOptions));
         LogPlan.Check(host.LogConfig, problems);
-        SecurityPlan.Of(host, problems);
+        ContainerSecurityPlan.Build(host, problems);
         AppArmorPlan.Check(host, facts, problems);
         foreach (var conflict in host.Mounts.Select(BindRecursion.Conflict).OfType<string>())
             Refuse("HostConfig.Mounts", conflict);

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 public static class ResourcePlan
 {
     /// <summary>In bytes.</summary>
-    internal const long LeastMemory = 6L << 20;
+    internal const long MinMemory = 6L << 20;
 
     private const long Period = 100_000;
 
@@ -18,13 +18,13 @@ public static class ResourcePlan
     {
         void Refuse(string field, string message) => problems.Add(new Problem("HostConfig." + field, message));
 
-        if (host.Memory is > 0 and < LeastMemory)
+        if (host.Memory is > 0 and < MinMemory)
             Refuse("Memory", "Minimum memory limit allowed is 6MB");
         if (host.Memory < 0)
             Refuse("Memory", "the memory limit cannot be negative");
-        foreach (var problem in LimitWords.Problems(host.Memory, host.MemorySwap, host.MemorySwappiness, host.CpuShares))
+        foreach (var problem in LimitValidation.Problems(host.Memory, host.MemorySwap, host.MemorySwappiness, host.CpuShares))
             Refuse(problem.Where, problem.Message);
-        if (host.MemoryReservation is > 0 and < LeastMemory)
+        if (host.MemoryReservation is > 0 and < MinMemory)
             Refuse("MemoryReservation", "Minimum memory reservation allowed is 6MB");
         if (host.MemoryReservation < 0)
             Refuse("MemoryReservation", "the memory reservation cannot be negative");
@@ -64,13 +64,13 @@ public static class ResourcePlan
     }
 
     /// <param name="blocks">Numbers of the block devices that the limits name.</param>
-    internal static OciResources Of(HostConfig host, HostFacts facts, ImmutableDictionary<string, (uint Major, uint Minor)> blocks) => new()
+    internal static OciResources Build(HostConfig host, HostFacts facts, ImmutableDictionary<string, (uint Major, uint Minor)> blocks) => new()
     {
         Devices = SpecDefaults.DeviceRules,
         Memory = Memory(host, facts),
         Cpu = Cpu(host),
         Pids = host.PidsLimit is > 0 ? new OciPids { Limit = host.PidsLimit.Value } : null,
-        BlockIO = IoLimitPlan.Of(host, blocks),
+        BlockIO = IoLimitPlan.Build(host, blocks),
     };
 
     internal static ImmutableArray<OciRlimit> Rlimits(HostConfig host) =>
@@ -120,7 +120,7 @@ public static class ResourcePlan
     {
         if (string.IsNullOrEmpty(text))
             return;
-        if (LimitWords.HighestOf(text) is not { } highest)
+        if (LimitValidation.HighestOf(text) is not { } highest)
         {
             problems.Add(
                 new Problem("HostConfig." + field, $"Invalid value {text} for {(field == "CpusetCpus" ? "cpuset cpus" : "cpuset mems")}"));

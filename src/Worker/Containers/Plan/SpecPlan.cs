@@ -28,7 +28,7 @@ internal sealed record StartFacts
     public ImmutableArray<OciMount> Volumes { get; init; } = [];
 
     /// <summary>Binds of the host's directories that come from other containers.</summary>
-    public ImmutableArray<OciMount> Lent { get; init; } = [];
+    public ImmutableArray<OciMount> Inherited { get; init; } = [];
 
     /// <summary>The user namespace of <see cref="Remap"/>.</summary>
     public string? UserPath { get; init; }
@@ -61,24 +61,24 @@ internal static class SpecPlan
         [("resolv.conf", "/etc/resolv.conf"), ("hostname", "/etc/hostname"), ("hosts", "/etc/hosts")];
 
     /// <summary>The settings were checked when the container was created, so a problem here is a bug and throws.</summary>
-    internal static OciSpec Of(string id, ContainerConfig config, HostConfig host, StartFacts start, HostFacts facts)
+    internal static OciSpec Build(string id, ContainerConfig config, HostConfig host, StartFacts start, HostFacts facts)
     {
         var problems = new List<Problem>();
         var capabilities = Capabilities(host, problems);
-        var mounts = MountPlan.Of(host, problems);
-        var security = SecurityPlan.Of(host, problems);
+        var mounts = MountPlan.Build(host, problems);
+        var security = ContainerSecurityPlan.Build(host, problems);
         if (problems.Count > 0)
             throw new InvalidOperationException(
                 $"container {id} has settings that should have been refused at its creation: {string.Join("; ", problems)}");
 
-        var modes = NamespaceModes.Of(host);
+        var modes = NamespaceModes.From(host);
         var hostname = Hostname(id, config, host, facts);
         return new OciSpec
         {
             Process = Process(config, host, start.User, capabilities, facts) with
             {
                 Args = [.. config.Entrypoint ?? [], .. config.Cmd ?? []],
-                Env = EnvironmentPlan.Of(hostname, start.Home, config.Tty, [.. start.LinkVariables, .. config.Env]),
+                Env = EnvironmentPlan.Build(hostname, start.Home, config.Tty, [.. start.LinkVariables, .. config.Env]),
                 Terminal = config.Tty,
                 ApparmorProfile = start.AppArmorProfile,
             },
@@ -94,8 +94,8 @@ internal static class SpecPlan
                 GidMappings = start.Remap?.Gids ?? [],
                 Devices = [.. SpecDefaults.Devices.Where(d => start.Devices.All(g => g.Node.Path != d.Path)),
                     .. start.Devices.Select(g => g.Node)],
-                CgroupsPath = CgroupParentPlan.Of(facts.CgroupParent, host.CgroupParent, id),
-                Resources = ResourcePlan.Of(host, facts, start.Blocks) with { Devices = DeviceRules(host, start) },
+                CgroupsPath = CgroupParentPlan.PathFor(facts.CgroupParent, host.CgroupParent, id),
+                Resources = ResourcePlan.Build(host, facts, start.Blocks) with { Devices = DeviceRules(host, start) },
                 Seccomp = security.FilterFor(capabilities, facts),
                 Sysctl = Sysctls(host, start),
                 MaskedPaths = security.MaskedPaths,
@@ -113,7 +113,7 @@ internal static class SpecPlan
     {
         Cwd = string.IsNullOrEmpty(config.WorkingDir) ? "/" : config.WorkingDir,
         User = user,
-        NoNewPrivileges = SecurityPlan.ForbidsPrivileges(host),
+        NoNewPrivileges = ContainerSecurityPlan.ForbidsPrivileges(host),
         OomScoreAdj = host.OomScoreAdj == 0 ? null : (int)host.OomScoreAdj,
         Rlimits = ResourcePlan.Rlimits(
             host with { Ulimits = [.. facts.DefaultUlimits.Where(d => host.Ulimits.All(u => u.Name != d.Name)), .. host.Ulimits] }),
@@ -121,7 +121,7 @@ internal static class SpecPlan
     };
 
     private static ImmutableArray<string> Capabilities(HostConfig host, List<Problem> problems) =>
-        host.Privileged ? CapabilityNames.All : CapabilityPlan.Of(host.CapAdd, host.CapDrop, problems);
+        host.Privileged ? CapabilityNames.All : CapabilityPlan.Build(host.CapAdd, host.CapDrop, problems);
 
     internal static string Hostname(string id, ContainerConfig config, HostConfig host, HostFacts facts) =>
         !string.IsNullOrEmpty(config.Hostname)
@@ -141,7 +141,7 @@ internal static class SpecPlan
     /// <summary>A user's mount replaces a default or generated one with the same destination.</summary>
     private static ImmutableArray<OciMount> Mounts(HostConfig host, MountPlan plan, StartFacts start, NamespaceModes modes)
     {
-        var own = plan.Mounts.Concat(start.Lent).Concat(start.Volumes.Select(m => Mapped(start, m)))
+        var own = plan.Mounts.Concat(start.Inherited).Concat(start.Volumes.Select(m => Mapped(start, m)))
             .OrderBy(m => m.Destination.Count(c => c == '/')).ToList();
         var taken = own.Select(m => m.Destination).ToHashSet(StringComparer.Ordinal);
         var defaults = SpecDefaults.Mounts(host.ShmSize).SelectMany(m => Shared(m, start, modes)).Where(m => !taken.Contains(m.Destination))
@@ -175,7 +175,7 @@ internal static class SpecPlan
         new() { Destination = target, Source = source, Type = "bind", Options = ["rbind", "rprivate", "nosuid", "noexec", "nodev"] };
 
     private static ImmutableArray<OciDeviceRule> DeviceRules(HostConfig host, StartFacts start) => host.Privileged
-        ? [new OciDeviceRule { Allow = true, Access = DeviceWords.AllAccess }]
+        ? [new OciDeviceRule { Allow = true, Access = DeviceValidation.AllAccess }]
         :
         [
             .. SpecDefaults.DeviceRules,

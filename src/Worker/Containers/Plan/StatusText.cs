@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>The status texts of <c>docker ps</c> (moby <c>State.String</c>).</summary>
 internal static class StatusText
 {
-    internal static string Of(
+    internal static string Format(
         ContainerStatus status, int exitCode, DateTimeOffset? startedAt, DateTimeOffset? finishedAt, DateTimeOffset now) =>
         status switch
         {

@@ -12,7 +12,7 @@ internal sealed record UserPlan(OciUser Ids, string Home)
     /// Resolves <c>user[:group]</c>, each a name or a number, by the texts of passwd(5) and group(5), as runc's libcontainer/user does.
     /// </summary>
     /// <exception cref="InvalidContainerException">The image has no user or group with the name.</exception>
-    internal static UserPlan Of(string user, IReadOnlyList<string> moreGroups, string passwd, string group)
+    internal static UserPlan Resolve(string user, IReadOnlyList<string> moreGroups, string passwd, string group)
     {
         var parts = user.Split(':', 2);
         var (userPart, groupPart) = (parts[0], parts.Length == 2 ? parts[1] : "");

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>The mounts that <c>--volumes-from</c> takes over from another container.</summary>
 /// <param name="Mounts">The other container's volumes and binds, including those that it has taken over itself.</param>
 /// <param name="ReadOnly">Mounts all of them read-only, even if the other container can write to them.</param>
-internal sealed record LentMounts(IReadOnlyList<StoredMount> Mounts, bool ReadOnly);
+internal sealed record InheritedMounts(IReadOnlyList<StoredMount> Mounts, bool ReadOnly);
 
 /// <summary>Decides which volumes a container has, where, and under which names.</summary>
 internal static class VolumePlan
@@ -29,15 +29,15 @@ internal static class VolumePlan
     /// declared as a volume becomes a new volume if nothing else is mounted there.
     /// </summary>
     /// <param name="anonymous">Paths that the image or the request declares as volumes.</param>
-    /// <param name="lent">Mounts from other containers, in the order of the request.</param>
+    /// <param name="inherited">Mounts from other containers, in the order of the request.</param>
     /// <param name="names">Returns a new name for each volume that has none.</param>
     /// <param name="mountpoint">Returns the directory of a volume on the host.</param>
-    internal static ImmutableArray<StoredMount> Of(
-        MountPlan own, IEnumerable<string> anonymous, IReadOnlyList<LentMounts> lent, Func<string> names, Func<string, string> mountpoint)
+    internal static ImmutableArray<StoredMount> Build(
+        MountPlan own, IEnumerable<string> anonymous, IReadOnlyList<InheritedMounts> inherited, Func<string> names, Func<string, string> mountpoint)
     {
         var taken = own.Mounts.Select(m => m.Destination).Concat(own.Volumes.Select(v => v.Target)).ToHashSet(StringComparer.Ordinal);
         var all = new Dictionary<string, StoredMount>(StringComparer.Ordinal);
-        foreach (var lender in lent)
+        foreach (var lender in inherited)
         {
             foreach (var mount in lender.Mounts.Where(m => !taken.Contains(m.Destination)))
             {
@@ -50,18 +50,18 @@ internal static class VolumePlan
             }
         }
 
-        foreach (var want in own.Volumes)
-            all[want.Target] = Volume(want, names, mountpoint);
+        foreach (var volumeRequest in own.Volumes)
+            all[volumeRequest.Target] = Volume(volumeRequest, names, mountpoint);
         foreach (var target in anonymous.Select(MountPlan.Clean).Where(t => !taken.Contains(t) && !all.ContainsKey(t))
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal))
-            all[target] = Volume(new VolumeWant { Target = target, Driver = own.VolumeDriver }, names, mountpoint);
+            all[target] = Volume(new VolumeMountRequest { Target = target, Driver = own.VolumeDriver }, names, mountpoint);
         return [.. all.Values.OrderBy(m => m.Destination.Count(c => c == '/')).ThenBy(m => m.Destination, StringComparer.Ordinal)];
     }
 
     /// <summary>The mounts that other containers can take over from this one: its volumes and binds, not its tmpfs.</summary>
-    internal static IReadOnlyList<StoredMount> Lent(StoredContainer container) =>
+    internal static IReadOnlyList<StoredMount> Inheritable(StoredContainer container) =>
     [
-        .. MountPlan.Of(container.HostConfig, []).Points.Where(p => p.Type == "bind").Select(p => new StoredMount
+        .. MountPlan.Build(container.HostConfig, []).Points.Where(p => p.Type == "bind").Select(p => new StoredMount
         {
             Type = "bind", Source = p.Source, Destination = p.Destination, Mode = p.Mode, ReadOnly = !p.Rw, Propagation = p.Propagation,
             Bind = container.HostConfig.Mounts.FirstOrDefault(m => MountPlan.Clean(m.Target) == p.Destination)?.BindOptions,
@@ -72,7 +72,7 @@ internal static class VolumePlan
     /// <summary>All of a container's mounts as inspect shows them.</summary>
     internal static IReadOnlyList<MountPoint> Points(StoredContainer container) =>
     [
-        .. MountPlan.Of(container.HostConfig, []).Points,
+        .. MountPlan.Build(container.HostConfig, []).Points,
         .. container.Volumes.Select(v => new MountPoint
         {
             Type = v.Type,
@@ -86,23 +86,23 @@ internal static class VolumePlan
         }),
     ];
 
-    private static StoredMount Volume(VolumeWant want, Func<string> names, Func<string, string> mountpoint)
+    private static StoredMount Volume(VolumeMountRequest volumeRequest, Func<string> names, Func<string, string> mountpoint)
     {
-        var name = want.Name.Length > 0 ? want.Name : names();
+        var name = volumeRequest.Name.Length > 0 ? volumeRequest.Name : names();
         return new StoredMount
         {
             Type = "volume",
             Name = name,
-            Driver = want.Driver,
+            Driver = volumeRequest.Driver,
             Source = mountpoint(name),
-            Destination = want.Target,
-            Subpath = want.Subpath,
-            Mode = want.Mode,
-            ReadOnly = want.ReadOnly,
-            NoCopy = want.NoCopy,
-            Anonymous = want.Name.Length == 0,
-            Labels = want.Labels,
-            Options = want.Options,
+            Destination = volumeRequest.Target,
+            Subpath = volumeRequest.Subpath,
+            Mode = volumeRequest.Mode,
+            ReadOnly = volumeRequest.ReadOnly,
+            NoCopy = volumeRequest.NoCopy,
+            Anonymous = volumeRequest.Name.Length == 0,
+            Labels = volumeRequest.Labels,
+            Options = volumeRequest.Options,
         };
     }
 }

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Orchestrator.Worker.Containers.Processes;
 
 /// <summary>A column of ps(1): the format specifiers that select it, its title and its text.</summary>
-internal sealed record ProcessColumn(string Words, string Title, Func<ProcessEntry, ProcessHost, string> Text)
+internal sealed record ProcessColumn(string Specifiers, string Title, Func<ProcessEntry, ProcessHost, string> Text)
 {
     private const int Ticks = 100;
 
@@ -63,7 +63,7 @@ internal sealed record ProcessColumn(string Words, string Title, Func<ProcessEnt
     internal static IReadOnlyList<ProcessColumn> Bsd { get; } = [Find("pid")!, Find("tty")! with { Title = "TTY" }, Find("stat")!, BsdTime,
         Find("args")!];
 
-    internal static ProcessColumn? Find(string word) => All.FirstOrDefault(c => c.Words.Split(' ').Contains(word));
+    internal static ProcessColumn? Find(string word) => All.FirstOrDefault(c => c.Specifiers.Split(' ').Contains(word));
 
     private static ProcessColumn BsdTime => new("bsdtime", "TIME", (p, _) =>
         string.Create(CultureInfo.InvariantCulture, $"{p.CpuTicks / Ticks / 60}:{p.CpuTicks / Ticks % 60:00}"));

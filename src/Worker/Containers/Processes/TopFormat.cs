@@ -54,7 +54,7 @@ internal sealed record TopFormat(IReadOnlyList<ProcessColumn> Columns)
     private static IEnumerable<ProcessColumn> List(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(word =>
         ProcessColumn.Find(word.ToLowerInvariant()) ?? throw new InvalidContainerException(
             "ps_args",
-            $"unknown column '{word}' of ps: use one of {string.Join(", ", ProcessColumn.All.Select(c => c.Words.Split(' ')[0]))}"));
+            $"unknown column '{word}' of ps: use one of {string.Join(", ", ProcessColumn.All.Select(c => c.Specifiers.Split(' ')[0]))}"));
 
     private static InvalidContainerException Refused(string word) =>
         new("ps_args", $"the argument '{word}' of ps is not supported: {Offered}");

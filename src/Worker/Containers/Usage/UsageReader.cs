@@ -19,7 +19,7 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
         try
         {
             var usage = await services.Runtime.ReadUsageAsync(snapshot.Id, stop);
-            return UsageView.Of(names, usage, HostCpu.Read(), services.Time.GetUtcNow(), ownNetwork: snapshot.State.Endpoints.Count > 0);
+            return UsageView.Build(names, usage, HostCpu.Read(), services.Time.GetUtcNow(), ownNetwork: snapshot.State.Endpoints.Count > 0);
         }
         catch (RuntimeException) when (!index.Find(reference).Snapshot.IsRunning)
         {
@@ -28,7 +28,7 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
     }
 
     /// <summary>The CPU time that the container has used since its start; zero when it is not running.</summary>
-    internal async Task<TimeSpan> ReadProcessorTimeAsync(string reference, CancellationToken stop)
+    internal async Task<TimeSpan> ReadCpuTimeAsync(string reference, CancellationToken stop)
     {
         var snapshot = index.Find(reference).Snapshot;
         try
@@ -48,13 +48,13 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
     /// <exception cref="ContainerConflictException">The container is not running.</exception>
     internal async Task<ContainerTopReply> ListProcessesAsync(string reference, string? arguments, CancellationToken stop)
     {
-        var life = index.Find(reference);
+        var supervisor = index.Find(reference);
         var format = TopFormat.Parse(arguments);
-        if (life.Snapshot.State.Status == ContainerStatus.Restarting)
-            throw new ContainerConflictException($"Container {life.Id} is restarting, wait until the container is running");
-        if (!life.Snapshot.IsRunning)
-            throw new ContainerConflictException($"container {life.Id} is not running");
-        var pids = await services.Runtime.ListProcessesAsync(life.Id, stop);
+        if (supervisor.Snapshot.State.Status == ContainerStatus.Restarting)
+            throw new ContainerConflictException($"Container {supervisor.Id} is restarting, wait until the container is running");
+        if (!supervisor.Snapshot.IsRunning)
+            throw new ContainerConflictException($"container {supervisor.Id} is not running");
+        var pids = await services.Runtime.ListProcessesAsync(supervisor.Id, stop);
         var host = ProcessHost.Read(services.Time);
         return new ContainerTopReply
         {

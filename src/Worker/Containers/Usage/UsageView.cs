@@ -9,7 +9,7 @@ internal static class UsageView
     /// <param name="host">The machine's processor time at the same moment.</param>
     /// <param name="ownNetwork">Whether the interfaces are the container's own. If not, they are the host's, which Docker does not
     /// show.</param>
-    internal static ContainerStats Of(ContainerStats names, ContainerUsage usage, HostCpu host, DateTimeOffset now, bool ownNetwork) =>
+    internal static ContainerStats Build(ContainerStats names, ContainerUsage usage, HostCpu host, DateTimeOffset now, bool ownNetwork) =>
         names with
     {
         Read = now,
@@ -27,7 +27,7 @@ internal static class UsageView
         },
         Memory = usage.Memory is not { } memory ? new MemoryUsage() : new MemoryUsage
         {
-            Usage = memory.Usage, MaxUsage = memory.Most, FailCount = memory.Failures, Stats = memory.Stat,
+            Usage = memory.Usage, MaxUsage = memory.Peak, FailCount = memory.Failures, Stats = memory.Stat,
             // If the container has no limit, its limit is the host's memory.
             Limit = Math.Min(memory.Limit ?? long.MaxValue, HostMemory.Total),
         },
@@ -46,7 +46,7 @@ internal static class UsageView
             StringComparer.Ordinal),
     };
 
-    private static BlkioEntry[] Entries(DeviceCount device, long read, long written) =>
+    private static BlkioEntry[] Entries(BlockIoCounters device, long read, long written) =>
     [
         new() { Major = device.Major, Minor = device.Minor, Operation = "read", Value = read },
         new() { Major = device.Major, Minor = device.Minor, Operation = "write", Value = written },

@@ -8,8 +8,8 @@ namespace Orchestrator.Worker.Images.Archives;
 /// <summary>The files of a spooled tar by name, with links followed (older <c>docker save</c> links equal layers).</summary>
 internal sealed class ArchiveIndex
 {
-    private const int MostLinks = 8;
-    private const long LargestDocument = 16 << 20;
+    private const int MaxLinks = 8;
+    private const long MaxDocumentBytes = 16 << 20;
 
     private readonly Spool spool;
     private readonly Dictionary<string, (long Offset, long Size)> files = new(StringComparer.Ordinal);
@@ -46,7 +46,7 @@ internal sealed class ArchiveIndex
     internal byte[] Bytes(string name)
     {
         using var content = Open(name);
-        if (content.Length > LargestDocument)
+        if (content.Length > MaxDocumentBytes)
             throw ImageException.Bad($"{name} in the archive is too large: {content.Length} bytes");
         var bytes = new byte[content.Length];
         content.ReadExactly(bytes);
@@ -70,7 +70,7 @@ internal sealed class ArchiveIndex
     private (long Offset, long Size)? Resolve(string name)
     {
         name = EntryPath.Clean(name);
-        for (var i = 0; i < MostLinks; i++)
+        for (var i = 0; i < MaxLinks; i++)
         {
             if (files.TryGetValue(name, out var file))
                 return file;

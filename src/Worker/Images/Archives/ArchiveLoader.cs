@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Images.Archives;
 /// Reads archives as <c>docker save</c>, <c>skopeo</c>, <c>podman</c> and <c>umoci</c> write them. Loads all images of an archive or none.
 /// </summary>
 /// <param name="platform">Of each image only the one for this platform is loaded; null: all that the archive has.</param>
-internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMessage> progress, OciPlatform? platform = null)
+internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMessage> progress, OciPlatform? platform = null)
 {
     private readonly Pins.Scope scope = content.Pins.Open();
 
@@ -24,13 +24,13 @@ internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMess
             await content.UnpackAsync(image, ended, stop);
         var (before, _) = await Task.Run(() => content.Publish(images), stop);
         foreach (var (image, names) in images)
-            Tell(image, names, before);
+            Report(image, names, before);
         return [.. images.Select(i => i.Image.Id)];
     }
 
-    private void Tell(StoredImage image, ImmutableArray<ImageReference> names, CatalogState before)
+    private void Report(StoredImage image, ImmutableArray<ImageReference> names, CatalogState before)
     {
-        content.Tell("load", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
+        content.PublishEvent("load", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
         if (names.IsEmpty)
             progress.Report(ProgressMessage.Text($"Loaded image ID: {image.Id}\n"));
         foreach (var name in names)
@@ -46,7 +46,7 @@ internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMess
     private ImmutableArray<(StoredImage Image, ImmutableArray<ImageReference> Names)> Read(ArchiveIndex archive)
     {
         // Current docker-archives also contain an OCI layout. Only that one can have an index.
-        if (archive.Has("manifest.json") && !(archive.Has("index.json") && Listed(archive).Any(d => IsWhole(archive, d))))
+        if (archive.Has("manifest.json") && !(archive.Has("index.json") && Listed(archive).Any(d => HasAllPlatforms(archive, d))))
             return [.. archive.Json("manifest.json", OciContentJson.Default.ImmutableArrayDockerArchiveImage)
                 .Select(i => ReadDocker(archive, i))];
         if (archive.Has("index.json"))
@@ -60,7 +60,7 @@ internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMess
     {
         var names = (listed.RepoTags ?? []).Select(ImageReference.Parse).ToImmutableArray();
         var config = archive.Bytes(listed.Config);
-        var id = Digests.Of(SHA256.HashData(config));
+        var id = Digests.Compute(SHA256.HashData(config));
         var promised = Digests.Sha256 + Path.GetFileNameWithoutExtension(listed.Config);
         if (Digests.IsValid(promised) && promised != id)
             throw ImageException.Bad($"the archive's config {listed.Config} does not match its name: its digest is {id}");
@@ -101,7 +101,7 @@ internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMess
 
     private ImmutableArray<(StoredImage, ImmutableArray<ImageReference>)> ReadOci(ArchiveIndex archive)
     {
-        var chosen = Listed(archive).SelectMany(d => IsWhole(archive, d) ? [(d, d.Annotations)] : Manifests(archive, d, d.Annotations))
+        var chosen = Listed(archive).SelectMany(d => HasAllPlatforms(archive, d) ? [(d, d.Annotations)] : Manifests(archive, d, d.Annotations))
             .ToList();
         if (chosen.Count == 0)
             throw ImageException.Bad($"the archive contains no image for {HostPlatform.Os}/{HostPlatform.Architecture}");
@@ -118,7 +118,7 @@ internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMess
     /// Whether the archive has an index with the images for all its platforms. Others, which Docker writes of an image that it pulled for
     /// one platform, give only that image.
     /// </summary>
-    private static bool IsWhole(ArchiveIndex archive, Descriptor listed) => listed.IsIndex && Members(archive, listed).All(member =>
+    private static bool HasAllPlatforms(ArchiveIndex archive, Descriptor listed) => listed.IsIndex && Members(archive, listed).All(member =>
     {
         if (member.IsIndex || !archive.Has(BlobName(member.Digest)))
             return false;
@@ -192,7 +192,7 @@ internal sealed class ArchiveLoader(ImageContent content, IProgress<ProgressMess
     private static byte[] Checked(ArchiveIndex archive, Descriptor descriptor)
     {
         var bytes = archive.Bytes(BlobName(descriptor.Digest));
-        var actual = Digests.Of(SHA256.HashData(bytes));
+        var actual = Digests.Compute(SHA256.HashData(bytes));
         return actual == descriptor.Digest
             ? bytes
             : throw ImageException.Bad(

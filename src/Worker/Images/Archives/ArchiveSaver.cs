@@ -8,7 +8,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Archives;
 
 /// <summary>Writes the archives that the current <c>docker save</c> writes: an OCI layout with a <c>manifest.json</c> beside it.</summary>
-internal sealed class ArchiveSaver(ImageContent content)
+internal sealed class ArchiveSaver(ImageStorage content)
 {
     internal async Task SaveAsync(ImmutableArray<(StoredImage Image, string? Name)> images, Stream to, CancellationToken stop)
     {

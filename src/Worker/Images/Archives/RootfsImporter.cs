@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Archives;
 
 /// <summary>Creates an image with one layer from the tar of a root file system.</summary>
-internal sealed class RootfsImporter(ImageContent content, OciPlatform platform)
+internal sealed class RootfsImporter(ImageStorage content, OciPlatform platform)
 {
     internal async Task<string> ImportAsync(
         Stream rootfs, string? reference, Func<ImageConfig> createConfig, string? message, CancellationToken stop)
@@ -19,7 +19,7 @@ internal sealed class RootfsImporter(ImageContent content, OciPlatform platform)
         var image = await Task.Run(() => Write(spool, config, message, scope), stop);
         await content.UnpackAsync(image, scope, stop);
         await Task.Run(() => content.Publish([(image with { NotBuiltHere = true }, names)], content.Now), stop);
-        content.Tell("import", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
+        content.PublishEvent("import", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
         return image.Id;
     }
 

@@ -19,7 +19,7 @@ internal sealed class AgentSocket : IDisposable
     private const int ChunkBytes = 32 * 1024;
 
     private readonly AgentCall call;
-    private readonly SafeFileHandle place;
+    private readonly SafeFileHandle directory;
     private readonly Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly CancellationTokenSource ends = new();
 
@@ -27,7 +27,7 @@ internal sealed class AgentSocket : IDisposable
     internal AgentSocket(string scratch, AgentCall call)
     {
         var folder = StageFolders.New(scratch, "ssh");
-        (this.call, place) = (call, FileOps.OpenDirectory(folder));
+        (this.call, directory) = (call, FileOps.OpenDirectory(folder));
         listener.Bind(new UnixDomainSocketEndPoint(Address));
         listener.Listen();
         Path = System.IO.Path.Combine(folder, Name);
@@ -37,7 +37,7 @@ internal sealed class AgentSocket : IDisposable
     internal string Path { get; }
 
     /// <summary>For programs on this host. A socket's address has at most 108 bytes, and <see cref="Path"/> may be longer.</summary>
-    internal string Address => $"/proc/{Environment.ProcessId}/fd/{place.DangerousGetHandle()}/{Name}";
+    internal string Address => $"/proc/{Environment.ProcessId}/fd/{directory.DangerousGetHandle()}/{Name}";
 
     /// <summary>Ends after <see cref="Dispose"/>, when no connection is left.</summary>
     internal Task Accepting { get; }
@@ -52,8 +52,8 @@ internal sealed class AgentSocket : IDisposable
         var sending = SendAsync(requests, agent, over.Token);
         try
         {
-            await foreach (var answer in ReadAsync(agent, stop))
-                yield return answer;
+            await foreach (var response in ReadAsync(agent, stop))
+                yield return response;
         }
         finally
         {
@@ -62,17 +62,17 @@ internal sealed class AgentSocket : IDisposable
         }
     }
 
-    internal void Give(uint uid, uint gid, uint mode)
+    internal void ChangeOwner(uint uid, uint gid, uint mode)
     {
-        FileOps.ChangeOwner(place, Name, uid, gid);
-        FileOps.ChangeMode(place, Name, mode);
+        FileOps.ChangeOwner(directory, Name, uid, gid);
+        FileOps.ChangeMode(directory, Name, mode);
     }
 
     public void Dispose()
     {
         ends.Cancel();
         listener.Dispose();
-        place.Dispose();
+        directory.Dispose();
     }
 
     private async Task AcceptAsync()

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Registry;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>Finds the images that stages begin with, on this host or in their registries.</summary>
-internal sealed class BaseImages(ImageContent content, Registries registries, HeldImages heldImages)
+internal sealed class BaseImages(ImageStorage content, Registries registries, HeldImages heldImages)
 {
     /// <summary>Null if neither this host nor the registry has the image.</summary>
     internal async Task<StoredImage?> FindAsync(
@@ -26,7 +26,7 @@ internal sealed class BaseImages(ImageContent content, Registries registries, He
             return fitting;
         // The tag keeps its meaning for containers of this host, unless this host needs the image anyway.
         var choice = platform is null || (here is null && platform == Platforms.Host)
-            ? PullChoice.Usual
+            ? PullOptions.Default
             : new() { Platform = platform, LeavesTag = true };
         var step = choice.LeavesTag ? $"pull {name.Familiar} for {platform}" : $"pull {name.Familiar}";
         IProgress<ProgressMessage> shown = request.Events is { } events

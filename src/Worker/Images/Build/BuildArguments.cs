@@ -44,17 +44,17 @@ internal static class BuildArguments
     /// <summary>The names and default values of an ARG.</summary>
     internal static IEnumerable<(string Name, string? Value)> Declared(Instruction instruction, BuildVariables variables)
     {
-        foreach (var word in Words.SplitQuoted(instruction.Rest, instruction.Escape))
+        foreach (var word in InstructionWords.SplitQuoted(instruction.Rest, instruction.Escape))
         {
             var equals = word.IndexOf('=', StringComparison.Ordinal);
-            yield return equals < 0 ? (word, null) : (word[..equals], Words.Expand(word[(equals + 1)..], instruction.Escape, variables));
+            yield return equals < 0 ? (word, null) : (word[..equals], InstructionWords.Expand(word[(equals + 1)..], instruction.Escape, variables));
         }
     }
 
     /// <summary>The given build arguments that no ARG of these instructions declares.</summary>
     internal static IEnumerable<string> Unused(BuildRequest request, IEnumerable<Instruction> instructions)
     {
-        var declared = instructions.Where(i => i.Keyword == "ARG").SelectMany(i => Words.SplitQuoted(i.Rest, i.Escape))
+        var declared = instructions.Where(i => i.Keyword == "ARG").SelectMany(i => InstructionWords.SplitQuoted(i.Rest, i.Escape))
             .Select(w => w.Split('=')[0]).ToHashSet(StringComparer.Ordinal);
         return request.BuildArgs.Keys.Where(
             k => !declared.Contains(k) && !IsProxy(k) && k != "SOURCE_DATE_EPOCH" && !k.StartsWith("BUILDKIT_", StringComparison.Ordinal));

@@ -101,7 +101,7 @@ internal sealed class BuildCache(string root, TimeProvider time)
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(step, BuildJson.Default.CachedStep);
         // A step that a power cut takes away runs again, which costs less than that each step waits for the disk.
-        WholeFile.ReplaceUnsynced(PathOf(key), bytes, $".{Interlocked.Increment(ref written)}.new");
+        AtomicFile.ReplaceUnsynced(PathOf(key), bytes, $".{Interlocked.Increment(ref written)}.new");
         steps[key] = step with { Used = time.GetUtcNow() };
     }
 

@@ -7,9 +7,9 @@ internal abstract record BuildEvent;
 
 /// <summary>The event that the Dockerfile was parsed, before anything of it runs.</summary>
 /// <param name="Problems">If there are any, the build ends.</param>
-/// <param name="Hints">Lint warnings about parts that work and may not do what their author wants.</param>
+/// <param name="Warnings">Lint warnings about parts that work and may not do what their author wants.</param>
 internal sealed record DockerfileRead(string Path, string Text, ImmutableArray<DockerfileProblem> Problems,
-    ImmutableArray<DockerfileProblem> Hints) : BuildEvent;
+    ImmutableArray<DockerfileProblem> Warnings) : BuildEvent;
 
 /// <summary>The event that a step has begun.</summary>
 /// <param name="Step">Identifies the step within its build.</param>

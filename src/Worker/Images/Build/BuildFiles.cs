@@ -11,5 +11,5 @@ internal sealed record BuildFiles(ImmutableArray<string> Folders, string? Key)
     internal LayeredView View { get; } = new(Folders);
 
     /// <summary>The cached summaries of earlier copies from the same files; null: the files are new.</summary>
-    internal CopyMemory? Copies { get; init; }
+    internal CopySummaryCache? Copies { get; init; }
 }

@@ -6,9 +6,9 @@ namespace Orchestrator.Worker.Images.Build;
 /// The text output of a build. Stages are built at the same time, and their output is shown in order: that of the first unfinished stage at
 /// once, and that of later ones when the earlier ones have finished.
 /// </summary>
-internal sealed class BuildLog(Action<string> say)
+internal sealed class BuildLog(Action<string> write)
 {
-    private readonly Action<string> say = say;
+    private readonly Action<string> write = write;
     private readonly Lock gate = new();
     private readonly List<Part> parts = [];
 
@@ -27,12 +27,12 @@ internal sealed class BuildLog(Action<string> say)
         private readonly StringBuilder waiting = new();
         private bool ended;
 
-        internal void Say(string text)
+        internal void Write(string text)
         {
             lock (log.gate)
             {
                 if (log.parts.Count > 0 && log.parts[0] == this)
-                    log.say(text);
+                    log.write(text);
                 else
                     waiting.Append(text);
             }
@@ -48,7 +48,7 @@ internal sealed class BuildLog(Action<string> say)
                     log.parts.RemoveAt(0);
                     if (log.parts.Count > 0 && log.parts[0].waiting.Length > 0)
                     {
-                        log.say(log.parts[0].waiting.ToString());
+                        log.write(log.parts[0].waiting.ToString());
                         log.parts[0].waiting.Clear();
                     }
                 }

@@ -40,9 +40,9 @@ internal sealed record BuildRequest
 
     /// <summary>
     /// The provenance attestation to add to the result; null: only in an index for several platforms, if
-    /// <see cref="ProvenanceWish.IsUsual"/>.
+    /// <see cref="ProvenanceOptions.IsDefault"/>.
     /// </summary>
-    public ProvenanceWish? Provenance { get; init; }
+    public ProvenanceOptions? Provenance { get; init; }
 
     /// <summary>
     /// The client expects Docker's classic builder: VOLUME creates its directory, ENV wins over a later ARG, and no stage inherits ARGs.
@@ -96,10 +96,10 @@ internal sealed record BuildRequest
     public Action<IDisposable>? Hold { get; init; }
 
     /// <summary>Caches whose results are used as if this host had built them.</summary>
-    public ImmutableArray<CachePlace> CacheFrom { get; init; } = [];
+    public ImmutableArray<CacheLocation> CacheFrom { get; init; } = [];
 
     /// <summary>The destinations to which the cache is exported after the build.</summary>
-    public ImmutableArray<CachePlace> CacheTo { get; init; } = [];
+    public ImmutableArray<CacheLocation> CacheTo { get; init; } = [];
 
     /// <summary>Receives events for a client that shows each step by itself; null: the client shows the text.</summary>
     public IProgress<BuildEvent>? Events { get; init; }

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Images.Build;
 public sealed class BuildService
 {
     private readonly ImageStore images;
-    private readonly ImageContent content;
+    private readonly ImageStorage content;
     private readonly BuildStorage storage;
     private readonly HeldImages held;
 
@@ -32,8 +32,8 @@ public sealed class BuildService
         images.Metrics.BuildAsync(() => content.CollectOnFailureAsync(
             () => new ImageBuilder(images, storage, held, runner, progress).BuildAsync(request, stop)));
 
-    /// <summary>Takes the files that an earlier build got under this name, for <see cref="SentClient"/>; null: they are not here.</summary>
-    internal KeptContexts.Lease? TakeContext(string mark) => mark.Length == 0 ? null : storage.Contexts.TakeSame(s => s.Mark == mark);
+    /// <summary>Takes the files that an earlier build got under this name, for <see cref="UploadBuildClient"/>; null: they are not here.</summary>
+    internal ContextCache.Lease? TakeContext(string mark) => mark.Length == 0 ? null : storage.Contexts.TakeSame(s => s.Mark == mark);
 
     /// <summary>Fetches a Git repository, an archive or a file into a new folder, and returns the folder.</summary>
     /// <exception cref="ImageException">It cannot be fetched.</exception>
@@ -45,7 +45,7 @@ public sealed class BuildService
         var folder = StageFolders.New(top, "files");
         try
         {
-            await BuildContext.FetchAsync(url, source, "Dockerfile", folder, content.Blobs, stop);
+            await UnpackedContext.FetchAsync(url, source, "Dockerfile", folder, content.Blobs, stop);
             return folder;
         }
         catch
@@ -84,14 +84,14 @@ public sealed class BuildService
             await Task.Run(async () => StageFolders.Delete(Path.GetDirectoryName(await fetched)!));
     }
 
-    /// <inheritdoc cref="CacheSpace.Prune"/>
+    /// <inheritdoc cref="BuildCachePruner.Prune"/>
     internal async ValueTask<PruneReport> PruneBuildCacheAsync(
         DateTimeOffset until, CancellationToken stop, CacheLimits limits = default) =>
-        new([], await Task.Run(() => new CacheSpace(content, storage).Prune(until, limits), stop));
+        new([], await Task.Run(() => new BuildCachePruner(content, storage).Prune(until, limits), stop));
 
     /// <summary>Returns the freed bytes. Removes nothing while an image is damaged, because its layers would look unused.</summary>
     internal Task<long> TrimBuildCacheAsync(CacheLimits limits, CancellationToken stop) =>
-        Task.Run(() => images.Damaged.IsEmpty ? new CacheSpace(content, storage).Trim(limits) : 0, stop);
+        Task.Run(() => images.Damaged.IsEmpty ? new BuildCachePruner(content, storage).Trim(limits) : 0, stop);
 
-    internal IReadOnlyList<CacheEntry> BuildCache() => new CacheSpace(content, storage).List();
+    internal IReadOnlyList<CacheEntry> BuildCache() => new BuildCachePruner(content, storage).List();
 }

@@ -12,7 +12,7 @@ namespace Orchestrator.Worker.Images.Build;
 /// <summary>The state that all stages of one build share.</summary>
 internal sealed record BuildSession
 {
-    public required ImageContent Content { get; init; }
+    public required ImageStorage Content { get; init; }
     public required BuildStorage Storage { get; init; }
     public required IBuildRunner Runner { get; init; }
     public required BuildRequest Request { get; init; }
@@ -63,7 +63,7 @@ internal sealed record BuildSession
     /// The steps that this build runs, by the keys of their results. Stages may begin with the same steps, also those for different
     /// platforms. Such steps run once.
     /// </summary>
-    internal ConcurrentDictionary<string, Lazy<Task<CachedStep>>> Making { get; } = new(StringComparer.Ordinal);
+    internal ConcurrentDictionary<string, Lazy<Task<CachedStep>>> RunningSteps { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The results of all steps so far by their keys, for <c>--cache-to</c>.</summary>
     internal ConcurrentDictionary<string, CachedStep> Results { get; } = new(StringComparer.Ordinal);
@@ -72,10 +72,10 @@ internal sealed record BuildSession
     /// Whether the image has the keys of its steps. A key can differ although the files are the same, so an image that is to be reproduced
     /// has them only on request.
     /// </summary>
-    internal bool NamesSteps => Latest is null || Request.CacheTo.Any(place => place.Kind == CacheKind.Image);
+    internal bool NamesSteps => Latest is null || Request.CacheTo.Any(location => location.Kind == CacheKind.Image);
 
     /// <summary>The file and line of an instruction, for error messages.</summary>
-    internal string PlaceOf(Instruction instruction) => $"{Request.DockerfilePath}:{instruction.Line}";
+    internal string LocationOf(Instruction instruction) => $"{Request.DockerfilePath}:{instruction.Line}";
 
     internal LayeredView View(StageState state) => FilesOf(state).View;
 

@@ -85,11 +85,11 @@ internal sealed class BuildStages
             foreach (var blob in image.Blobs)
                 session.Scope.Add(blob);
             session.Materials.Add(name, image);
-            return StageState.Of(image);
+            return StageState.From(image);
         }
         catch (ImageException e)
         {
-            throw new ImageException(e.Fault, $"{session.PlaceOf(step)}: {e.Message}", e) { Location = session.PlaceOf(step) };
+            throw new ImageException(e.Fault, $"{session.LocationOf(step)}: {e.Message}", e) { Location = session.LocationOf(step) };
         }
     }
 }

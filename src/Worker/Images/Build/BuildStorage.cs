@@ -14,7 +14,7 @@ internal sealed class BuildStorage(string dataRoot, TimeProvider time) : IConten
 
     internal BuildCache Cache { get; } = new(Path.Combine(dataRoot, "build-cache"), time);
     internal CacheMounts CacheMounts { get; } = new(Path.Combine(dataRoot, "cache-mounts"), time);
-    internal KeptContexts Contexts { get; } = new(Path.Combine(dataRoot, BuildFolder), time);
+    internal ContextCache Contexts { get; } = new(Path.Combine(dataRoot, BuildFolder), time);
     internal CacheTrimLoop Trimming { get; } = new(time);
 
     /// <summary>The folder with the upper directories of build steps.</summary>

@@ -57,7 +57,7 @@ internal static partial class ConfigChanges
     internal static ImageConfig Apply(ImageConfig config, Instruction instruction, BuildVariables variables, bool hasOwnCmd = false)
     {
         var escape = instruction.Escape;
-        string One() => Words.Expand(instruction.Rest, escape, variables);
+        string One() => InstructionWords.Expand(instruction.Rest, escape, variables);
         return instruction.Keyword switch
         {
             "ENV" => config with { Env = SetEnv(config.Env ?? [], KeyValues.Read(instruction, variables)) },
@@ -70,8 +70,8 @@ internal static partial class ConfigChanges
             // A new entry point makes the inherited arguments meaningless.
             "ENTRYPOINT" => config with { Entrypoint = Command(config, instruction), Cmd = hasOwnCmd ? config.Cmd : null },
             "EXPOSE" =>
-                config with { ExposedPorts = (config.ExposedPorts ?? Empty<EmptyObject>()).SetItems(Exposed(instruction, variables)) },
-            "VOLUME" => config with { Volumes = (config.Volumes ?? Empty<EmptyObject>()).SetItems(Volumes(instruction, variables)) },
+                config with { ExposedPorts = (config.ExposedPorts ?? Empty<EmptyJsonObject>()).SetItems(Exposed(instruction, variables)) },
+            "VOLUME" => config with { Volumes = (config.Volumes ?? Empty<EmptyJsonObject>()).SetItems(Volumes(instruction, variables)) },
             "HEALTHCHECK" => config with { Healthcheck = Healthcheck(instruction) },
             "ONBUILD" =>
                 config with
@@ -99,7 +99,7 @@ internal static partial class ConfigChanges
         if (instruction.Flags.FirstOrDefault(
             f => f.Key == "retries" ? !int.TryParse(f.Value, out var n) || n < 0 : Nanoseconds(f.Value) is null) is { Key: not null } wrong)
             return $"invalid HEALTHCHECK --{wrong.Key}={wrong.Value}";
-        var word = Words.Split(instruction.Rest)[0].ToUpperInvariant();
+        var word = InstructionWords.Split(instruction.Rest)[0].ToUpperInvariant();
         if (word is not ("NONE" or "CMD"))
             return $"unknown type \"{word}\" in HEALTHCHECK (try CMD or NONE)";
         return word == "CMD" && instruction.Rest.Length == 3 ? "missing command after HEALTHCHECK CMD" : null;
@@ -107,7 +107,7 @@ internal static partial class ConfigChanges
 
     private static ImageHealthcheck Healthcheck(Instruction instruction)
     {
-        if (Words.Split(instruction.Rest)[0].Equals("NONE", StringComparison.OrdinalIgnoreCase))
+        if (InstructionWords.Split(instruction.Rest)[0].Equals("NONE", StringComparison.OrdinalIgnoreCase))
             return new() { Test = ["NONE"] };
         var command = instruction.Rest[3..].Trim();
         var exec = DockerfileParser.Array(command);
@@ -126,18 +126,18 @@ internal static partial class ConfigChanges
     /// <summary>A variable that exists keeps its place.</summary>
     private static ImmutableArray<string> SetEnv(ImmutableArray<string> env, IEnumerable<KeyValuePair<string, string>> pairs)
     {
-        var (entries, places) = (env.ToBuilder(), new Dictionary<string, int>(StringComparer.Ordinal));
+        var (entries, indexes) = (env.ToBuilder(), new Dictionary<string, int>(StringComparer.Ordinal));
         for (var i = 0; i < env.Length; i++)
         {
             if (env[i].IndexOf('=', StringComparison.Ordinal) is >= 0 and var equals)
-                places.TryAdd(env[i][..equals], i);
+                indexes.TryAdd(env[i][..equals], i);
         }
 
         foreach (var (name, value) in pairs)
         {
-            if (places.TryAdd(name, entries.Count))
+            if (indexes.TryAdd(name, entries.Count))
                 entries.Add("");
-            entries[places[name]] = $"{name}={value}";
+            entries[indexes[name]] = $"{name}={value}";
         }
 
         return entries.ToImmutable();
@@ -158,9 +158,9 @@ internal static partial class ConfigChanges
     }
 
     /// <summary>Each port once, however many ranges contain it.</summary>
-    private static IEnumerable<KeyValuePair<string, EmptyObject>> Exposed(Instruction instruction, BuildVariables variables)
+    private static IEnumerable<KeyValuePair<string, EmptyJsonObject>> Exposed(Instruction instruction, BuildVariables variables)
     {
-        var ranges = Words.Split(Words.Expand(instruction.Rest, instruction.Escape, variables))
+        var ranges = InstructionWords.Split(InstructionWords.Expand(instruction.Rest, instruction.Escape, variables))
             .Select(p => Ports(p) ?? throw new FormatException($"invalid port: {p}"));
         foreach (var protocol in ranges.GroupBy(range => range.Protocol, StringComparer.Ordinal))
         {
@@ -168,21 +168,21 @@ internal static partial class ConfigChanges
             foreach (var (_, first, last) in protocol.OrderBy(range => range.First))
             {
                 for (port = Math.Max(port, first); port <= last; port++)
-                    yield return KeyValuePair.Create($"{port}/{protocol.Key}", EmptyObject.Value);
+                    yield return KeyValuePair.Create($"{port}/{protocol.Key}", EmptyJsonObject.Value);
             }
         }
     }
 
-    private static IEnumerable<KeyValuePair<string, EmptyObject>> Volumes(Instruction instruction, BuildVariables variables) =>
-        (instruction.Exec ?? [.. Words.SplitQuoted(instruction.Rest, instruction.Escape)])
-            .Select(v => KeyValuePair.Create(Words.Expand(v, instruction.Escape, variables), EmptyObject.Value));
+    private static IEnumerable<KeyValuePair<string, EmptyJsonObject>> Volumes(Instruction instruction, BuildVariables variables) =>
+        (instruction.Exec ?? [.. InstructionWords.SplitQuoted(instruction.Rest, instruction.Escape)])
+            .Select(v => KeyValuePair.Create(InstructionWords.Expand(v, instruction.Escape, variables), EmptyJsonObject.Value));
 
     private static ImmutableSortedDictionary<string, T> Empty<T>() => ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);
 
     private static long? Nanoseconds(string text)
     {
-        const long MostTicks = long.MaxValue / TimeSpan.NanosecondsPerTick;
-        return GoDuration.Parse(text) is { Ticks: <= MostTicks } time ? time.Ticks * TimeSpan.NanosecondsPerTick : null;
+        const long MaxTicks = long.MaxValue / TimeSpan.NanosecondsPerTick;
+        return GoDuration.Parse(text) is { Ticks: <= MaxTicks } time ? time.Ticks * TimeSpan.NanosecondsPerTick : null;
     }
 
     [GeneratedRegex(@"\A(?<first>[0-9]{1,5})(?:-(?<last>[0-9]{1,5}))?(?:/(?<protocol>tcp|udp|sctp))?\z",

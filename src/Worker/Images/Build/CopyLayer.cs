@@ -26,14 +26,14 @@ internal static class CopyLayer
         tar.Finish();
     }
 
-    private static void Unfold(string archive, AddedArchive places, TarComposer tar, Func<TarEntry, TarEntry> adapt)
+    private static void Unfold(string archive, AddedArchive mapper, TarComposer tar, Func<TarEntry, TarEntry> adapt)
     {
         using var file = FileOps.OpenForReading(archive);
         using var plain = Compression.Open(file, Path.GetFileName(archive));
         var source = new TarScanner(plain);
         while (source.Next() is { } entry)
         {
-            foreach (var placed in places.Place(entry))
+            foreach (var placed in mapper.MapEntry(entry))
                 tar.Write(adapt(placed), placed.Kind == TarKind.Regular ? source.Content : null);
         }
     }

@@ -22,7 +22,7 @@ internal sealed class CopySelection
 
     /// <summary>Entries in the order in which they are written, parents first.</summary>
     /// <exception cref="ImageException">A source is missing, or the destination is not suitable.</exception>
-    internal static ImmutableArray<CopyItem> Of(LayeredView to, CopyRequest request)
+    internal static ImmutableArray<CopyItem> Build(LayeredView to, CopyRequest request)
     {
         var plan = new CopySelection(to, request);
         plan.Run();
@@ -30,7 +30,7 @@ internal sealed class CopySelection
     }
 
     /// <summary>The entries that create a directory and its parents (WORKDIR, VOLUME); none if the directory exists.</summary>
-    internal static ImmutableArray<CopyItem> OfDirectory(LayeredView to, string path, string keyword, (uint Uid, uint Gid) owner, long now)
+    internal static ImmutableArray<CopyItem> ForDirectory(LayeredView to, string path, string keyword, (uint Uid, uint Gid) owner, long now)
     {
         if (to.Find(path) is { } there)
         {
@@ -138,7 +138,7 @@ internal sealed class CopySelection
     /// <param name="there">The image's file at the target.</param>
     private void Children(ViewNode folder, ViewNode? there, string target, string prefix)
     {
-        FileTree.DemandDepth(target);
+        FileTree.EnsureStackSpace(target);
         foreach (var name in LayeredView.List(folder))
         {
             var child = LayeredView.Child(folder, name)!;

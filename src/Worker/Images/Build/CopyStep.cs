@@ -13,7 +13,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
     internal async Task<PreparedStep> PrepareAsync(Instruction step, StageState state, BuildVariables variables, CancellationToken stop)
     {
         var arguments = InstructionChecks.CopyArguments(step);
-        string Expanded(string text) => Words.Expand(text, step.Escape, variables);
+        string Expanded(string text) => InstructionWords.Expand(text, step.Escape, variables);
         var sources = ImmutableArray.CreateBuilder<CopySource>();
         var from = step.Flag("from") is { } name ? await stages.FilesOfAsync(name, stage, step) : session.Context;
         foreach (var argument in arguments[..^1])
@@ -22,7 +22,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         var mode = step.Flag("chmod") is { } written ? Expanded(written) : null;
         var destination = Expanded(arguments[^1]);
         var excluded = string.Join('\n', step.FlagValues("exclude").Select(Expanded));
-        (uint, uint)? owner = step.Flag("chown") is { } account ? Accounts.Owner(image, Expanded(account)) : null;
+        (uint, uint)? owner = step.Flag("chown") is { } account ? ImageAccounts.Owner(image, Expanded(account)) : null;
         var request = new CopyRequest
         {
             Keyword = step.Keyword,
@@ -32,15 +32,15 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             Owner = owner ?? (step.Flag("from") is null ? (0, 0) : null),
             ArchiveOwner = owner,
             Now = session.Content.Now.ToUnixTimeSeconds(),
-            Mode = mode is null ? null : FileModes.Parse(mode) ?? throw new FormatException(
+            Mode = mode is null ? null : ChmodParser.Parse(mode) ?? throw new FormatException(
                 $"invalid --chmod={mode}: it should be octal, such as 0755, or symbolic, such as u+x"),
             Excluded = DockerIgnore.Parse(excluded, "--exclude"),
             KeepsParents = step.Switch("parents") ?? false,
             Replaces = step.Switch("link") ?? false,
             Stop = stop,
         };
-        var items = new Lazy<ImmutableArray<CopyItem>>(() => CopySelection.Of(image, request));
-        CopySummary Read() => CopySummary.Of(items.Value, stop);
+        var items = new Lazy<ImmutableArray<CopyItem>>(() => CopySelection.Build(image, request));
+        CopySummary Read() => CopySummary.Build(items.Value, stop);
         var memory = request.Sources.All(s => ReferenceEquals(s.From, session.Context.View)) ? session.Context.Copies : null;
         var key = Key(request, session.FilesOf(state).Key!, mode ?? "", excluded);
         var (hash, count, hasArchive) = await Task.Run(() => memory?.Find(key, Read) ?? Read(), stop);
@@ -78,7 +78,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             var folder = session.NewFolder("document");
             await File.WriteAllTextAsync(
                 Path.Combine(folder, document.Name), document.Expands
-                    ? Words.ExpandText(document.Content, step.Escape, variables)
+                    ? InstructionWords.ExpandText(document.Content, step.Escape, variables)
                     : document.Content, stop);
             File.SetUnixFileMode(Path.Combine(folder, document.Name), (UnixFileMode)0x1a4);
             return new(new([folder]), document.Name) { IsLiteral = true };
@@ -89,19 +89,19 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         if (RemoteSource.Parse(path) is not { } remote)
             return new(from, path) { Unpacks = Unpacks(step, CompressionKind.Bzip2) };
         await session.Client.AllowAsync(path, stop);
-        var place = session.NewFolder("remote");
+        var downloadFolder = session.NewFolder("remote");
         var checksum = step.Flag("checksum") is { } sum ? expanded(sum) : null;
         if (remote.IsGit)
         {
             using var agent = await session.Client.AgentAsync("default", session.Folder, stop);
             var commit = await GitCheckout.FetchAsync(
-                remote with { Agent = agent?.Address }, place, checksum, step.Switch("keep-git-dir") ?? false, stop);
+                remote with { Agent = agent?.Address }, downloadFolder, checksum, step.Switch("keep-git-dir") ?? false, stop);
             session.Materials.Add(new Material(path, Material.Commit, commit));
-            return new(new([place]), remote.Folder.Length > 0 ? remote.Folder : ".");
+            return new(new([downloadFolder]), remote.Folder.Length > 0 ? remote.Folder : ".");
         }
-        var file = Path.Combine(place, remote.FileName);
+        var file = Path.Combine(downloadFolder, remote.FileName);
         await WebFile.FetchAsync(remote.Url, file, checksum, stop);
         session.Materials.Add(await Material.OfFileAsync(path, file, stop));
-        return new(new([place]), remote.FileName) { IsLiteral = true, Unpacks = Unpacks(step, null) };
+        return new(new([downloadFolder]), remote.FileName) { IsLiteral = true, Unpacks = Unpacks(step, null) };
     }
 }

@@ -9,9 +9,9 @@ internal sealed record Directives
     public char Escape { get; init; } = '\\';
 
     /// <summary>The names of lint rules that the author does not want; <c>all</c> means every one.</summary>
-    public IReadOnlyList<string> SkippedHints { get; init; } = [];
+    public IReadOnlyList<string> SkippedChecks { get; init; } = [];
 
-    public bool HintsAreErrors { get; init; }
+    public bool WarningsAreErrors { get; init; }
 
     internal static Directives Read(string[] lines, DockerfileProblems problems)
     {
@@ -32,12 +32,12 @@ internal sealed record Directives
         return found;
     }
 
-    private Directives With(string name, string value, Action<string> say)
+    private Directives With(string name, string value, Action<string> report)
     {
         if (name == "escape" && value is "`" or "\\" && name == "escape")
             return this with { Escape = value[0] };
         if (name == "escape")
-            say($"invalid escape token '{value}': use ` or \\");
+            report($"invalid escape token '{value}': use ` or \\");
         var result = this;
         foreach (var part in name == "check"
             ? value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
@@ -46,12 +46,12 @@ internal sealed record Directives
             if (part.Split('=', 2, StringSplitOptions.TrimEntries) is ["skip", var names])
                 result = result with
                 {
-                    SkippedHints = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+                    SkippedChecks = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
                 };
             else if (part.Split('=', 2, StringSplitOptions.TrimEntries) is ["error", var text] && bool.TryParse(text, out var error))
-                result = result with { HintsAreErrors = error };
+                result = result with { WarningsAreErrors = error };
             else
-                say($"invalid check directive '{part}': use skip=NAME,NAME or error=true");
+                report($"invalid check directive '{part}': use skip=NAME,NAME or error=true");
         }
         return result;
     }

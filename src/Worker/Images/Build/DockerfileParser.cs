@@ -30,15 +30,15 @@ internal sealed class DockerfileParser
     private DockerfileParser(string[] lines, char escape, DockerfileProblems problems) =>
         (this.lines, this.escape, this.problems) = (lines, escape, problems);
 
-    internal static Dockerfile Parse(string text)
+    internal static ParsedDockerfile Parse(string text)
     {
         var all = Lines(text);
         var found = new DockerfileProblems(all);
         var directives = Directives.Read(all, found);
         var instructions = new DockerfileParser(all, directives.Escape, found).Instructions().ToImmutableArray();
         StageChecks.Check(instructions, found);
-        var hints = found.IsEmpty ? Hints.Of(instructions, all, directives) : [];
-        return new(instructions, directives.HintsAreErrors && found.IsEmpty ? hints : found.InOrder, hints);
+        var warnings = found.IsEmpty ? DockerfileLinter.Check(instructions, all, directives) : [];
+        return new(instructions, directives.WarningsAreErrors && found.IsEmpty ? warnings : found.InOrder, warnings);
     }
 
     /// <summary>Parses the instructions that a base image brings with ONBUILD.</summary>
@@ -206,7 +206,7 @@ internal sealed class DockerfileParser
         var keyword = word.ToUpperInvariant();
         if (!keywords.Contains(keyword))
         {
-            problems.Add(line, $"unknown instruction: {word}{Spelling.Suggest(keyword, keywords)}", word);
+            problems.Add(line, $"unknown instruction: {word}{DockerfileSuggestions.Suggest(keyword, keywords)}", word);
             return null;
         }
         var (flags, rest) = keyword is "CMD" or "ENTRYPOINT" or "ENV" or "LABEL" or "SHELL" or "ONBUILD"

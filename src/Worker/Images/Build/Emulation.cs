@@ -17,7 +17,7 @@ internal static class Emulation
     private static readonly (string Host, string Other)[] related = [("amd64", "386"), ("arm64", "arm")];
 
     /// <summary>The platforms whose programs run in any container: this host's, and those with an emulator.</summary>
-    internal static IEnumerable<OciPlatform> Runnable() => ProgramHeader.Architectures
+    internal static IEnumerable<OciPlatform> Runnable() => ElfHeader.Architectures
         .Select(a => new OciPlatform { Os = HostPlatform.Os, Architecture = a })
         .Where(p => p != Platforms.Host && Problem(p, _ => false) is null)
         .Prepend(Platforms.Host);
@@ -28,10 +28,10 @@ internal static class Emulation
         related.Contains((HostPlatform.Architecture, platform.Architecture)) ? null : Problem(platform, Registered(), exists);
 
     /// <inheritdoc cref="Problem(OciPlatform, Func{string, bool})"/>
-    internal static string? Problem(OciPlatform platform, ImmutableArray<ProgramHandler> registered, Func<string, bool> exists)
+    internal static string? Problem(OciPlatform platform, ImmutableArray<BinfmtHandler> registered, Func<string, bool> exists)
     {
-        var header = ProgramHeader.Of(platform.Architecture);
-        var fitting = registered.Where(h => h.Takes(header)).ToList();
+        var header = ElfHeader.For(platform.Architecture);
+        var fitting = registered.Where(h => h.Matches(header)).ToList();
         if (fitting.Exists(h => h.IsOpen || exists(h.Interpreter)))
             return null;
         const string advice = "or let the stage run on this host, with FROM --platform=$BUILDPLATFORM, and compile for $TARGETPLATFORM";
@@ -40,14 +40,14 @@ internal static class Emulation
             : $"RUN needs {platform}, which this host cannot run: install an emulator (on Debian and Ubuntu: apt-get install qemu-user-static), {advice}";
     }
 
-    private static ImmutableArray<ProgramHandler> Registered()
+    private static ImmutableArray<BinfmtHandler> Registered()
     {
         if (!Directory.Exists(Root))
             return [];
-        var found = ImmutableArray.CreateBuilder<ProgramHandler>();
+        var found = ImmutableArray.CreateBuilder<BinfmtHandler>();
         foreach (var path in Directory.GetFiles(Root).Where(p => Path.GetFileName(p) is not ("register" or "status")))
         {
-            if (ProgramHandler.Parse(Path.GetFileName(path), File.ReadAllText(path)) is { } handler)
+            if (BinfmtHandler.Parse(Path.GetFileName(path), File.ReadAllText(path)) is { } handler)
                 found.Add(handler);
         }
 
@@ -57,7 +57,7 @@ internal static class Emulation
 
 /// <summary>An emulator that the kernel starts for programs with certain first bytes (Documentation/admin-guide/binfmt-misc.rst).</summary>
 /// <param name="IsOpen">Flag F: the kernel holds the emulator open, so that containers need not have the file.</param>
-internal sealed record ProgramHandler(string Name, string Interpreter, bool IsOpen)
+internal sealed record BinfmtHandler(string Name, string Interpreter, bool IsOpen)
 {
     public int Offset { get; init; }
     public ImmutableArray<byte> Magic { get; init; } = [];
@@ -66,7 +66,7 @@ internal sealed record ProgramHandler(string Name, string Interpreter, bool IsOp
     public ImmutableArray<byte> Mask { get; init; } = [];
 
     /// <summary>Parses the kernel's description of a handler; null: it is disabled, or is for files with a certain ending.</summary>
-    internal static ProgramHandler? Parse(string name, string text)
+    internal static BinfmtHandler? Parse(string name, string text)
     {
         var lines = text.Split('\n').Select(l => l.Split(' ', 2)).Where(l => l.Length == 2)
             .ToDictionary(l => l[0], l => l[1], StringComparer.Ordinal);
@@ -80,7 +80,7 @@ internal sealed record ProgramHandler(string Name, string Interpreter, bool IsOp
             : null;
     }
 
-    internal bool Takes(ReadOnlySpan<byte> program)
+    internal bool Matches(ReadOnlySpan<byte> program)
     {
         for (var i = 0; i < Magic.Length; i++)
         {
@@ -94,7 +94,7 @@ internal sealed record ProgramHandler(string Name, string Interpreter, bool IsOp
 }
 
 /// <summary>The first bytes of an executable for each CPU architecture (elf(5)).</summary>
-internal static class ProgramHeader
+internal static class ElfHeader
 {
     private const int Length = 64;
 
@@ -108,7 +108,7 @@ internal static class ProgramHeader
     internal static IEnumerable<string> Architectures => all.Keys.Order(StringComparer.Ordinal);
 
     /// <summary>Empty: the architecture is unknown.</summary>
-    internal static byte[] Of(string architecture)
+    internal static byte[] For(string architecture)
     {
         if (!all.TryGetValue(architecture, out var own))
             return [];

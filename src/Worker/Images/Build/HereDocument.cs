@@ -25,7 +25,7 @@ internal sealed record HereDocument(string Name, string Word, bool Expands, bool
     internal static ImmutableArray<HereDocument> Find(string line, char escape)
     {
         var found = ImmutableArray.CreateBuilder<HereDocument>();
-        var words = Words.SplitQuoted(line, escape);
+        var words = InstructionWords.SplitQuoted(line, escape);
         for (var i = 0; i < words.Count; i++)
         {
             var word = words[i].TrimStart(['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']);

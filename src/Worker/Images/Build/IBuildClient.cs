@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Unpack;
 namespace Orchestrator.Worker.Images.Build;
 
 /// <summary>
-/// Provides the files and secrets of a build's client. Either all of them came with the request (<see cref="SentClient"/>), or the client
+/// Provides the files and secrets of a build's client. Either all of them came with the request (<see cref="UploadBuildClient"/>), or the client
 /// is asked during the build.
 /// </summary>
 internal interface IBuildClient
@@ -18,7 +18,7 @@ internal interface IBuildClient
     /// <summary>Gets the build context and the Dockerfile.</summary>
     /// <param name="folder">The build's temporary folder.</param>
     /// <exception cref="ImageException">The context cannot be read or fetched, or has no Dockerfile.</exception>
-    Task<BuildContext> ContextAsync(BuildRequest request, string folder, BlobStore blobs, KeptContexts contexts, CancellationToken stop);
+    Task<UnpackedContext> ContextAsync(BuildRequest request, string folder, BlobStore blobs, ContextCache contexts, CancellationToken stop);
 
     /// <summary>A secret; null: the client has none with this name.</summary>
     Task<byte[]?> SecretAsync(string name, CancellationToken stop);

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Images.Build;
 internal sealed class ImageBuilder(
     ImageStore images, BuildStorage storage, HeldImages held, IBuildRunner runner, IProgress<ProgressMessage> progress)
 {
-    private readonly ImageContent content = images.Content;
+    private readonly ImageStorage content = images.Content;
     private readonly BaseImages bases = new(images.Content, images.Registries, held);
 
     internal async Task<string> BuildAsync(BuildRequest request, CancellationToken stop)
@@ -23,12 +23,12 @@ internal sealed class ImageBuilder(
         try
         {
             var started = content.Now;
-            var client = request.Client ?? new SentClient(request);
+            var client = request.Client ?? new UploadBuildClient(request);
             var context = await client.ContextAsync(request, folder, content.Blobs, storage.Contexts, stop);
             using var kept = context.Kept;
             var dockerfile = Parsed(context.Dockerfile, request);
             var (globals, stages) = StageChecks.Divide(dockerfile.Instructions);
-            var caches = new CacheTransfers(images.Registries, client, request.Events, Say(request)) { Content = content, Scope = scope };
+            var caches = new CacheTransfers(images.Registries, client, request.Events, ProgressWriter(request)) { Content = content, Scope = scope };
             var session = new BuildSession
             {
                 Content = content,
@@ -45,15 +45,15 @@ internal sealed class ImageBuilder(
                 Imported = await CacheImports.OpenAsync(request.CacheFrom, caches, stop),
                 BaseImage = (name, platform, cancel) => bases.FindAsync(name, platform, request, client, progress, cancel),
             };
-            var platforms = await new PlatformBuilds(session, stages, globals, new(Say(request))).BuildAsync(stop);
-            foreach (var hint in dockerfile.Hints)
-                Say(request)($"[Warning] {request.DockerfilePath}:{hint}\n");
+            var platforms = await new PlatformBuilds(session, stages, globals, new(ProgressWriter(request))).BuildAsync(stop);
+            foreach (var hint in dockerfile.Warnings)
+                ProgressWriter(request)($"[Warning] {request.DockerfilePath}:{hint}\n");
             var unused = BuildArguments.Unused(request, globals.Concat(platforms.Steps)).ToList();
             if (unused.Count > 0)
-                Say(request)($"[Warning] One or more build-args [{string.Join(' ', unused)}] were not consumed\n");
-            var image = await new ImageResult(content, request, started).WriteAsync(platforms.Built, context.Dockerfile, stop);
-            foreach (var place in request.CacheTo.Where(c => c.Kind != CacheKind.Image))
-                await caches.ExportAsync(place, session.Results, image, stop);
+                ProgressWriter(request)($"[Warning] One or more build-args [{string.Join(' ', unused)}] were not consumed\n");
+            var image = await new BuildResultWriter(content, request, started).WriteAsync(platforms.Built, context.Dockerfile, stop);
+            foreach (var location in request.CacheTo.Where(c => c.Kind != CacheKind.Image))
+                await caches.ExportAsync(location, session.Results, image, stop);
             return await FinishAsync(session, image, tags, stop);
         }
         finally
@@ -83,31 +83,31 @@ internal sealed class ImageBuilder(
             : throw ImageException.Invalid($"SOURCE_DATE_EPOCH={text} is not a time in seconds since 1970");
     }
 
-    private Action<string> Say(BuildRequest request) => request.Quiet ? _ => { } : text => progress.Report(ProgressMessage.Text(text));
+    private Action<string> ProgressWriter(BuildRequest request) => request.Quiet ? _ => { } : text => progress.Report(ProgressMessage.Text(text));
 
     private async Task<string> FinishAsync(
         BuildSession session, StoredImage image, ImmutableArray<ImageReference> tags, CancellationToken stop)
     {
         var request = session.Request;
         if (request.Outputs is null)
-            await Task.Run(() => BuildDelivery.Publish(content, image, tags), stop);
+            await Task.Run(() => BuildExporter.Publish(content, image, tags), stop);
         request.Hold?.Invoke(held.Hold(image));
         if (request.Outputs is { } outputs)
-            await new BuildDelivery(content, session.Client, request.Events).RunAsync(image, outputs, stop);
+            await new BuildExporter(content, session.Client, request.Events).RunAsync(image, outputs, stop);
         progress.Report(ProgressMessage.Built(image.Id));
         if (request.Quiet)
             progress.Report(ProgressMessage.Text(image.Id + "\n"));
-        var say = Say(request);
-        say($"Successfully built {ImageIds.Short(image.Id)}\n");
+        var write = ProgressWriter(request);
+        write($"Successfully built {ImageIds.Short(image.Id)}\n");
         foreach (var tag in tags)
-            say($"Successfully tagged {tag.Familiar}\n");
+            write($"Successfully tagged {tag.Familiar}\n");
         return image.Id;
     }
 
-    private static Dockerfile Parsed(string text, BuildRequest request)
+    private static ParsedDockerfile Parsed(string text, BuildRequest request)
     {
         var dockerfile = DockerfileParser.Parse(text);
-        request.Events?.Report(new DockerfileRead(request.DockerfilePath, text, dockerfile.Problems, dockerfile.Hints));
+        request.Events?.Report(new DockerfileRead(request.DockerfilePath, text, dockerfile.Problems, dockerfile.Warnings));
         return dockerfile.Problems.IsEmpty
             ? dockerfile
             : throw ImageException.Invalid(string.Join('\n', dockerfile.Problems.Select(p => $"{request.DockerfilePath}:{p}")));

@@ -60,9 +60,9 @@ internal sealed record DockerfileProblem(int Line, int Column, string Message)
 }
 
 /// <summary>A parsed Dockerfile; it can be built if there are no problems.</summary>
-/// <param name="Hints">Lint warnings about parts that work and may not do what their author wants.</param>
-internal sealed record Dockerfile(
-    ImmutableArray<Instruction> Instructions, ImmutableArray<DockerfileProblem> Problems, ImmutableArray<DockerfileProblem> Hints);
+/// <param name="Warnings">Lint warnings about parts that work and may not do what their author wants.</param>
+internal sealed record ParsedDockerfile(
+    ImmutableArray<Instruction> Instructions, ImmutableArray<DockerfileProblem> Problems, ImmutableArray<DockerfileProblem> Warnings);
 
 /// <summary>A build stage: the instructions from one FROM to the next.</summary>
 /// <param name="Index">Its number, counted from 0, which COPY --from accepts, too.</param>

@@ -34,20 +34,20 @@ internal static class InstructionFlags
         return (flags.ToImmutable(), rest.ToString());
     }
 
-    internal static void Check(Instruction instruction, Action<string, string?> say)
+    internal static void Check(Instruction instruction, Action<string, string?> report)
     {
         var allowed = known.GetValueOrDefault(instruction.Keyword) ?? [];
         foreach (var (name, value) in instruction.Flags)
         {
             if (!allowed.Contains(name))
-                say($"unknown flag: {instruction.Keyword} --{name}{Spelling.Suggest(name, allowed, "--")}", $"--{name}");
+                report($"unknown flag: {instruction.Keyword} --{name}{DockerfileSuggestions.Suggest(name, allowed, "--")}", $"--{name}");
             else if (switches.Contains(name) && value.Length > 0 && !bool.TryParse(value, out _))
-                say($"invalid value for {instruction.Keyword} --{name}: {value} (true or false)", $"--{name}");
+                report($"invalid value for {instruction.Keyword} --{name}: {value} (true or false)", $"--{name}");
             else if (!switches.Contains(name) && value.Length == 0)
-                say($"{instruction.Keyword} --{name} needs a value: --{name}=VALUE", $"--{name}");
+                report($"{instruction.Keyword} --{name} needs a value: --{name}=VALUE", $"--{name}");
         }
         foreach (var twice in instruction.Flags.Where(f => !repeated.Contains(f.Key)).GroupBy(f => f.Key).Where(g => g.Count() > 1))
-            say($"{instruction.Keyword} --{twice.Key} is given twice", $"--{twice.Key}");
+            report($"{instruction.Keyword} --{twice.Key} is given twice", $"--{twice.Key}");
     }
 
     private static string Word(ReadOnlySpan<char> text, char escape, out ReadOnlySpan<char> rest)

@@ -47,7 +47,7 @@ internal sealed class PlatformBuilds(BuildSession session, ImmutableArray<Stage>
         {
             var values = BuildArguments.Globals(request, target ?? Platforms.Host, globals, session.Variables);
             var own = session with { Target = target, Globals = values, Materials = new(session.Source) };
-            return (own, StagePlan.Of(
+            return (own, StagePlan.Build(
                 stages, request.Target, own.GlobalVariables, n => session.Folders.ContainsKey(n) || request.Contexts.ContainsKey(n)));
         }
         catch (FormatException e)

@@ -18,7 +18,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
         var mounts = new List<(RunMount Mount, BuildFiles? Files)>();
         foreach (var text in step.FlagValues("mount"))
         {
-            var mount = RunMount.Parse(Words.Expand(text, step.Escape, variables)).In(Cwd(state.Config));
+            var mount = RunMount.Parse(InstructionWords.Expand(text, step.Escape, variables)).In(Cwd(state.Config));
             session.Materials.Add(mount);
             mounts.Add((mount, mount.From.Length > 0
                 ? await stages.FilesOfAsync(mount.From, stage, step)
@@ -118,9 +118,9 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
 
     private async Task RunAsync(Instruction step, BuildStep run, CancellationToken stop)
     {
-        log.Say($" ---> Running in {ImageIds.Short(run.Id)}\n");
-        var last = new LastLines();
-        var decoder = new OutputText((stream, text) =>
+        log.Write($" ---> Running in {ImageIds.Short(run.Id)}\n");
+        var last = new StepOutputTail();
+        var decoder = new OutputDecoder((stream, text) =>
         {
             log.Output(stream, text);
             last.Add(text);
@@ -131,12 +131,12 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
         {
             throw new ImageException(
                 ImageFault.Invalid,
-                $"The command '{string.Join(' ', run.Argv)}' returned a non-zero code: {code}\n{session.PlaceOf(step)}: {step.Text}{(last.Text.Length > 0 ? $"\nThe last output was:\n{last.Text}" : "")}")
+                $"The command '{string.Join(' ', run.Argv)}' returned a non-zero code: {code}\n{session.LocationOf(step)}: {step.Text}{(last.Text.Length > 0 ? $"\nThe last output was:\n{last.Text}" : "")}")
             {
-                Location = session.PlaceOf(step),
+                Location = session.LocationOf(step),
             };
         }
-        log.Say($" ---> Removed intermediate container {ImageIds.Short(run.Id)}\n");
+        log.Write($" ---> Removed intermediate container {ImageIds.Short(run.Id)}\n");
     }
 
     private static string Cwd(ImageConfig config) => string.IsNullOrEmpty(config.WorkingDir) ? "/" : config.WorkingDir;

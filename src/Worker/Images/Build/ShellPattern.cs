@@ -22,13 +22,13 @@ internal sealed class ShellPattern(char?[][] segments)
     }
 
     /// <summary>Removes the shortest or longest beginning that fits.</summary>
-    internal string WithoutStart(string value, bool longest) => value[(End(value, 0, longest) ?? 0)..];
+    internal string WithoutStart(string value, bool greedy) => value[(End(value, 0, greedy) ?? 0)..];
 
     /// <summary>Removes the shortest or longest end that fits.</summary>
-    internal string WithoutEnd(string value, bool longest)
+    internal string WithoutEnd(string value, bool greedy)
     {
         var mirrored = new ShellPattern([.. Enumerable.Reverse(segments).Select(segment => Enumerable.Reverse(segment).ToArray())]);
-        return value[..^(mirrored.End(new string([.. value.Reverse()]), 0, longest) ?? 0)];
+        return value[..^(mirrored.End(new string([.. value.Reverse()]), 0, greedy) ?? 0)];
     }
 
     /// <summary>The parts that fit, from the left, each as long as possible. An empty pattern fits nowhere.</summary>
@@ -43,12 +43,12 @@ internal sealed class ShellPattern(char?[][] segments)
     }
 
     /// <summary>Returns where the shortest or longest match from <paramref name="start"/> ends, or null if nothing matches.</summary>
-    private int? End(string value, int start, bool longest)
+    private int? End(string value, int start, bool greedy)
     {
         int? at = Fits(value, segments[0], start) ? start + segments[0].Length : null;
         for (var i = 1; i < segments.Length && at is { } from; i++)
         {
-            var found = longest && i == segments.Length - 1 ? Last(value, segments[i], from) : First(value, segments[i], from);
+            var found = greedy && i == segments.Length - 1 ? Last(value, segments[i], from) : First(value, segments[i], from);
             at = found + segments[i].Length;
         }
 

@@ -38,17 +38,17 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         }
         catch (FormatException e)
         {
-            throw Failed(instruction, ImageFault.Invalid, $"{session.PlaceOf(instruction)}: {e.Message}", e);
+            throw Failed(instruction, ImageFault.Invalid, $"{session.LocationOf(instruction)}: {e.Message}", e);
         }
         catch (Exception e) when (e is InvalidContainerException or RuntimeException or IOException)
         {
             // The container of a RUN cannot start, or the disk is full.
-            throw Failed(instruction, ImageFault.Invalid, $"{e.Message}\n{session.PlaceOf(instruction)}: {instruction.Text}", e);
+            throw Failed(instruction, ImageFault.Invalid, $"{e.Message}\n{session.LocationOf(instruction)}: {instruction.Text}", e);
         }
         catch (ImageException e)
         {
             // The message itself comes first and stays as it is, because scripts look for it.
-            var location = session.PlaceOf(instruction);
+            var location = session.LocationOf(instruction);
             throw Failed(instruction, e.Fault, e.Location == location ? e.Message : $"{e.Message}\n{location}: {instruction.Text}", e);
         }
         catch (OperationCanceledException)
@@ -57,24 +57,24 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             throw;
         }
         log.End();
-        log.Say($" ---> {id}\n");
+        log.Write($" ---> {id}\n");
     }
 
     private ImageException Failed(Instruction instruction, ImageFault fault, string message, Exception cause)
     {
         log.End(message, instruction);
-        return new(fault, message, cause) { Location = session.PlaceOf(instruction) };
+        return new(fault, message, cause) { Location = session.LocationOf(instruction) };
     }
 
     private async Task FromAsync(CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        var written = Words.Split(stage.From.Rest)[0];
-        var name = Words.Expand(written, stage.From.Escape, session.GlobalVariables);
+        var written = InstructionWords.Split(stage.From.Rest)[0];
+        var name = InstructionWords.Expand(written, stage.From.Escape, session.GlobalVariables);
         if (name.Length == 0)
             throw new FormatException($"base name ({written}) should not be blank");
         var platform = stage.From.Flag("platform") is { } flag
-            ? Platforms.ParseLinux(Words.Expand(flag, stage.From.Escape, session.GlobalVariables))
+            ? Platforms.ParseLinux(InstructionWords.Expand(flag, stage.From.Escape, session.GlobalVariables))
             : session.Target;
         if (session.Folders.ContainsKey(name))
         {
@@ -96,7 +96,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         state = state with { Config = state.Config with { OnBuild = null, Env = env } };
         if (triggers.IsEmpty)
             return;
-        log.Say($"# Executing {triggers.Length} build trigger{(triggers.Length == 1 ? "" : "s")}\n");
+        log.Write($"# Executing {triggers.Length} build trigger{(triggers.Length == 1 ? "" : "s")}\n");
         foreach (var trigger in DockerfileParser.ParseTriggers(triggers, stage.From.Line))
             await StepAsync(trigger, stop);
     }
@@ -140,7 +140,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     private PreparedStep Workdir(Instruction step, BuildVariables variables, CancellationToken stop)
     {
         var config = ConfigChanges.Apply(state.Config, step, variables);
-        var owner = string.IsNullOrEmpty(config.User) ? (0, 0) : Accounts.User(session.View(state), config.User);
+        var owner = string.IsNullOrEmpty(config.User) ? (0, 0) : ImageAccounts.User(session.View(state), config.User);
         return Folders(step, config, [config.WorkingDir!], owner, stop);
     }
 
@@ -161,7 +161,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             {
                 var view = session.View(state);
                 var now = session.Content.Now.ToUnixTimeSeconds();
-                var items = paths.SelectMany(path => CopySelection.OfDirectory(view, path, step.Keyword, owner, now))
+                var items = paths.SelectMany(path => CopySelection.ForDirectory(view, path, step.Keyword, owner, now))
                     .DistinctBy(i => i.Entry.Name).ToImmutableArray();
                 return items.IsEmpty ? null : await session.LayerAsync(to => CopyLayer.Write(items, to, stop, session.Dated), stop);
             },
@@ -171,7 +171,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     /// <summary>Takes the step's result from the cache or creates it, and updates the state.</summary>
     private async Task FinishAsync(Instruction step, PreparedStep prepared, CancellationToken stop)
     {
-        var keys = StepKeys.Of(state.Key, step.Keyword, prepared, session.Latest);
+        var keys = StepKeys.Create(state.Key, step.Keyword, prepared, session.Latest);
         var resultKey = keys.Result;
         var cached = session.Request.SkipsCache(stage) ? null : Usable(resultKey) ?? await ImportedAsync(resultKey, stop);
         if (cached is not null)
@@ -200,7 +200,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     private async Task<CachedStep> MakeOnceAsync(string key, Func<Task<BuiltLayer?>>? make)
     {
         var mine = new Lazy<Task<CachedStep>>(() => MakeAsync(key, make));
-        var making = session.Making.GetOrAdd(key, mine);
+        var making = session.RunningSteps.GetOrAdd(key, mine);
         var made = await making.Value;
         if (making != mine)
             log.UseCache();
@@ -242,9 +242,9 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     private string IdNow()
     {
         var config = JsonSerializer.SerializeToUtf8Bytes(state.ToDocument(), ImageJson.Default.ImageDocument);
-        return config.Length <= RegistryAnswers.LongestDocument
-            ? ImageIds.Short(Digests.Of(SHA256.HashData(config)))
-            : throw new FormatException(InputFile.TooLong("the image's config with its history", RegistryAnswers.LongestDocument));
+        return config.Length <= RegistryResponseReader.MaxDocumentBytes
+            ? ImageIds.Short(Digests.Compute(SHA256.HashData(config)))
+            : throw new FormatException(InputFile.TooLong("the image's config with its history", RegistryResponseReader.MaxDocumentBytes));
     }
 
     private string NoOp(Instruction step) => $"{string.Join(' ', ConfigChanges.ShellOf(state.Config))} #(nop) {step.Text}";

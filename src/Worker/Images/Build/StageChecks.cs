@@ -16,7 +16,7 @@ internal static class StageChecks
             problems.Add(early, $"{early.Keyword} before the first FROM (only ARG is allowed there)");
         foreach (var instruction in instructions.Where(i => i.Keyword == "FROM"))
         {
-            var words = Words.Split(instruction.Rest);
+            var words = InstructionWords.Split(instruction.Rest);
             if (words.Count is not (1 or 3) || (words.Count == 3 && !words[1].Equals("AS", StringComparison.OrdinalIgnoreCase)))
                 problems.Add(instruction, "FROM requires an image: FROM IMAGE [AS NAME]");
             else if (words.Count == 3 && !IsStageName(words[2]))
@@ -33,7 +33,7 @@ internal static class StageChecks
         for (var i = globals.Length; i < instructions.Length;)
         {
             var steps = instructions.Skip(i + 1).TakeWhile(s => s.Keyword != "FROM").ToImmutableArray();
-            var words = Words.Split(instructions[i].Rest);
+            var words = InstructionWords.Split(instructions[i].Rest);
             stages.Add(new(stages.Count, words.Count == 3 ? words[2].ToLowerInvariant() : null, instructions[i], steps));
             i += 1 + steps.Length;
         }

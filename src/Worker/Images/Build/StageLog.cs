@@ -7,21 +7,21 @@ internal sealed class StageLog(BuildLog.Part part, int before, int total, StepLo
 
     internal void Announce(Instruction instruction)
     {
-        Say($"Step {++step}/{total} : {instruction.Text}\n");
+        Write($"Step {++step}/{total} : {instruction.Text}\n");
         steps?.Begin(instruction);
     }
 
-    internal void Say(string text) => part.Say(text);
+    internal void Write(string text) => part.Write(text);
 
     internal void Output(BuildStream stream, string text)
     {
-        part.Say(text);
+        part.Write(text);
         steps?.Output(stream, text);
     }
 
     internal void UseCache()
     {
-        Say(" ---> Using cache\n");
+        Write(" ---> Using cache\n");
         steps?.UseCache();
     }
 

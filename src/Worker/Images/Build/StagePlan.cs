@@ -10,7 +10,7 @@ internal static class StagePlan
     /// <param name="target">The stage to stop at; null: the last one.</param>
     /// <param name="replaced">Whether a named build context takes the place of what has this name.</param>
     /// <exception cref="ImageException">There is no such target.</exception>
-    internal static ImmutableArray<Stage> Of(
+    internal static ImmutableArray<Stage> Build(
         ImmutableArray<Stage> stages, string? target, BuildVariables global, Func<string, bool> replaced)
     {
         var last = string.IsNullOrEmpty(target) ? stages[^1] : stages.LastOrDefault(s => s.Is(target))
@@ -41,7 +41,7 @@ internal static class StagePlan
 
     private static IEnumerable<string> NamesIn(Stage stage, BuildVariables global)
     {
-        yield return Words.Expand(Words.Split(stage.From.Rest)[0], stage.From.Escape, global);
+        yield return InstructionWords.Expand(InstructionWords.Split(stage.From.Rest)[0], stage.From.Escape, global);
         foreach (var step in stage.Steps)
         {
             if (step.Flag("from") is { } from)

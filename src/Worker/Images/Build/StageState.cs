@@ -44,7 +44,7 @@ internal sealed record StageState
     internal StageState On(OciPlatform? platform) =>
         platform is null ? this : this with { Os = platform.Os, Architecture = platform.Architecture, Variant = platform.Variant };
 
-    internal static StageState Of(StoredImage image) => new()
+    internal static StageState From(StoredImage image) => new()
     {
         Key = BuildCache.Key("", "image", image.Id),
         Config = image.Document.Config ?? new(),

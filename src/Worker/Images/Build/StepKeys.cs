@@ -10,7 +10,7 @@ internal readonly record struct StepKeys(string Keyword, string Result, string C
 {
     /// <param name="before">The key of the steps before.</param>
     /// <param name="latest">SOURCE_DATE_EPOCH.</param>
-    internal static StepKeys Of(string before, string keyword, PreparedStep step, DateTimeOffset? latest)
+    internal static StepKeys Create(string before, string keyword, PreparedStep step, DateTimeOffset? latest)
     {
         ImmutableArray<string> reads = latest is { } time ? step.Reads.Add($"until {time.ToUnixTimeSeconds()}") : step.Reads;
         // A step that makes files sees only this part of the config. So a changed LABEL does not make later commands run again.

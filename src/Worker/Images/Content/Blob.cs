@@ -20,16 +20,16 @@ internal static class Digests
     internal static string Hex(string digest) =>
         IsValid(digest) ? digest[Sha256.Length..] : throw ImageException.Bad($"\"{digest}\" is not a sha256 digest");
 
-    internal static bool IsValid(string digest) => IsOf(Sha256, 64, digest);
+    internal static bool IsValid(string digest) => HasFormat(Sha256, 64, digest);
 
-    internal static bool IsSha512(string digest) => IsOf(Sha512, 128, digest);
+    internal static bool IsSha512(string digest) => HasFormat(Sha512, 128, digest);
 
     /// <summary>The path of a blob below a store's folder of blobs.</summary>
     internal static string PathOf(string digest) => IsSha512(digest) ? $"sha512/{digest[Sha512.Length..]}" : $"sha256/{Hex(digest)}";
 
-    internal static string Of(ReadOnlySpan<byte> hash) => Sha256 + Convert.ToHexStringLower(hash);
+    internal static string Compute(ReadOnlySpan<byte> hash) => Sha256 + Convert.ToHexStringLower(hash);
 
-    private static bool IsOf(string algorithm, int digits, string digest) =>
+    private static bool HasFormat(string algorithm, int digits, string digest) =>
         digest.Length == algorithm.Length + digits && digest.StartsWith(algorithm, StringComparison.Ordinal)
             && digest.AsSpan(algorithm.Length).IndexOfAnyExcept(hex) < 0;
 }

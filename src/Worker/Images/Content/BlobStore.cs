@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Images.Content;
 internal sealed class BlobStore(string root, Pins pins)
 {
     /// <summary>The size of the largest manifest that registries accept (distribution-spec, "Pushing Manifests").</summary>
-    private const long LongestManifest = 4 << 20;
+    private const long MaxManifestBytes = 4 << 20;
 
     private const string LayoutFile = """{"imageLayoutVersion":"1.0.0"}""";
 
@@ -30,7 +30,7 @@ internal sealed class BlobStore(string root, Pins pins)
         Directory.CreateDirectory(ingest);
         var layout = Path.Combine(Root, "oci-layout");
         if (!File.Exists(layout))
-            AtomicFile.Write(layout, System.Text.Encoding.ASCII.GetBytes(LayoutFile));
+            DurableFile.Write(layout, System.Text.Encoding.ASCII.GetBytes(LayoutFile));
     }
 
     internal string PathOf(string digest) => Path.Combine(Root, "blobs", Digests.PathOf(digest));
@@ -61,7 +61,7 @@ internal sealed class BlobStore(string root, Pins pins)
     }
 
     /// <summary>Every blob that is small enough for a manifest.</summary>
-    internal IEnumerable<Descriptor> Small() => new DirectoryInfo(blobs).GetFiles().Where(f => f.Length <= LongestManifest)
+    internal IEnumerable<Descriptor> Small() => new DirectoryInfo(blobs).GetFiles().Where(f => f.Length <= MaxManifestBytes)
         .Select(f => new Descriptor { MediaType = MediaTypes.Manifest, Digest = Digests.Sha256 + f.Name, Size = f.Length });
 
     /// <summary>A name for a temporary file or folder; <see cref="Prepare"/> removes leftovers.</summary>
@@ -72,8 +72,8 @@ internal sealed class BlobStore(string root, Pins pins)
     /// <summary>Refuses a download before its first byte if its announced size is too large.</summary>
     /// <exception cref="ImageException">It exceeds the limit for layers.</exception>
     /// <exception cref="IOException">The disk has too little free space.</exception>
-    internal void DemandRoom(long bytes, string what) =>
-        new DiskRoom(Root).Demand(bytes <= DiskRoom.LargestLayer ? bytes : throw DiskRoom.TooLarge($"{what} ({bytes} bytes)"));
+    internal void EnsureFreeSpace(long bytes, string what) =>
+        new FreeSpaceGuard(Root).Demand(bytes <= FreeSpaceGuard.MaxLayerBytes ? bytes : throw FreeSpaceGuard.TooLarge($"{what} ({bytes} bytes)"));
 
     internal FileStream Open(string digest) => new(OpenHandle(digest), FileAccess.Read, CopyBuffer.Size);
 
@@ -101,7 +101,7 @@ internal sealed class BlobStore(string root, Pins pins)
 
     internal Blob Put(ReadOnlySpan<byte> content, Pins.Scope scope)
     {
-        var digest = Digests.Of(SHA256.HashData(content));
+        var digest = Digests.Compute(SHA256.HashData(content));
         scope.Add(digest); // before the check, so that nothing deletes it after the check
         if (Has(digest))
             return new(digest, content.Length);

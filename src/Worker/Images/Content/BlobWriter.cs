@@ -12,13 +12,13 @@ internal sealed class BlobWriter : ForwardStream
     private readonly string path;
     private readonly FileStream file;
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-    private readonly DiskRoom room;
+    private readonly FreeSpaceGuard spaceGuard;
     private long length;
 
     internal BlobWriter(BlobStore store, string path, Pins.Scope pins)
     {
         (this.store, this.path, this.pins) = (store, path, pins);
-        room = new(store.Root);
+        spaceGuard = new(store.Root);
         file = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, CopyBuffer.Size);
     }
 
@@ -33,16 +33,16 @@ internal sealed class BlobWriter : ForwardStream
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        room.Demand(buffer.Length);
+        spaceGuard.Demand(buffer.Length);
         hash.AppendData(buffer);
         file.Write(buffer);
         length += buffer.Length;
     }
 
     /// <summary>The temporary file.</summary>
-    internal string Place => path;
+    internal string TemporaryPath => path;
 
-    /// <summary>Writes a part at its offset. Parts may come in any order; <see cref="Reach"/> follows.</summary>
+    /// <summary>Writes a part at its offset. Parts may come in any order; <see cref="HashUpTo"/> follows.</summary>
     internal void WriteAt(long at, ReadOnlySpan<byte> part)
     {
         RandomAccess.Write(file.SafeFileHandle, part, at);
@@ -53,7 +53,7 @@ internal sealed class BlobWriter : ForwardStream
     }
 
     /// <summary>Adds to the digest what was written up to a position, without a gap before it.</summary>
-    internal void Reach(long end)
+    internal void HashUpTo(long end)
     {
         var buffer = length < end ? new byte[CopyBuffer.Size] : [];
         while (length < end)
@@ -69,7 +69,7 @@ internal sealed class BlobWriter : ForwardStream
     internal Blob Commit(string? expected = null)
     {
         file.Flush();
-        var digest = expected?.StartsWith(Digests.Sha512, StringComparison.Ordinal) == true ? Sha512() : Digests.Of(hash.GetHashAndReset());
+        var digest = expected?.StartsWith(Digests.Sha512, StringComparison.Ordinal) == true ? Sha512() : Digests.Compute(hash.GetHashAndReset());
         if (expected is not null && digest != expected)
             throw ImageException.Bad($"content does not match its digest: expected {expected}, but the {length} bytes have {digest}");
         pins.Add(digest);

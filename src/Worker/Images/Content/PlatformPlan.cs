@@ -11,7 +11,7 @@ internal static class PlatformPlan
     private static readonly ImmutableArray<string> ofArm = ["v8", "v7", "v6", "", "v5"];
 
     /// <summary>The maximum number of manifests without a platform that are examined.</summary>
-    private const int MostUnnamed = 8;
+    private const int MaxWithoutPlatform = 8;
 
     /// <summary>Null: the index names no manifest for this platform.</summary>
     internal static Descriptor? Find(OciIndex index, OciPlatform wanted) =>
@@ -26,7 +26,7 @@ internal static class PlatformPlan
 
     /// <summary>The manifests whose platform only their images' configs say.</summary>
     internal static IEnumerable<Descriptor> WithoutPlatform(OciIndex index) =>
-        index.Manifests.Where(m => IsManifest(m) && m.Platform is null).Take(MostUnnamed);
+        index.Manifests.Where(m => IsManifest(m) && m.Platform is null).Take(MaxWithoutPlatform);
 
     /// <summary>The error for an index without a manifest for a platform. It lists the platforms that the index has.</summary>
     internal static ImageException Missing(OciIndex index, OciPlatform wanted, string what)

@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Images.Registry;
 internal sealed class BlobContent(BlobStore blobs, Blob blob, long from, Action<long> onProgress) : HttpContent
 {
     /// <summary>Called whenever the connection has taken a chunk; true after the last one.</summary>
-    internal Action<bool>? OnPiece { get; set; }
+    internal Action<bool>? OnChunk { get; set; }
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
         SerializeToStreamAsync(stream, context, CancellationToken.None);
@@ -21,7 +21,7 @@ internal sealed class BlobContent(BlobStore blobs, Blob blob, long from, Action<
         {
             await stream.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
             onProgress(sent += read);
-            OnPiece?.Invoke(sent == blob.Size);
+            OnChunk?.Invoke(sent == blob.Size);
         }
     }
 

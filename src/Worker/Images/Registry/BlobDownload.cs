@@ -7,9 +7,9 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Registry;
 
 /// <summary>Downloads one blob into the content store. If the connection breaks, the download continues where it stopped.</summary>
-internal sealed class BlobDownload(RegistrySession session, string repository, RegistryHost host, BlobStore blobs, Pins.Scope scope)
+internal sealed class BlobDownload(RegistrySession session, string repository, RegistryClientSettings host, BlobStore blobs, Pins.Scope scope)
 {
-    private const int Piece = 256 * 1024;
+    private const int ChunkSize = 256 * 1024;
 
     /// <exception cref="ImageException">The bytes do not match the digest, or the registry failed.</exception>
     internal async Task RunAsync(Descriptor blob, string what, Action<long> onProgress, CancellationToken stop)
@@ -29,15 +29,15 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
     /// <summary>As <see cref="RunAsync"/>, but leaves it to the caller to check and store what has arrived.</summary>
     internal async Task FillAsync(BlobWriter writer, Descriptor blob, string what, Action<long> onProgress, CancellationToken stop)
     {
-        var places = Places(blob);
+        var urls = SourceUrls(blob);
         for (var i = 0; writer.Length < blob.Size;)
         {
             try
             {
                 await host.UntilReached.ExecuteAsync(
-                    async token => await GoOnAsync(places[i], blob, what, writer, onProgress, token), stop);
+                    async token => await ResumeAsync(urls[i], blob, what, writer, onProgress, token), stop);
             }
-            catch (ImageException e) when (e.Fault != ImageFault.BadContent && i + 1 < places.Length)
+            catch (ImageException e) when (e.Fault != ImageFault.BadContent && i + 1 < urls.Length)
             {
                 i++;
             }
@@ -45,7 +45,7 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
     }
 
     /// <summary>The registry, and the addresses that the manifest gives for a layer that registries may not distribute.</summary>
-    private ImmutableArray<string> Places(Descriptor blob) =>
+    private ImmutableArray<string> SourceUrls(Descriptor blob) =>
     [
         $"v2/{repository}/blobs/{blob.Digest}",
         .. (blob.Urls ?? []).Where(
@@ -53,27 +53,27 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
     ];
 
     /// <summary>Fails only if it received nothing: every received byte resets the count of failed attempts.</summary>
-    private async Task GoOnAsync(
-        string place, Descriptor blob, string what, BlobWriter writer, Action<long> onProgress, CancellationToken stop)
+    private async Task ResumeAsync(
+        string sourceUrl, Descriptor blob, string what, BlobWriter writer, Action<long> onProgress, CancellationToken stop)
     {
         var before = writer.Length;
         try
         {
-            await ReceiveAsync(place, blob, what, writer, onProgress, stop);
+            await ReceiveAsync(sourceUrl, blob, what, writer, onProgress, stop);
         }
         catch (ImageException e) when (e.Fault == ImageFault.Unreachable && writer.Length > before)
         {
-            await Task.Delay(host.Pause(1), host.Time, stop);
+            await Task.Delay(host.RetryDelay(1), host.Time, stop);
         }
     }
 
     private async Task ReceiveAsync(
-        string place, Descriptor blob, string what, BlobWriter writer, Action<long> onProgress, CancellationToken stop)
+        string sourceUrl, Descriptor blob, string what, BlobWriter writer, Action<long> onProgress, CancellationToken stop)
     {
         var from = writer.Length;
         using var response = await session.SendAsync(
             HttpMethod.Get,
-            place,
+            sourceUrl,
             r => r.Headers.Range = from > 0 ? new RangeHeaderValue(from, null) : null,
             stop);
         if (response.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
@@ -83,7 +83,7 @@ internal sealed class BlobDownload(RegistrySession session, string repository, R
         // A registry that does not support ranges sends the blob from its beginning. The bytes that this host has are skipped, and the
         // digest covers the whole blob.
         var skip = response.StatusCode == HttpStatusCode.PartialContent ? 0 : from;
-        var buffer = new byte[Piece];
+        var buffer = new byte[ChunkSize];
         while (writer.Length < blob.Size)
         {
             var read = await session.ReadAsync(body, buffer, what, stop);

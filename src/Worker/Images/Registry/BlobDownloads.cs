@@ -1,28 +1,28 @@
 namespace Orchestrator.Worker.Images.Registry;
 
 /// <summary>The downloads of all pulls on this host: a few at a time, and each blob only once.</summary>
-/// <param name="most">The maximum number of concurrent downloads.</param>
-internal sealed class BlobDownloads(int most) : IDisposable
+/// <param name="maxConcurrent">The maximum number of concurrent downloads.</param>
+internal sealed class BlobDownloads(int maxConcurrent) : IDisposable
 {
     private readonly Lock gate = new();
     private readonly Dictionary<string, Task> running = new(StringComparer.Ordinal);
-    private readonly SemaphoreSlim places = new(most);
-    private int allowed = most;
+    private readonly SemaphoreSlim slots = new(maxConcurrent);
+    private int allowed = maxConcurrent;
     private int surplus; // slots that disappear when their downloads end
 
-    public void Dispose() => places.Dispose();
+    public void Dispose() => slots.Dispose();
 
     /// <summary>Changes how many run at the same time. Downloads that have begun go on.</summary>
-    internal void Allow(int most)
+    internal void SetLimit(int maxConcurrent)
     {
         lock (gate)
         {
-            var more = most - allowed - surplus;
-            allowed = most;
+            var more = maxConcurrent - allowed - surplus;
+            allowed = maxConcurrent;
             surplus = Math.Max(0, -more);
             if (more > 0)
-                places.Release(more);
-            while (surplus > 0 && places.Wait(0))
+                slots.Release(more);
+            while (surplus > 0 && slots.Wait(0))
                 surplus--;
         }
     }
@@ -44,7 +44,7 @@ internal sealed class BlobDownloads(int most) : IDisposable
             }
             try
             {
-                await places.WaitAsync(stop);
+                await slots.WaitAsync(stop);
                 try
                 {
                     await download();
@@ -76,7 +76,7 @@ internal sealed class BlobDownloads(int most) : IDisposable
             if (surplus > 0)
                 surplus--;
             else
-                places.Release();
+                slots.Release();
         }
     }
 

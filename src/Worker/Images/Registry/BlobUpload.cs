@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>
 /// Uploads blobs to one repository. A blob that another repository of the registry has can be mounted from there instead.
 /// </summary>
-internal sealed class BlobUpload(RegistrySession session, string repository, RegistryHost host, BlobStore blobs)
+internal sealed class BlobUpload(RegistrySession session, string repository, RegistryClientSettings host, BlobStore blobs)
 {
     internal async Task<bool> HasAsync(string digest, CancellationToken stop)
     {
@@ -36,7 +36,7 @@ internal sealed class BlobUpload(RegistrySession session, string repository, Reg
     /// <exception cref="ImageException">The registry refused the blob or could not be reached.</exception>
     internal async Task RunAsync(Blob blob, string what, Action<long> onProgress, CancellationToken stop)
     {
-        var (place, sent) = ((string?)null, 0L);
+        var (uploadUrl, sent) = ((string?)null, 0L);
         while (!await host.UntilReached.ExecuteAsync(GoOnAsync, stop))
         {
             // More bytes have arrived, which resets the count of failed attempts.
@@ -44,17 +44,17 @@ internal sealed class BlobUpload(RegistrySession session, string repository, Reg
 
         async ValueTask<bool> GoOnAsync(CancellationToken token)
         {
-            if (place is { } begun)
+            if (uploadUrl is { } begun)
             {
                 var before = sent;
-                (place, sent) = await TakenAsync(begun, token) is { } taken ? (begun, taken) : (null, 0);
+                (uploadUrl, sent) = await UploadedBytesAsync(begun, token) is { } taken ? (begun, taken) : (null, 0);
                 if (sent > before)
                     return false;
             }
-            place ??= await BeginAsync(what, token);
+            uploadUrl ??= await BeginAsync(what, token);
             if (sent < blob.Size)
-                place = await SendAsync(place, blob, sent, what, onProgress, token);
-            await EndAsync(place, blob, what, token);
+                uploadUrl = await SendAsync(uploadUrl, blob, sent, what, onProgress, token);
+            await EndAsync(uploadUrl, blob, what, token);
             return true;
         }
     }
@@ -66,11 +66,11 @@ internal sealed class BlobUpload(RegistrySession session, string repository, Reg
         return Next(response, what);
     }
 
-    private async Task<string> SendAsync(string place, Blob blob, long from, string what, Action<long> onProgress, CancellationToken stop)
+    private async Task<string> SendAsync(string uploadUrl, Blob blob, long from, string what, Action<long> onProgress, CancellationToken stop)
     {
         using var response = await session.SendAsync(
             HttpMethod.Patch,
-            place,
+            uploadUrl,
             r =>
             {
                 r.Content = new BlobContent(blobs, blob, from, onProgress);
@@ -84,17 +84,17 @@ internal sealed class BlobUpload(RegistrySession session, string repository, Reg
         return Next(response, what);
     }
 
-    private async Task EndAsync(string place, Blob blob, string what, CancellationToken stop)
+    private async Task EndAsync(string uploadUrl, Blob blob, string what, CancellationToken stop)
     {
-        var address = place + (place.Contains('?') ? '&' : '?') + $"digest={Uri.EscapeDataString(blob.Digest)}";
+        var address = uploadUrl + (uploadUrl.Contains('?') ? '&' : '?') + $"digest={Uri.EscapeDataString(blob.Digest)}";
         using var response = await session.SendAsync(HttpMethod.Put, address, r => r.Content = new ByteArrayContent([]), stop);
         await session.CheckAsync(response, what, stop);
     }
 
     /// <summary>The number of bytes of an interrupted upload that have arrived; null: the registry no longer knows the upload.</summary>
-    private async Task<long?> TakenAsync(string place, CancellationToken stop)
+    private async Task<long?> UploadedBytesAsync(string uploadUrl, CancellationToken stop)
     {
-        using var response = await session.SendAsync(HttpMethod.Get, place, null, stop);
+        using var response = await session.SendAsync(HttpMethod.Get, uploadUrl, null, stop);
         if (response.StatusCode != HttpStatusCode.NoContent || !response.Headers.TryGetValues("Range", out var ranges))
             return null;
         var last = ranges.First().Split('-')[^1];

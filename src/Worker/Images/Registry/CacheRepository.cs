@@ -7,20 +7,20 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>A build cache in a registry. It is read blob by blob, and never listed as an image of this host.</summary>
 /// <param name="call">Makes a call that has these rights.</param>
 internal sealed class CacheRepository(
-    ImageContent content, BlobDownloads downloads, Func<string, RegistryCall> call, ImageReference name, Pins.Scope scope)
+    ImageStorage content, BlobDownloads downloads, Func<string, RegistryCall> call, ImageReference name, Pins.Scope scope)
 {
-    private const int MostPlatforms = 16;
+    private const int MaxPlatforms = 16;
 
-    private readonly RegistryCall reading = call("pull");
+    private readonly RegistryCall pullCall = call("pull");
 
     /// <summary>Its layers become parts of images, so it needs a signature wherever they do.</summary>
-    internal Task<List<byte[]>> ManifestsAsync(CancellationToken stop) => reading.RunAsync(async session =>
+    internal Task<List<byte[]>> ManifestsAsync(CancellationToken stop) => pullCall.RunAsync(async session =>
     {
         var manifests = new Manifests(session, name);
         var head = await manifests.HeadAsync(stop);
-        await new SignatureCheck(session, reading.Host.Options.TrustRoot, content.Signed).DemandAsync(name, head.Descriptor.Digest, stop);
+        await new SignatureCheck(session, pullCall.Host.Options.TrustRoot, content.Signed).DemandAsync(name, head.Descriptor.Digest, stop);
         var images = new List<byte[]>();
-        foreach (var listed in head.Index(name.Familiar).Manifests.Where(m => m.Platform?.Os == HostPlatform.Os).Take(MostPlatforms))
+        foreach (var listed in head.Index(name.Familiar).Manifests.Where(m => m.Platform?.Os == HostPlatform.Os).Take(MaxPlatforms))
             images.Add((await manifests.GetAsync(listed, stop)).Bytes);
         return images.Count > 0 ? images : [head.Bytes];
     }, stop);
@@ -28,11 +28,11 @@ internal sealed class CacheRepository(
     internal Task FetchAsync(Descriptor blob, CancellationToken stop) => downloads.EnsureAsync(
         blob.Digest,
         () => content.Blobs.Has(blob.Digest),
-        () => reading.RunAsync(async session =>
+        () => pullCall.RunAsync(async session =>
         {
             var what = $"content {ImageIds.Short(blob.Digest)} of {name.Familiar}";
-            content.Blobs.DemandRoom(blob.Size, what);
-            await new BlobDownload(session, name.Path, reading.Host, content.Blobs, scope).RunAsync(blob, what, _ => { }, stop);
+            content.Blobs.EnsureFreeSpace(blob.Size, what);
+            await new BlobDownload(session, name.Path, pullCall.Host, content.Blobs, scope).RunAsync(blob, what, _ => { }, stop);
             return true;
         }, stop),
         stop);
@@ -43,7 +43,7 @@ internal sealed class CacheRepository(
         {
             await call("pull,push").RunAsync(async session =>
             {
-                await new ImagePush(content, session, reading.Host, compressed, NoProgress.Progress).RunAsync(name, cache, stop);
+                await new ImagePush(content, session, pullCall.Host, compressed, NoProgress.Progress).RunAsync(name, cache, stop);
                 return true;
             }, stop);
         }

@@ -13,7 +13,7 @@ internal sealed record Challenge(Uri? Realm, string? Service, string? Scope);
 internal static class ChallengePlan
 {
     /// <summary>Returns a supported challenge, preferably for a token; null if the registry offers no supported way to log in.</summary>
-    internal static Challenge? Of(IEnumerable<AuthenticationHeaderValue> offered)
+    internal static Challenge? Parse(IEnumerable<AuthenticationHeaderValue> offered)
     {
         var all = offered.ToList();
         foreach (var bearer in all.Where(o => o.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)))

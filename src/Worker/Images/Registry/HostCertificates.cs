@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Images.Registry;
 internal static class HostCertificates
 {
     /// <exception cref="ImageException">A file cannot be read, or a client certificate has no key.</exception>
-    internal static OutsideTls Read(string host, ImmutableArray<string> roots)
+    internal static ExternalTls Read(string host, ImmutableArray<string> roots)
     {
         var (authorities, clients) = (new X509Certificate2Collection(), new X509Certificate2Collection());
         if (roots.Select(r => Path.Combine(r, host)).FirstOrDefault(Directory.Exists) is not { } folder)

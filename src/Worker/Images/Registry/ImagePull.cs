@@ -10,14 +10,14 @@ namespace Orchestrator.Worker.Images.Registry;
 /// Pulls one image from a registry: the manifest, the config, and the layers in parallel, each of which is unpacked when it has arrived.
 /// </summary>
 internal sealed class ImagePull(
-    ImageContent content, BlobDownloads downloads, RegistrySession session, RegistryHost host, Pins.Scope scope)
+    ImageStorage content, BlobDownloads downloads, RegistrySession session, RegistryClientSettings host, Pins.Scope scope)
 {
     internal required IProgress<ProgressMessage> Progress { get; init; }
 
     /// <summary>Other members of the cluster that may have the layers; null: the image comes from a registry.</summary>
     internal LayerMembers? Members { get; init; }
 
-    internal PullChoice Choice { get; init; } = PullChoice.Usual;
+    internal PullOptions Choice { get; init; } = PullOptions.Default;
 
     /// <summary>Returns the image's ID.</summary>
     internal async Task<string> RunAsync(ImageReference name, CancellationToken stop)
@@ -34,10 +34,10 @@ internal sealed class ImagePull(
         var head = await manifests.HeadAsync(stop);
         await signatures.DemandAsync(name, head.Descriptor.Digest, stop);
         Progress.Report(ProgressMessage.State($"Pulling from {name.Path}", name.Digest ?? name.Tag));
-        if (Choice.IsWhole && head.IsIndex)
-            return await NameAsync(await BringAllAsync(manifests, head, name, stop), name, head.Descriptor.Digest, stop);
+        if (Choice.AllPlatforms && head.IsIndex)
+            return await NameAsync(await FetchAllAsync(manifests, head, name, stop), name, head.Descriptor.Digest, stop);
         var manifest = await manifests.ForAsync(Choice.Platform, head, stop);
-        var image = Known(Read(manifest, name).Config.Digest) ?? await BringAsync(manifest, name, stop);
+        var image = Known(Read(manifest, name).Config.Digest) ?? await FetchAsync(manifest, name, stop);
         return await NameAsync(image, name, (Choice.LeavesTag ? manifest : head).Descriptor.Digest, stop);
     }
 
@@ -53,8 +53,8 @@ internal sealed class ImagePull(
             : null;
 
         // What the name leads to may be an image for any platform, which is then meant. An index has to have the right one.
-        bool Has(StoredImage image) => (image.Manifest.Digest == digest && (Choice.IsWhole || image.Members.IsEmpty))
-            || (!Choice.IsWhole && image.For(Choice.Platform) is not null);
+        bool Has(StoredImage image) => (image.Manifest.Digest == digest && (Choice.AllPlatforms || image.Members.IsEmpty))
+            || (!Choice.AllPlatforms && image.For(Choice.Platform) is not null);
     }
 
     private async Task<string> NameAsync(StoredImage image, ImageReference name, string digest, CancellationToken stop)
@@ -65,7 +65,7 @@ internal sealed class ImagePull(
         Progress.Report(ProgressMessage.State(before.Names.GetValueOrDefault(names[0].Canonical) == image.Id
             ? $"Status: Image is up to date for {name.Familiar}"
             : $"Status: Downloaded newer image for {name.Familiar}"));
-        content.Tell("pull", image.Id, name.Familiar);
+        content.PublishEvent("pull", image.Id, name.Familiar);
         return image.Id;
     }
 
@@ -87,13 +87,13 @@ internal sealed class ImagePull(
         return content.Catalog.State.Images.ContainsKey(id) ? image : null;
     }
 
-    private async Task<StoredImage> BringAsync(RemoteManifest remote, ImageReference name, CancellationToken stop)
+    private async Task<StoredImage> FetchAsync(RemoteManifest remote, ImageReference name, CancellationToken stop)
     {
         var manifest = Read(remote, name);
         var document = await ConfigAsync(manifest, name, stop);
         if (session.Endpoint.Member is not null && document.Architecture != HostPlatform.Architecture)
             throw new ImageException(ImageFault.NotFound, $"{session.Endpoint.Name} has {name.Familiar} for {document.Architecture}, but this host needs {HostPlatform.Architecture}");
-        await TogetherAsync(
+        await InParallelAsync(
             manifest.Layers.Zip(document.Rootfs.DiffIds), (layer, cancel) => LayerAsync(layer.First, layer.Second, name, cancel), stop);
         var blob = await Task.Run(() => content.Blobs.Put(remote.Bytes, scope), stop);
         return new(manifest.Config.Digest, new() { MediaType = remote.Descriptor.MediaType, Digest = blob.Digest, Size = blob.Size },
@@ -101,7 +101,7 @@ internal sealed class ImagePull(
     }
 
     /// <summary>Brings everything that an index names. Only the layers that this host runs are unpacked.</summary>
-    private async Task<StoredImage> BringAllAsync(Manifests manifests, RemoteManifest index, ImageReference name, CancellationToken stop)
+    private async Task<StoredImage> FetchAllAsync(Manifests manifests, RemoteManifest index, ImageReference name, CancellationToken stop)
     {
         foreach (var listed in index.Index(name.Familiar).Manifests)
         {
@@ -110,8 +110,8 @@ internal sealed class ImagePull(
                     $"the index of {name.Familiar} contains another index, {listed.Digest}, which is not supported");
             var remote = await manifests.GetAsync(listed, stop);
             var manifest = Read(remote, name);
-            await BringAsync(manifest.Config, name, $"the config of {name.Familiar} for {listed.Platform}", _ => { }, stop);
-            await TogetherAsync(manifest.Layers, (layer, cancel) => LayerAsync(layer, null, name, cancel), stop);
+            await FetchAsync(manifest.Config, name, $"the config of {name.Familiar} for {listed.Platform}", _ => { }, stop);
+            await InParallelAsync(manifest.Layers, (layer, cancel) => LayerAsync(layer, null, name, cancel), stop);
             await Task.Run(() => content.Blobs.Put(remote.Bytes, scope), stop);
         }
 
@@ -123,7 +123,7 @@ internal sealed class ImagePull(
 
     private static OciManifest Read(RemoteManifest manifest, ImageReference name)
     {
-        var read = RegistryAnswers.Parse(manifest.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
+        var read = RegistryResponseReader.Parse(manifest.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
         foreach (var blob in read.Layers.Add(read.Config).Where(b => !Digests.IsValid(b.Digest) || b.Size < 0))
             throw ImageException.Bad(
                 $"the manifest of {name.Familiar} contains an invalid sha256 digest or size: \"{blob.Digest}\" with {blob.Size} bytes");
@@ -133,13 +133,13 @@ internal sealed class ImagePull(
     private async Task<ImageDocument> ConfigAsync(OciManifest manifest, ImageReference name, CancellationToken stop)
     {
         var what = $"the config of {name.Familiar}";
-        if (manifest.Config.Size > RegistryAnswers.LongestDocument)
+        if (manifest.Config.Size > RegistryResponseReader.MaxDocumentBytes)
             throw ImageException.Bad($"{what} is too large: {manifest.Config.Size} bytes");
-        await BringAsync(manifest.Config, name, what, _ => { }, stop);
+        await FetchAsync(manifest.Config, name, what, _ => { }, stop);
         await using var config = content.Blobs.Open(manifest.Config.Digest);
         var bytes = new byte[config.Length];
         await config.ReadExactlyAsync(bytes, stop);
-        var document = RegistryAnswers.Parse(bytes, what, ImageJson.Default.ImageDocument);
+        var document = RegistryResponseReader.Parse(bytes, what, ImageJson.Default.ImageDocument);
         return manifest.Layers.Length == document.Rootfs.DiffIds.Length && document.Os.Length > 0
             && document.Rootfs.DiffIds.All(Digests.IsValid)
             ? document
@@ -147,10 +147,10 @@ internal sealed class ImagePull(
                 $"{name.Familiar} is not an image: its config ({manifest.Config.MediaType}) does not describe its layers");
     }
 
-    private static async Task TogetherAsync<T>(IEnumerable<T> all, Func<T, CancellationToken, Task> bring, CancellationToken stop)
+    private static async Task InParallelAsync<T>(IEnumerable<T> all, Func<T, CancellationToken, Task> bring, CancellationToken stop)
     {
-        using var together = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var layers = all.Select(one => bring(one, together.Token)).ToList();
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var layers = all.Select(one => bring(one, linked.Token)).ToList();
         // The first failure cancels the other layers. The pull returns only after all of them have ended.
         while (layers.Count > 0)
         {
@@ -158,7 +158,7 @@ internal sealed class ImagePull(
             layers.Remove(ended);
             if (ended.IsCompletedSuccessfully)
                 continue;
-            await together.CancelAsync();
+            await linked.CancelAsync();
             await Task.WhenAll(layers)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await ended;
@@ -174,23 +174,23 @@ internal sealed class ImagePull(
             scope.Add(diffId);
         if (content.Blobs.Has(layer.Digest) && (diffId is null || content.Layers.Has(diffId)))
         {
-            transfer.Say("Already exists");
+            transfer.ReportStatus("Already exists");
             return;
         }
-        transfer.Say("Pulling fs layer");
-        await BringAsync(layer, name, $"layer {ImageIds.Short(layer.Digest)} of {name.Familiar}",
-            current => transfer.Tell("Downloading", current, layer.Size), stop);
-        transfer.Say("Download complete");
+        transfer.ReportStatus("Pulling fs layer");
+        await FetchAsync(layer, name, $"layer {ImageIds.Short(layer.Digest)} of {name.Familiar}",
+            current => transfer.ReportBytes("Downloading", current, layer.Size), stop);
+        transfer.ReportStatus("Download complete");
         if (diffId is not null)
         {
-            transfer.Tell("Extracting", layer.Size, layer.Size);
+            transfer.ReportBytes("Extracting", layer.Size, layer.Size);
             await content.Layers.EnsureAsync(diffId, () => content.Blobs.Open(layer.Digest), stop);
         }
 
-        transfer.Say("Pull complete");
+        transfer.ReportStatus("Pull complete");
     }
 
-    private Task BringAsync(Descriptor blob, ImageReference name, string what, Action<long> onProgress, CancellationToken stop)
+    private Task FetchAsync(Descriptor blob, ImageReference name, string what, Action<long> onProgress, CancellationToken stop)
     {
         scope.Add(blob.Digest);
         return downloads.EnsureAsync(
@@ -198,8 +198,8 @@ internal sealed class ImagePull(
             () => content.Blobs.TryTake(blob.Digest, content.RegistryBlobs),
             async () =>
             {
-                content.Blobs.DemandRoom(blob.Size, what);
-                if (Members is null || new PieceGrid(blob.Size).Count <= 1
+                content.Blobs.EnsureFreeSpace(blob.Size, what);
+                if (Members is null || new ChunkGrid(blob.Size).Count <= 1
                     || !await LayerFetch.TryAsync(Members, host, content, new(blob, scope, onProgress), stop))
                     await new BlobDownload(session, name.Path, host, content.Blobs, scope).RunAsync(blob, what, onProgress, stop);
             },

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Images.Registry;
 /// Pushes one image to a registry: the layers in parallel, then the config, then the manifest, which makes them an image.
 /// </summary>
 internal sealed class ImagePush(
-    ImageContent content, RegistrySession session, RegistryHost host, Pins.Scope scope, IProgress<ProgressMessage> progress)
+    ImageStorage content, RegistrySession session, RegistryClientSettings host, Pins.Scope scope, IProgress<ProgressMessage> progress)
 {
     internal async Task RunAsync(ImageReference name, StoredImage image, CancellationToken stop)
     {
@@ -26,18 +26,18 @@ internal sealed class ImagePush(
         var upload = new BlobUpload(session, name.Path, host, content.Blobs);
         var state = content.Catalog.State;
         var diffIds = image.Document.Rootfs.DiffIds;
-        session.Widen(diffIds.SelectMany(d => PushPlan.Neighbours(state, name, d)).Distinct(StringComparer.Ordinal)
+        session.AddScopes(diffIds.SelectMany(d => PushPlan.MountSources(state, name, d)).Distinct(StringComparer.Ordinal)
             .Select(n => $"repository:{n}:pull"));
         var sent = new Descriptor[diffIds.Length];
         // A layer that the image contains twice is sent once.
         await Parallel.ForEachAsync(
             Enumerable.Range(0, diffIds.Length).GroupBy(i => diffIds[i], StringComparer.Ordinal),
-            new ParallelOptions { MaxDegreeOfParallelism = host.Options.MostUploads, CancellationToken = stop },
-            async (places, cancel) =>
+            new ParallelOptions { MaxDegreeOfParallelism = host.Options.MaxUploads, CancellationToken = stop },
+            async (positions, cancel) =>
             {
                 var layer = await LayerAsync(
-                    upload, image.Layers[places.First()], places.Key, PushPlan.Neighbours(state, name, places.Key), cancel);
-                foreach (var i in places)
+                    upload, image.Layers[positions.First()], positions.Key, PushPlan.MountSources(state, name, positions.Key), cancel);
+                foreach (var i in positions)
                     sent[i] = layer;
             });
         var config = new Blob(image.Id, new FileInfo(content.Blobs.PathOf(image.Id)).Length);
@@ -58,17 +58,17 @@ internal sealed class ImagePush(
         var blobs = index.Members.SelectMany(m => m.Layers.Where(l => l.Urls is null or { Count: 0 }).Select(l => l.Digest).Append(m.Id));
         await Parallel.ForEachAsync(
             blobs.Distinct(StringComparer.Ordinal),
-            new ParallelOptions { MaxDegreeOfParallelism = host.Options.MostUploads, CancellationToken = stop },
+            new ParallelOptions { MaxDegreeOfParallelism = host.Options.MaxUploads, CancellationToken = stop },
             async (digest, cancel) =>
             {
                 var transfer = new TransferProgress(progress, ImageIds.Short(digest), host.Time);
-                transfer.Say("Preparing");
+                transfer.ReportStatus("Preparing");
                 if (await IsThereAsync(upload, digest, [], transfer, cancel))
                     return;
                 var blob = new Blob(digest, new FileInfo(content.Blobs.PathOf(digest)).Length);
                 await upload.RunAsync(
-                    blob, $"content {ImageIds.Short(digest)}", current => transfer.Tell("Pushing", current, blob.Size), cancel);
-                transfer.Say("Pushed");
+                    blob, $"content {ImageIds.Short(digest)}", current => transfer.ReportBytes("Pushing", current, blob.Size), cancel);
+                transfer.ReportStatus("Pushed");
             });
         var manifests = new Manifests(session, name);
         async Task PutAsync(string reference, Descriptor manifest) => await manifests.PutAsync(
@@ -86,11 +86,11 @@ internal sealed class ImagePush(
         var transfer = new TransferProgress(progress, ImageIds.Short(diffId), host.Time);
         if (stored.Urls is { Count: > 0 })
         {
-            transfer.Say("Skipped foreign layer"); // its licence forbids to distribute it, and it has a URL of its own
+            transfer.ReportStatus("Skipped foreign layer"); // its licence forbids to distribute it, and it has a URL of its own
             return stored;
         }
 
-        transfer.Say("Preparing");
+        transfer.ReportStatus("Preparing");
         var isPlain = stored.MediaType is MediaTypes.Layer or MediaTypes.DockerLayer;
         var blob = (isPlain ? content.Layers.CompressedAs(diffId) : new Blob(stored.Digest, stored.Size))
             ?? await content.CompressAsync(stored, diffId, scope, stop);
@@ -99,8 +99,8 @@ internal sealed class ImagePush(
         {
             if (!content.Blobs.Has(blob.Digest))
                 blob = await content.CompressAsync(stored, diffId, scope, stop);
-            await upload.RunAsync(blob, $"layer {ImageIds.Short(diffId)}", current => transfer.Tell("Pushing", current, blob.Size), stop);
-            transfer.Say("Pushed");
+            await upload.RunAsync(blob, $"layer {ImageIds.Short(diffId)}", current => transfer.ReportBytes("Pushing", current, blob.Size), stop);
+            transfer.ReportStatus("Pushed");
         }
         return new() { MediaType = isPlain ? MediaTypes.LayerGzip : stored.MediaType, Digest = blob.Digest, Size = blob.Size };
     }
@@ -110,14 +110,14 @@ internal sealed class ImagePush(
     {
         if (await upload.HasAsync(digest, stop))
         {
-            transfer.Say("Layer already exists");
+            transfer.ReportStatus("Layer already exists");
             return true;
         }
         foreach (var neighbour in neighbours)
         {
             if (!await upload.MountAsync(digest, neighbour, stop))
                 continue;
-            transfer.Say($"Mounted from {neighbour}");
+            transfer.ReportStatus($"Mounted from {neighbour}");
             return true;
         }
         return false;
@@ -130,7 +130,7 @@ internal sealed class ImagePush(
         var bytes = written is null
             ? await File.ReadAllBytesAsync(content.Blobs.PathOf(image.Manifest.Digest), stop)
             : JsonSerializer.SerializeToUtf8Bytes(written, OciContentJson.Default.OciManifest);
-        var digest = Digests.Of(SHA256.HashData(bytes));
+        var digest = Digests.Compute(SHA256.HashData(bytes));
         using var response = await session.SendAsync(
             HttpMethod.Put,
             $"v2/{name.Path}/manifests/{name.Tag}",
@@ -145,6 +145,6 @@ internal sealed class ImagePush(
             await Task.Run(() => content.Publish([(image, [name.WithDigest(digest)])]), stop);
         progress.Report(ProgressMessage.State($"{name.Tag}: digest: {digest} size: {bytes.Length}"));
         progress.Report(new() { Aux = new(null) { Tag = name.Tag, Digest = digest, Size = bytes.Length } });
-        content.Tell("push", image.Id, name.Familiar);
+        content.PublishEvent("push", image.Id, name.Familiar);
     }
 }

@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Registry;
 
 /// <summary>Reads and writes lists of manifests in a registry, without their images on this host.</summary>
-internal sealed class ManifestLists(RegistrySession session, ImageReference name, RegistryHost host, BlobStore blobs)
+internal sealed class ManifestLists(RegistrySession session, ImageReference name, RegistryClientSettings host, BlobStore blobs)
 {
     internal static async Task<ListedManifest> DescribeAsync(RegistrySession session, ImageReference name, CancellationToken stop)
     {
@@ -29,9 +29,9 @@ internal sealed class ManifestLists(RegistrySession session, ImageReference name
             throw ImageException.Invalid("a manifest list needs at least one manifest");
         foreach (var manifest in list.Manifests)
             await BringAsync(manifest, stop);
-        var (kind, bytes) = ManifestIndex.Of(list);
+        var (kind, bytes) = ManifestIndex.Build(list);
         await new Manifests(session, name).PutAsync(name.Digest ?? name.Tag!, kind, bytes, stop);
-        return Digests.Of(SHA256.HashData(bytes));
+        return Digests.Compute(SHA256.HashData(bytes));
     }
 
     /// <summary>A list can only refer to manifests of its own repository, so those of another one are mounted.</summary>
@@ -42,11 +42,11 @@ internal sealed class ManifestLists(RegistrySession session, ImageReference name
             throw ImageException.Invalid($"{source.Familiar} is in another registry than {name.Familiar}: push it there first");
         if (source.Path == name.Path)
             return;
-        if (manifest.Content is not { } content || Digests.Of(SHA256.HashData(content)) != manifest.Digest)
+        if (manifest.Content is not { } content || Digests.Compute(SHA256.HashData(content)) != manifest.Digest)
             throw ImageException.Invalid($"the content of manifest {manifest.Digest} does not match its digest: create the list again");
-        session.Widen([$"repository:{source.Path}:pull"]);
+        session.AddScopes([$"repository:{source.Path}:pull"]);
         var upload = new BlobUpload(session, name.Path, host, blobs);
-        var document = RegistryAnswers.Parse(content, $"the manifest of {source.Familiar}", OciContentJson.Default.OciManifest);
+        var document = RegistryResponseReader.Parse(content, $"the manifest of {source.Familiar}", OciContentJson.Default.OciManifest);
         foreach (var digest in document.Layers.Select(l => l.Digest).Append(document.Config.Digest).Distinct(StringComparer.Ordinal))
         {
             if (!await upload.HasAsync(digest, stop) && !await upload.MountAsync(digest, source.Path, stop))

@@ -10,7 +10,7 @@ internal sealed record RemoteManifest(Descriptor Descriptor, byte[] Bytes)
 {
     internal bool IsIndex => Descriptor.IsIndex;
 
-    internal OciIndex Index(string subject) => RegistryAnswers.Parse(Bytes, $"the index of {subject}", OciContentJson.Default.OciIndex);
+    internal OciIndex Index(string subject) => RegistryResponseReader.Parse(Bytes, $"the index of {subject}", OciContentJson.Default.OciIndex);
 }
 
 /// <summary>Gets manifests from one repository.</summary>
@@ -74,11 +74,11 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
     internal async Task<OciPlatform> PlatformAsync(RemoteManifest manifest, CancellationToken stop)
     {
         var what = $"the config of {name.Familiar}";
-        var config = RegistryAnswers.Parse(manifest.Bytes, $"the manifest of {name.Familiar}",
+        var config = RegistryResponseReader.Parse(manifest.Bytes, $"the manifest of {name.Familiar}",
             OciContentJson.Default.OciManifest).Config.Digest;
         using var response = await session.SendAsync(HttpMethod.Get, $"v2/{name.Path}/blobs/{config}", null, stop);
         await session.CheckAsync(response, what, stop);
-        return RegistryAnswers.Parse(await session.BytesAsync(response, what, stop), what, OciContentJson.Default.OciPlatform);
+        return RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, OciContentJson.Default.OciPlatform);
     }
 
     /// <summary>Uploads a manifest, whose content the registry must have.</summary>
@@ -105,12 +105,12 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
             HttpMethod.Get, $"v2/{name.Path}/manifests/{reference}{(IsMembers ? $"?ns={name.Domain}" : "")}", Accept, stop);
         await session.CheckAsync(response, Subject, stop);
         var bytes = await session.BytesAsync(response, Subject, stop);
-        var actual = Digests.Of(SHA256.HashData(bytes));
+        var actual = Digests.Compute(SHA256.HashData(bytes));
         if (digest is not null && actual != digest && !IsMembers)
             throw ImageException.Bad($"{Subject} does not match its digest: expected {digest}, but {session.Endpoint.Name} sent {actual}");
         var kind = response.Content.Headers.ContentType?.MediaType;
         if (!accepted.Contains(kind))
-            kind = RegistryAnswers.Parse(bytes, Subject, OciContentJson.Default.OciManifest).MediaType ?? kind;
+            kind = RegistryResponseReader.Parse(bytes, Subject, OciContentJson.Default.OciManifest).MediaType ?? kind;
         return accepted.Contains(kind)
             ? new(new() { MediaType = kind!, Digest = actual, Size = bytes.Length }, bytes)
             : throw ImageException.Bad($"{Subject} has an unsupported media type: {kind ?? "none"}");

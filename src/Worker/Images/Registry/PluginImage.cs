@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>
 /// A plugin in a registry: an image whose config describes a plugin. Its blobs are on this host only during the transfer.
 /// </summary>
-internal sealed class PluginImage(ImageContent content, RegistrySession session, RegistryHost host, Pins.Scope scope, ImageReference name)
+internal sealed class PluginImage(ImageStorage content, RegistrySession session, RegistryClientSettings host, Pins.Scope scope, ImageReference name)
 {
     internal required IProgress<ProgressMessage> Progress { get; init; }
 
@@ -22,10 +22,10 @@ internal sealed class PluginImage(ImageContent content, RegistrySession session,
     {
         var manifests = new Manifests(session, name);
         var remote = await manifests.ForAsync(Platforms.Host, await manifests.HeadAsync(stop), stop);
-        manifest = RegistryAnswers.Parse(remote.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
+        manifest = RegistryResponseReader.Parse(remote.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
         if (manifest.Config.MediaType != ConfigType)
             throw ImageException.Invalid($"{name.Familiar} is an image, not a plugin: its config is {manifest.Config.MediaType}");
-        if (manifest.Config.Size > RegistryAnswers.LongestDocument)
+        if (manifest.Config.Size > RegistryResponseReader.MaxDocumentBytes)
             throw ImageException.Bad($"the config of {name.Familiar} is too large: {manifest.Config.Size} bytes");
         await using var config = await BringAsync(manifest.Config, $"the config of {name.Familiar}", stop);
         var bytes = new byte[config.Length];
@@ -58,8 +58,8 @@ internal sealed class PluginImage(ImageContent content, RegistrySession session,
         {
             var transfer = new TransferProgress(Progress, ImageIds.Short(blob.Digest), host.Time);
             if (!await upload.HasAsync(blob.Digest, stop))
-                await upload.RunAsync(blob, $"{what} of {name.Familiar}", current => transfer.Tell("Pushing", current, blob.Size), stop);
-            transfer.Say("Pushed");
+                await upload.RunAsync(blob, $"{what} of {name.Familiar}", current => transfer.ReportBytes("Pushing", current, blob.Size), stop);
+            transfer.ReportStatus("Pushed");
         }
 
         var bytes = JsonSerializer.SerializeToUtf8Bytes(
@@ -71,7 +71,7 @@ internal sealed class PluginImage(ImageContent content, RegistrySession session,
             },
             OciContentJson.Default.OciManifest);
         await new Manifests(session, name).PutAsync(name.Tag!, MediaTypes.DockerManifest, bytes, stop);
-        var digest = Digests.Of(SHA256.HashData(bytes));
+        var digest = Digests.Compute(SHA256.HashData(bytes));
         Progress.Report(ProgressMessage.State($"{name.Tag}: digest: {digest} size: {bytes.Length}"));
     }
 
@@ -84,7 +84,7 @@ internal sealed class PluginImage(ImageContent content, RegistrySession session,
         var transfer = new TransferProgress(Progress, ImageIds.Short(blob.Digest), host.Time);
         if (!content.Blobs.Has(blob.Digest))
             await new BlobDownload(session, name.Path, host, content.Blobs, scope).RunAsync(
-                blob, what, current => transfer.Tell("Downloading", current, blob.Size), stop);
+                blob, what, current => transfer.ReportBytes("Downloading", current, blob.Size), stop);
         return content.Blobs.Open(blob.Digest);
     }
 }

@@ -27,7 +27,7 @@ internal static class PushPlan
     /// <summary>
     /// Repositories of the same registry that have the layer, according to this host's names. The registry can mount the layer from them.
     /// </summary>
-    internal static ImmutableArray<string> Neighbours(CatalogState state, ImageReference name, string diffId) =>
+    internal static ImmutableArray<string> MountSources(CatalogState state, ImageReference name, string diffId) =>
     [
         .. state.Names
             .Where(n => state.Images[n.Value].Document.Rootfs.DiffIds.Contains(diffId))
@@ -35,10 +35,10 @@ internal static class PushPlan
             .Where(n => n.Digest is not null && n.Domain == name.Domain && n.Path != name.Path)
             .Select(n => n.Path)
             .Distinct(StringComparer.Ordinal)
-            .Take(MostNeighbours),
+            .Take(MaxMountSources),
     ];
 
-    private const int MostNeighbours = 3;
+    private const int MaxMountSources = 3;
 
     private static bool IsDockers(Descriptor layer) => layer.MediaType == MediaTypes.DockerLayerGzip;
 }

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Images.Registry;
 internal static class RedirectPlan
 {
     /// <summary>After this many redirects a call is given up.</summary>
-    internal const int Most = 10;
+    internal const int MaxRedirects = 10;
 
     /// <summary>The call that follows; null: the response is not a redirect.</summary>
     internal static (HttpMethod Method, Uri Address)? Next(HttpMethod method, Uri address, HttpStatusCode status, Uri? location)

@@ -8,32 +8,32 @@ using Orchestrator.Worker.Images.Trust;
 namespace Orchestrator.Worker.Images.Registry;
 
 /// <summary>Pulls images from registries and pushes images to them.</summary>
-internal sealed class Registries(ImageContent content, RegistryHost atStart, ImageMetrics metrics) : IDisposable
+internal sealed class Registries(ImageStorage content, RegistryClientSettings atStart, ImageMetrics metrics) : IDisposable
 {
     /// <summary>
     /// The longest <c>Retry-After</c> that a task's pull waits for. With a longer one it fails, and <c>service ps</c> shows the next
     /// attempt.
     /// </summary>
-    private static readonly TimeSpan LongestWaitOfTasks = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxTaskRetryAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The time that an update of a service may wait for a registry that does not respond. It then uses what this host knows.
     /// </summary>
-    private static readonly TimeSpan LongestWaitToPin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PinTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly BlobDownloads downloads = new(atStart.Options.MostDownloads);
+    private readonly BlobDownloads downloads = new(atStart.Options.MaxDownloads);
     private readonly Lock setting = new();
-    private volatile RegistryHost host = atStart;
+    private volatile RegistryClientSettings host = atStart;
 
     /// <summary>The present settings.</summary>
-    internal RegistryHost Host => host;
+    internal RegistryClientSettings Host => host;
 
     /// <summary>Calls after this one use the new settings.</summary>
     internal void Use(RegistryOptions options)
     {
         lock (setting)
             host = host with { Options = options };
-        downloads.Allow(options.MostDownloads);
+        downloads.SetLimit(options.MaxDownloads);
     }
 
     /// <summary>Sets which registries are the cluster's own, and how to connect to them; null: none is.</summary>
@@ -58,7 +58,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
     /// <summary>Pulls an image from its registry and returns its ID.</summary>
     internal Task<string> PullAsync(
         string reference, RegistryAuth credentials, IProgress<ProgressMessage> progress, CancellationToken stop,
-        PullChoice? choice = null) =>
+        PullOptions? choice = null) =>
         PullAsync(reference, name => ForPull(name, credentials), progress, stop, choice);
 
     /// <summary>
@@ -72,13 +72,13 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
         {
             // Managers do not pass on signatures.
             Endpoints = [.. TrustKey.For(name, host.Options.TrustRoot).IsEmpty ? managers : [], .. host.ForPull(name.Domain)],
-            Host = host with { LongestWait = LongestWaitOfTasks },
+            Host = host with { MaxRetryAfter = MaxTaskRetryAfter },
         },
         NoProgress.Progress, stop);
 
     /// <summary>Pulls every tag of a repository.</summary>
     internal async Task PullAllAsync(
-        string repository, RegistryAuth credentials, IProgress<ProgressMessage> progress, CancellationToken stop, PullChoice? choice = null)
+        string repository, RegistryAuth credentials, IProgress<ProgressMessage> progress, CancellationToken stop, PullOptions? choice = null)
     {
         var name = ImageReference.Parse(repository);
         var tags = await Own(name, "pull", credentials).RunAsync(session => TagPages.ReadAsync(session, name, stop), stop);
@@ -148,7 +148,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
         if (content.Find(reference) is { } found && (found.Id == reference || found.Id == Digests.Sha256 + reference))
             return null; // the name is the image's ID, which needs no digest
         var name = ImageReference.Parse(reference);
-        using var late = new CancellationTokenSource(LongestWaitToPin, host.Time);
+        using var late = new CancellationTokenSource(PinTimeout, host.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         string? digest;
         try
@@ -185,7 +185,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
     /// <summary>Sends the credentials to a registry; throws if they are refused.</summary>
     internal Task LogInAsync(RegistryAuth credentials, CancellationToken stop)
     {
-        var domain = ImageReference.Parse($"{RegistryNames.Of(credentials.ServerAddress)}/any").Domain;
+        var domain = ImageReference.Parse($"{RegistryNames.Parse(credentials.ServerAddress)}/any").Domain;
         return new RegistryCall(host, host.Own(domain), [], credentials).RunAsync(async session =>
         {
             using var response = await session.SendAsync(HttpMethod.Get, "v2/", null, stop);
@@ -258,7 +258,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
 
     private async Task<string> PullAsync(
         string reference, Func<ImageReference, RegistryCall> call, IProgress<ProgressMessage> progress, CancellationToken stop,
-        PullChoice? choice = null)
+        PullOptions? choice = null)
     {
         var name = ImageReference.Parse(reference);
         return await metrics.Actions.MeasureAsync(ImageMetrics.Pull, () => content.CollectOnFailureAsync(async () =>
@@ -271,7 +271,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
                 {
                     Progress = progress,
                     Members = session.Endpoint.Member is null ? null : members,
-                    Choice = choice ?? PullChoice.Usual,
+                    Choice = choice ?? PullOptions.Default,
                 }.RunAsync(name, stop), stop);
         }));
     }
@@ -282,7 +282,7 @@ internal sealed class Registries(ImageContent content, RegistryHost atStart, Ima
     /// <summary>A call for the cluster's mirror of a registry. It is anonymous, because the mirror gives everybody what it gets.</summary>
     /// <param name="address">The address at which the registry is called; empty: its own.</param>
     internal RegistryCall ForMirror(ImageReference name, string address) => new(
-        host with { LongestWait = LongestWaitOfTasks },
+        host with { MaxRetryAfter = MaxTaskRetryAfter },
         address.Length > 0 ? [RegistryPlan.At(name.Domain, address, host.Options)] : RegistryPlan.Own(name.Domain, host.Options),
         Scope(name, "pull"), RegistryAuth.Anonymous);
 

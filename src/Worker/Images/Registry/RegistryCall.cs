@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <param name="Endpoints">In the order in which they are tried.</param>
 /// <param name="Scopes">What the credentials must allow.</param>
 internal sealed record RegistryCall(
-    RegistryHost Host, ImmutableArray<RegistryEndpoint> Endpoints, ImmutableArray<string> Scopes, RegistryAuth Credentials)
+    RegistryClientSettings Host, ImmutableArray<RegistryEndpoint> Endpoints, ImmutableArray<string> Scopes, RegistryAuth Credentials)
 {
     /// <summary>Uses the first endpoint that answers. A mirror that fails in any way is skipped.</summary>
     internal async Task<T> RunAsync<T>(Func<RegistrySession, Task<T>> act, CancellationToken stop)
@@ -20,14 +20,14 @@ internal sealed record RegistryCall(
             try
             {
                 if (endpoint != Endpoints[^1])
-                    await session.ReachAsync(stop); // before any progress is reported
+                    await session.PingAsync(stop); // before any progress is reported
                 return await act(session);
             }
             catch (ImageException e) when (endpoint != Endpoints[^1] && (endpoint.IsMirror || e.Fault == ImageFault.Unreachable))
             {
                 failures.Add(e.Message);
             }
-            catch (ImageException e) when (e.Fault == ImageFault.Unreachable && failures.Count > 0 && !session.HasAnswered)
+            catch (ImageException e) when (e.Fault == ImageFault.Unreachable && failures.Count > 0 && !session.HasResponded)
             {
                 throw new ImageException(e.Fault, string.Join("; ", failures.Append(e.Message)), e);
             }

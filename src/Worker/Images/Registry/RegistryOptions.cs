@@ -14,10 +14,10 @@ public sealed record RegistryOptions
     public ImmutableArray<string> Mirrors { get; init; } = [];
 
     /// <summary>The maximum number of concurrent layer downloads, for all pulls together.</summary>
-    public int MostDownloads { get; init; } = 3;
+    public int MaxDownloads { get; init; } = 3;
 
     /// <summary>The maximum number of concurrent layer uploads of a push.</summary>
-    public int MostUploads { get; init; } = 5;
+    public int MaxUploads { get; init; } = 5;
 
     /// <summary>The number of attempts in a row without progress after which a transfer fails.</summary>
     public int Attempts { get; init; } = 5;

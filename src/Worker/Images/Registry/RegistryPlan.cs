@@ -29,11 +29,11 @@ public sealed record RegistryEndpoint(string Registry, Uri Address, bool Verifie
             : IsMirror ? $"mirror {Address.Authority}" : $"registry {Registry}";
 
     /// <summary>The endpoint for a registry that the cluster's registry mirrors, which recognises it by the host in the address.</summary>
-    internal static RegistryEndpoint OfMirror(string domain, RpcConnect connect) =>
+    internal static RegistryEndpoint ForMirror(string domain, RpcConnect connect) =>
         new(domain, new Uri($"http://{domain}/"), Verified: true, IsMirror: true) { Cluster = connect };
 
     /// <summary>The endpoint for a manager's images.</summary>
-    public static RegistryEndpoint Of(string address, RpcConnect connect) =>
+    public static RegistryEndpoint ForManager(string address, RpcConnect connect) =>
         new("", new Uri($"http://{address}/"), Verified: true, IsMirror: true) { Member = connect };
 }
 

@@ -8,8 +8,8 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>The search service of registries (<c>/v1/search</c>), which Docker Hub and few others have.</summary>
 internal static class RegistrySearch
 {
-    internal const int UsualLimit = 25;
-    internal const int MostResults = 100;
+    internal const int DefaultLimit = 25;
+    internal const int MaxResults = 100;
 
     private const string Hub = "docker.io";
 
@@ -36,7 +36,7 @@ internal static class RegistrySearch
         await session.CheckAsync(response, $"search in {domain}", stop);
         try
         {
-            return ModelJson.Read<ImageSearchAnswer>(await session.BytesAsync(response, $"the answer of {domain}", stop)).Results;
+            return ModelJson.Read<ImageSearchResponse>(await session.BytesAsync(response, $"the answer of {domain}", stop)).Results;
         }
         catch (JsonException)
         {

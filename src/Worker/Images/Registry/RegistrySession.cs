@@ -14,24 +14,24 @@ namespace Orchestrator.Worker.Images.Registry;
 /// </summary>
 internal sealed partial class RegistrySession : IDisposable
 {
-    private readonly RegistryHost host;
+    private readonly RegistryClientSettings host;
     private readonly RegistryAuth credentials;
     private readonly HttpClient http;
     private readonly IWebProxy? proxy;
-    private readonly SemaphoreSlim asking = new(1);
+    private readonly SemaphoreSlim tokenLock = new(1);
     private readonly ResiliencePipeline<HttpResponseMessage> untilFree;
     private readonly ImmutableArray<string> scopes;
-    private ImmutableArray<string> wished = [];
-    private volatile AuthenticationHeaderValue? proof;
+    private ImmutableArray<string> optionalScopes = [];
+    private volatile AuthenticationHeaderValue? authorization;
 
     /// <param name="scopes">The scopes of the calls, as token services name it (<c>repository:library/busybox:pull</c>).</param>
-    internal RegistrySession(RegistryEndpoint endpoint, ImmutableArray<string> scopes, RegistryAuth credentials, RegistryHost host)
+    internal RegistrySession(RegistryEndpoint endpoint, ImmutableArray<string> scopes, RegistryAuth credentials, RegistryClientSettings host)
     {
         // The credentials are the registry's and must not be sent to a mirror.
         (Endpoint, this.scopes, this.credentials,
             this.host) = (endpoint, scopes, endpoint.IsMirror ? RegistryAuth.Anonymous : credentials, host);
         if (this.credentials.RegistryToken is { Length: > 0 } token)
-            proof = new("Bearer", token);
+            authorization = new("Bearer", token);
         var handler = Handler(endpoint, host);
         proxy = handler.UseProxy ? handler.Proxy : null;
         http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
@@ -42,12 +42,12 @@ internal sealed partial class RegistrySession : IDisposable
     internal RegistryEndpoint Endpoint { get; }
 
     /// <summary>Whether the endpoint has responded to any call.</summary>
-    internal bool HasAnswered { get; private set; }
+    internal bool HasResponded { get; private set; }
 
     public void Dispose()
     {
         http.Dispose();
-        asking.Dispose();
+        tokenLock.Dispose();
     }
 
     /// <summary>Sends a call and repeats it while the registry is busy. The caller must check the response's status.</summary>
@@ -70,7 +70,7 @@ internal sealed partial class RegistrySession : IDisposable
         var address = new Uri(Endpoint.Address, path);
         var (response, proof) = await AskAsync(method, address, shape, stop);
         if (response.StatusCode != HttpStatusCode.Unauthorized || !IsOwn(response.RequestMessage!.RequestUri!)
-            || !await ProveAsync(response, proof, stop))
+            || !await AuthenticateAsync(response, proof, stop))
             return response;
         response.Dispose();
         return (await AskAsync(method, address, shape, stop)).Response;
@@ -80,11 +80,11 @@ internal sealed partial class RegistrySession : IDisposable
     /// <exception cref="ImageException"><see cref="ImageFault.Unreachable"/>.</exception>
     internal async Task<int> ReadAsync(Stream body, Memory<byte> buffer, string what, CancellationToken stop)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(host.Silence);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(host.IdleTimeout);
         try
         {
-            return await body.ReadAsync(buffer, patience.Token);
+            return await body.ReadAsync(buffer, timeout.Token);
         }
         catch (Exception e) when (e is IOException or HttpRequestException)
         {
@@ -92,7 +92,7 @@ internal sealed partial class RegistrySession : IDisposable
         }
         catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {
-            throw Unreachable($"sent nothing for {host.Silence.TotalSeconds} s during {what}", e);
+            throw Unreachable($"sent nothing for {host.IdleTimeout.TotalSeconds} s during {what}", e);
         }
     }
 
@@ -105,14 +105,14 @@ internal sealed partial class RegistrySession : IDisposable
     {
         for (var followed = 0; ; followed++)
         {
-            var ownProof = IsOwn(address) ? proof : null;
+            var ownProof = IsOwn(address) ? authorization : null;
             using var request = new HttpRequestMessage(method, address);
             request.Headers.Authorization = ownProof;
             shape?.Invoke(request);
             if (method == HttpMethod.Get)
                 request.Content = null; // a redirect can turn an upload into a GET
-            var response = await AnswerAsync(request, stop);
-            HasAnswered = true;
+            var response = await GetResponseAsync(request, stop);
+            HasResponded = true;
             if (RedirectPlan.Next(method, address, response.StatusCode, response.Headers.Location) is not { } next)
                 return (response, ownProof);
             response.Dispose();
@@ -123,7 +123,7 @@ internal sealed partial class RegistrySession : IDisposable
                     $"{Endpoint.Name} redirects to {next.Address.GetLeftPart(UriPartial.Authority)}, which is not encrypted: start the daemon with --insecure-registry {Endpoint.Registry} to allow that");
             }
 
-            if (followed == RedirectPlan.Most)
+            if (followed == RedirectPlan.MaxRedirects)
                 throw new ImageException(ImageFault.Refused,
                     $"{Endpoint.Name} redirects without an end, at last to {next.Address.GetLeftPart(UriPartial.Path)}");
             (method, address) = next;
@@ -139,13 +139,13 @@ internal sealed partial class RegistrySession : IDisposable
         {
             MaxRetryAttempts = host.Attempts - 1,
             ShouldHandle = a => ValueTask.FromResult(
-                a.Outcome.Result is { } answer && IsBusy(answer.StatusCode) && !(RetryAfter(answer) > host.LongestWait)),
-            DelayGenerator = a => ValueTask.FromResult<TimeSpan?>(RetryAfter(a.Outcome.Result!) ?? host.Pause(a.AttemptNumber + 1)),
+                a.Outcome.Result is { } received && IsBusy(received.StatusCode) && !(RetryAfter(received) > host.MaxRetryAfter)),
+            DelayGenerator = a => ValueTask.FromResult<TimeSpan?>(RetryAfter(a.Outcome.Result!) ?? host.RetryDelay(a.AttemptNumber + 1)),
         })
         .Build();
 
     /// <summary>Completes if the endpoint answers, with whatever status; else throws.</summary>
-    internal async Task ReachAsync(CancellationToken stop) => (await SendAsync(HttpMethod.Get, "v2/", null, stop)).Dispose();
+    internal async Task PingAsync(CancellationToken stop) => (await SendAsync(HttpMethod.Get, "v2/", null, stop)).Dispose();
 
     /// <summary>Throws the error in the response unless it is a success.</summary>
     /// <param name="subject">The requested object, for the message.</param>
@@ -153,16 +153,16 @@ internal sealed partial class RegistrySession : IDisposable
     {
         if (response.IsSuccessStatusCode)
             return;
-        var said = await this.ComplaintAsync(response, stop);
+        var detail = await this.ErrorTextAsync(response, stop);
         throw response.StatusCode switch
         {
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden when response.RequestMessage?.RequestUri is { } at && !IsOwn(at) =>
-                new ImageException(ImageFault.Denied, $"{subject}: {Endpoint.Name} refers to {at.Authority}, which answered {said}"),
-            HttpStatusCode.NotFound => new ImageException(ImageFault.NotFound, $"{subject} not found: {Endpoint.Name} answered {said}"),
-            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => Denied(subject, said),
+                new ImageException(ImageFault.Denied, $"{subject}: {Endpoint.Name} refers to {at.Authority}, which answered {detail}"),
+            HttpStatusCode.NotFound => new ImageException(ImageFault.NotFound, $"{subject} not found: {Endpoint.Name} answered {detail}"),
+            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => Denied(subject, detail),
             HttpStatusCode.RequestEntityTooLarge => new(
-                ImageFault.Refused, $"{subject} is larger than {Endpoint.Name}, or a proxy before it, accepts: it answered {said}"),
-            _ => Failed(response, $"{subject}: {Endpoint.Name} answered {said}"),
+                ImageFault.Refused, $"{subject} is larger than {Endpoint.Name}, or a proxy before it, accepts: it answered {detail}"),
+            _ => Failed(response, $"{subject}: {Endpoint.Name} answered {detail}"),
         };
     }
 
@@ -193,11 +193,11 @@ internal sealed partial class RegistrySession : IDisposable
     }
 
     /// <summary>Makes the connections to an endpoint.</summary>
-    internal static SocketsHttpHandler Handler(RegistryEndpoint endpoint, RegistryHost host)
+    internal static SocketsHttpHandler Handler(RegistryEndpoint endpoint, RegistryClientSettings host)
     {
         var handler = new SocketsHttpHandler
         {
-            ConnectTimeout = host.ToConnect,
+            ConnectTimeout = host.ConnectTimeout,
             UseCookies = false,
             AllowAutoRedirect = false, // it would drop the authorization where the registry needs it
             Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
@@ -205,7 +205,7 @@ internal sealed partial class RegistrySession : IDisposable
         };
         if ((endpoint.Member ?? endpoint.Cluster) is { } connect)
         {
-            handler.ConnectTimeout = host.ToConnectMember;
+            handler.ConnectTimeout = host.MemberConnectTimeout;
             handler.UseProxy = false;
             handler.ConnectCallback = (_, stop) => connect(stop);
         }
@@ -217,25 +217,25 @@ internal sealed partial class RegistrySession : IDisposable
         return handler;
     }
 
-    private ImageException Denied(string subject, string said) => new(
+    private ImageException Denied(string subject, string detail) => new(
         ImageFault.Denied,
         credentials.IsEmpty
-            ? $"{subject}: access denied, it does not exist or may require 'login' ({Endpoint.Name} answered {said})"
-            : $"{subject}: access denied to {credentials.Login?.Name ?? "the bearer of this token"} ({Endpoint.Name} answered {said})");
+            ? $"{subject}: access denied, it does not exist or may require 'login' ({Endpoint.Name} answered {detail})"
+            : $"{subject}: access denied to {credentials.Login?.Name ?? "the bearer of this token"} ({Endpoint.Name} answered {detail})");
 
-    private async Task<HttpResponseMessage> AnswerAsync(HttpRequestMessage request, CancellationToken stop)
+    private async Task<HttpResponseMessage> GetResponseAsync(HttpRequestMessage request, CancellationToken stop)
     {
         if (request.RequestUri is { Scheme: not ("http" or "https") } other)
             throw new ImageException(ImageFault.Refused, $"{Endpoint.Name} refers to an address with {other.Scheme}:, which is not HTTP");
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var limit = request.Content is null or BlobContent ? host.Silence : host.ToStore;
-        patience.CancelAfter(limit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var limit = request.Content is null or BlobContent ? host.IdleTimeout : host.StoreTimeout;
+        timeout.CancelAfter(limit);
         if (request.Content is BlobContent upload)
             // An upload may take long, but not one chunk of it.
-            upload.OnPiece = isLast => patience.CancelAfter(limit = isLast ? host.ToStore : host.Silence);
+            upload.OnChunk = isLast => timeout.CancelAfter(limit = isLast ? host.StoreTimeout : host.IdleTimeout);
         try
         {
-            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token);
+            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, timeout.Token);
         }
         catch (HttpRequestException e)
         {
@@ -244,13 +244,13 @@ internal sealed partial class RegistrySession : IDisposable
         catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {
             throw Unreachable(e.InnerException is TimeoutException
-                ? $"did not accept a connection within {host.ToConnect.TotalSeconds} s"
+                ? $"did not accept a connection within {host.ConnectTimeout.TotalSeconds} s"
                 : $"did not answer within {limit.TotalSeconds} s", e);
         }
         finally
         {
             if (request.Content is BlobContent sent)
-                sent.OnPiece = null; // a registry may answer before it has taken everything
+                sent.OnChunk = null; // a registry may answer before it has taken everything
         }
     }
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>Reads the tags of a repository, page by page.</summary>
 internal static class TagPages
 {
-    private const int MostPages = 1000, MostTags = 100_000;
+    private const int MaxPages = 1000, MaxTags = 100_000;
 
     internal static async Task<ImmutableArray<string>> ReadAsync(RegistrySession session, ImageReference name, CancellationToken stop)
     {
@@ -15,11 +15,11 @@ internal static class TagPages
         var what = $"the list of tags of {name.FamiliarRepository}";
         for (string? page = $"v2/{name.Path}/tags/list"; page is not null;)
         {
-            if (!asked.Add(page) || asked.Count > MostPages || tags.Count > MostTags)
-                throw ImageException.Bad($"{what} does not end within {MostPages} pages and {MostTags} tags");
+            if (!asked.Add(page) || asked.Count > MaxPages || tags.Count > MaxTags)
+                throw ImageException.Bad($"{what} does not end within {MaxPages} pages and {MaxTags} tags");
             using var response = await session.SendAsync(HttpMethod.Get, page, null, stop);
             await session.CheckAsync(response, $"repository {name.FamiliarRepository}", stop);
-            var list = RegistryAnswers.Parse(await session.BytesAsync(response, what, stop), what, RegistryJson.Default.TagList);
+            var list = RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, RegistryJson.Default.TagList);
             tags.AddRange((list.Tags ?? []).OfType<string>());
             page = response.Headers.TryGetValues("Link", out var links) ? Next(links.First()) : null;
         }

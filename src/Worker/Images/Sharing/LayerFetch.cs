@@ -23,24 +23,24 @@ internal sealed record WantedLayer(Descriptor Blob, Pins.Scope Scope, Action<lon
 internal sealed class LayerFetch
 {
     /// <summary>The delay before a node that had nothing new is asked again.</summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly LayerMembers members;
-    private readonly RegistryHost host;
+    private readonly RegistryClientSettings host;
     private readonly Descriptor blob;
     private readonly SharedLayer layer;
     private readonly BlobWriter writer;
     private readonly long began;
-    private readonly Channel<Action> news = Channel.CreateUnbounded<Action>(new() { SingleReader = true });
+    private readonly Channel<Action> inbox = Channel.CreateUnbounded<Action>(new() { SingleReader = true });
     private readonly SortedSet<int> missing;
-    private readonly List<ComingPiece> coming = [];
+    private readonly List<InFlightChunk> inFlight = [];
     private readonly Dictionary<string, FetchSource> sources;
     private readonly Dictionary<string, int> failures = new(StringComparer.Ordinal);
     private readonly HashSet<string> refused = new(StringComparer.Ordinal);
     private (string Source, TimeSpan At)? asked; // a member that has not said yet which chunk it sends
-    private TimeSpan usual;
+    private TimeSpan average;
 
-    private LayerFetch(LayerMembers members, RegistryHost host, Descriptor blob, SharedLayer layer, BlobWriter writer)
+    private LayerFetch(LayerMembers members, RegistryClientSettings host, Descriptor blob, SharedLayer layer, BlobWriter writer)
     {
         (this.members, this.host, this.blob, this.layer, this.writer) = (members, host, blob, layer, writer);
         began = host.Time.GetTimestamp();
@@ -50,11 +50,11 @@ internal sealed class LayerFetch
 
     /// <summary>False: the members cannot send the layer, because they do not have it, are of an older release, or do not answer.</summary>
     internal static async Task<bool> TryAsync(
-        LayerMembers members, RegistryHost host, ImageContent content, WantedLayer wanted, CancellationToken stop)
+        LayerMembers members, RegistryClientSettings host, ImageStorage content, WantedLayer wanted, CancellationToken stop)
     {
         var (blob, scope, onProgress) = wanted;
         using var file = content.Blobs.Writer(scope);
-        var shared = content.Shares.Begin(blob.Digest, new(blob.Size), file.Place);
+        var shared = content.Shares.Begin(blob.Digest, new(blob.Size), file.TemporaryPath);
         try
         {
             if (await new LayerFetch(members, host, blob, shared, file).RunAsync(onProgress, stop))
@@ -70,7 +70,7 @@ internal sealed class LayerFetch
         }
         finally
         {
-            if (!shared.IsWhole)
+            if (!shared.IsComplete)
                 content.Shares.GiveUp(blob.Digest, shared);
         }
 
@@ -87,7 +87,7 @@ internal sealed class LayerFetch
         {
             while (missing.Count > 0 && sources.Count > 0)
             {
-                var plan = FetchPlan.Next([.. missing], coming, [.. sources.Values], new(asked?.At, usual), Now);
+                var plan = FetchPlan.Next([.. missing], inFlight, [.. sources.Values], new(asked?.At, average), Now);
                 if (plan.Ask is { } source)
                 {
                     asked = (source, Now);
@@ -98,7 +98,7 @@ internal sealed class LayerFetch
                 }
 
                 await WaitAsync(plan.WakeAt - Now, stop);
-                while (news.Reader.TryRead(out var act))
+                while (inbox.Reader.TryRead(out var act))
                     act();
                 onProgress(blob.Size - missing.Sum(p => (long)layer.Grid.LengthOf(p)));
             }
@@ -112,13 +112,13 @@ internal sealed class LayerFetch
         }
     }
 
-    private async Task WaitAsync(TimeSpan most, CancellationToken stop)
+    private async Task WaitAsync(TimeSpan max, CancellationToken stop)
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        late.CancelAfter(most.RoundedUp());
+        late.CancelAfter(max.RoundedUp());
         try
         {
-            await news.Reader.WaitToReadAsync(late.Token);
+            await inbox.Reader.WaitToReadAsync(late.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -129,87 +129,87 @@ internal sealed class LayerFetch
     /// <summary>One call to a member. It never throws: it posts its result to the loop.</summary>
     private async Task CallAsync(string source, bool isManager, string wanted, CancellationToken stop)
     {
-        int? piece = null;
+        int? chunk = null;
         var askedAt = Now;
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            patience.CancelAfter(host.Silence);
-            using var answer = await members.AskAsync(source, blob.Digest, wanted, patience.Token);
-            piece = PieceIn(answer);
-            var (from, others) = (Now, members.Learn(answer));
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            timeout.CancelAfter(host.IdleTimeout);
+            using var response = await members.AskAsync(source, blob.Digest, wanted, timeout.Token);
+            chunk = ChunkIn(response);
+            var (from, others) = (Now, members.Learn(response));
             var isWanted = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-            Tell(() => isWanted.SetResult(Answered(source, piece, askedAt, from, others)));
-            if (piece is not null && !await isWanted.Task.WaitAsync(patience.Token))
-                Tell(() => Ended(source, null, TimeSpan.Zero));
-            else if (piece is { } number)
-                await TakeAsync(new(source, isManager), number, from, await answer.Content.ReadAsStreamAsync(patience.Token), patience);
-            else if (answer.StatusCode == HttpStatusCode.NoContent)
-                Tell(() => Ended(source, null, Rest));
+            Post(() => isWanted.SetResult(OnResponse(source, chunk, askedAt, from, others)));
+            if (chunk is not null && !await isWanted.Task.WaitAsync(timeout.Token))
+                Post(() => Ended(source, null, TimeSpan.Zero));
+            else if (chunk is { } number)
+                await TakeAsync(new(source, isManager), number, from, await response.Content.ReadAsStreamAsync(timeout.Token), timeout);
+            else if (response.StatusCode == HttpStatusCode.NoContent)
+                Post(() => Ended(source, null, RetryDelay));
             else
-                Tell(() => Absent(source, mayCome: answer.StatusCode == HttpStatusCode.NotFound));
+                Post(() => Absent(source, mayCome: response.StatusCode == HttpStatusCode.NotFound));
         }
         catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
         {
-            Tell(() => Failed(source, piece));
+            Post(() => Failed(source, chunk));
         }
     }
 
-    private int? PieceIn(HttpResponseMessage answer) =>
-        answer.StatusCode == HttpStatusCode.OK && answer.Headers.TryGetValues(LayerCalls.Piece, out var text)
-        && int.TryParse(text.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var piece) && piece < layer.Grid.Count
-            ? piece
+    private int? ChunkIn(HttpResponseMessage response) =>
+        response.StatusCode == HttpStatusCode.OK && response.Headers.TryGetValues(LayerProtocol.Chunk, out var text)
+        && int.TryParse(text.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var chunk) && chunk < layer.Grid.Count
+            ? chunk
             : null;
 
-    private async Task TakeAsync(FetchSource source, int piece, TimeSpan from, Stream body, CancellationTokenSource patience)
+    private async Task TakeAsync(FetchSource source, int chunk, TimeSpan from, Stream body, CancellationTokenSource timeout)
     {
-        var length = layer.Grid.LengthOf(piece);
+        var length = layer.Grid.LengthOf(chunk);
         var bytes = ArrayPool<byte>.Shared.Rent(length);
         for (var have = 0; have < length;)
         {
-            patience.CancelAfter(host.Silence);
-            have += await body.ReadAsync(bytes.AsMemory(have, length - have), patience.Token) is > 0 and var read
+            timeout.CancelAfter(host.IdleTimeout);
+            have += await body.ReadAsync(bytes.AsMemory(have, length - have), timeout.Token) is > 0 and var read
                 ? read
                 : throw new EndOfStreamException();
         }
 
         if (source.IsManager
-            || Digests.Of(SHA256.HashData(bytes.AsSpan(0, length))) == await members.SumAsync(blob.Digest, piece, patience.Token))
+            || Digests.Compute(SHA256.HashData(bytes.AsSpan(0, length))) == await members.SumAsync(blob.Digest, chunk, timeout.Token))
         {
-            Tell(() => Arrived(source.Id, piece, from, bytes));
+            Post(() => Arrived(source.Id, chunk, from, bytes));
             return;
         }
 
-        host.Log.PieceDamaged(source.Id, piece, blob.Digest);
-        Tell(() => Refused(source.Id));
+        host.Log.ChunkDamaged(source.Id, chunk, blob.Digest);
+        Post(() => Refused(source.Id));
     }
 
-    private void Tell(Action act) => news.Writer.TryWrite(act);
+    private void Post(Action act) => inbox.Writer.TryWrite(act);
 
     /// <summary>
     /// Returns false if another member has begun to send the same chunk since this one was asked. Its response is then broken off.
     /// </summary>
-    private bool Answered(string source, int? piece, TimeSpan askedAt, TimeSpan from, ImmutableArray<string> others)
+    private bool OnResponse(string source, int? chunk, TimeSpan askedAt, TimeSpan from, ImmutableArray<string> others)
     {
-        Heard(source);
+        ClearAsked(source);
         foreach (var other in others.Where(o => !refused.Contains(o)))
             sources.TryAdd(other, new(other, IsManager: false));
-        if (piece is not { } number || !missing.Contains(number) || coming.Exists(c => c.Piece == number && c.Since >= askedAt))
+        if (chunk is not { } number || !missing.Contains(number) || inFlight.Exists(c => c.Chunk == number && c.Since >= askedAt))
             return false;
-        coming.Add(new(number, source, from));
+        inFlight.Add(new(number, source, from));
         return true;
     }
 
-    private void Arrived(string source, int piece, TimeSpan from, byte[] bytes)
+    private void Arrived(string source, int chunk, TimeSpan from, byte[] bytes)
     {
-        usual = usual == default ? Now - from : ((usual * 7) + (Now - from)) / 8;
+        average = average == default ? Now - from : ((average * 7) + (Now - from)) / 8;
         failures.Remove(source);
-        Ended(source, piece, TimeSpan.Zero);
-        if (missing.Remove(piece)) // otherwise another node was faster
+        Ended(source, chunk, TimeSpan.Zero);
+        if (missing.Remove(chunk)) // otherwise another node was faster
         {
-            writer.WriteAt(layer.Grid.StartOf(piece), bytes.AsSpan(0, layer.Grid.LengthOf(piece)));
-            writer.Reach(missing.Count == 0 ? blob.Size : layer.Grid.StartOf(missing.Min));
-            layer.Add(piece);
+            writer.WriteAt(layer.Grid.StartOf(chunk), bytes.AsSpan(0, layer.Grid.LengthOf(chunk)));
+            writer.HashUpTo(missing.Count == 0 ? blob.Size : layer.Grid.StartOf(missing.Min));
+            layer.Add(chunk);
         }
 
         ArrayPool<byte>.Shared.Return(bytes);
@@ -218,10 +218,10 @@ internal sealed class LayerFetch
     /// <summary>
     /// The member is asked again after a pause, which grows. After as many failures as registries may have it is left out.
     /// </summary>
-    private void Failed(string source, int? piece)
+    private void Failed(string source, int? chunk)
     {
         var count = failures[source] = failures.GetValueOrDefault(source) + 1;
-        Ended(source, piece, host.Pause(count));
+        Ended(source, chunk, host.RetryDelay(count));
         if (count >= host.Attempts)
             Refused(source);
     }
@@ -237,19 +237,19 @@ internal sealed class LayerFetch
 
     private void Refused(string source)
     {
-        Heard(source);
+        ClearAsked(source);
         refused.Add(source);
         sources.Remove(source);
-        coming.RemoveAll(c => c.From == source);
+        inFlight.RemoveAll(c => c.From == source);
     }
 
-    private void Heard(string source) => asked = asked?.Source == source ? null : asked;
+    private void ClearAsked(string source) => asked = asked?.Source == source ? null : asked;
 
-    private void Ended(string source, int? piece, TimeSpan rest)
+    private void Ended(string source, int? chunk, TimeSpan rest)
     {
-        Heard(source);
-        coming.RemoveAll(c => c.From == source && c.Piece == piece);
+        ClearAsked(source);
+        inFlight.RemoveAll(c => c.From == source && c.Chunk == chunk);
         if (sources.TryGetValue(source, out var known))
-            sources[source] = known with { Busy = Math.Max(0, known.Busy - 1), RestsUntil = Now + rest };
+            sources[source] = known with { Busy = Math.Max(0, known.Busy - 1), RetryAt = Now + rest };
     }
 }

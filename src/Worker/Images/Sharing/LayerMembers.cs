@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Images.Sharing;
 /// The members of the cluster that one pull gets layers from. They are called over few connections, which end with the pull.
 /// </summary>
 /// <param name="managers">The managers that are asked for images.</param>
-internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, RegistryHost host) : IDisposable
+internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, RegistryClientSettings host) : IDisposable
 {
     private readonly ConcurrentDictionary<string, HttpClient> clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RegistryEndpoint> endpoints = new(
@@ -25,13 +25,13 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
     }
 
     /// <summary>Reads the other nodes in a manager's response, and returns their addresses.</summary>
-    internal ImmutableArray<string> Learn(HttpResponseMessage answer)
+    internal ImmutableArray<string> Learn(HttpResponseMessage response)
     {
-        if (host.Members is not { } connect || !answer.Headers.TryGetValues(LayerCalls.Nodes, out var lines))
+        if (host.Members is not { } connect || !response.Headers.TryGetValues(LayerProtocol.Nodes, out var lines))
             return [];
         var found = lines.SelectMany(l => l.Split(',')).Select(n => n.Split('=')).Where(n => n.Length == 2).ToList();
         foreach (var node in found)
-            endpoints.TryAdd(node[1], RegistryEndpoint.Of(node[1], connect(node[0], node[1])));
+            endpoints.TryAdd(node[1], RegistryEndpoint.ForManager(node[1], connect(node[0], node[1])));
         return [.. found.Select(n => n[1])];
     }
 
@@ -39,22 +39,22 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
     internal async Task<HttpResponseMessage> AskAsync(string member, string digest, string wanted, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, Address(member, digest));
-        request.Headers.Add(LayerCalls.Wanted, wanted);
+        request.Headers.Add(LayerProtocol.Wanted, wanted);
         return await Client(member).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
     }
 
     /// <summary>The checksum of a chunk from the first manager that knows it.</summary>
     /// <exception cref="IOException">None of them does.</exception>
-    internal async Task<string> SumAsync(string digest, int piece, CancellationToken stop)
+    internal async Task<string> SumAsync(string digest, int chunk, CancellationToken stop)
     {
         foreach (var manager in Managers)
         {
             try
             {
-                using var answer = await Client(manager)
-                    .GetAsync(Address(manager, string.Create(CultureInfo.InvariantCulture, $"{digest}/{piece}")), stop);
-                if (answer.IsSuccessStatusCode)
-                    return await answer.Content.ReadAsStringAsync(stop);
+                using var response = await Client(manager)
+                    .GetAsync(Address(manager, string.Create(CultureInfo.InvariantCulture, $"{digest}/{chunk}")), stop);
+                if (response.IsSuccessStatusCode)
+                    return await response.Content.ReadAsStringAsync(stop);
             }
             catch (HttpRequestException)
             {
@@ -62,11 +62,11 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
             }
         }
 
-        throw new IOException($"no manager that answers knows the checksum of piece {piece} of layer {ImageIds.Short(digest)}");
+        throw new IOException($"no manager that answers knows the checksum of piece {chunk} of layer {ImageIds.Short(digest)}");
     }
 
     private HttpClient Client(string member) => clients.GetOrAdd(
         member, _ => new HttpClient(RegistrySession.Handler(endpoints[member], host)) { Timeout = Timeout.InfiniteTimeSpan });
 
-    private Uri Address(string member, string path) => new(endpoints[member].Address, LayerCalls.Root + path);
+    private Uri Address(string member, string path) => new(endpoints[member].Address, LayerProtocol.Root + path);
 }

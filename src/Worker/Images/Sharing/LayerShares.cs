@@ -9,40 +9,40 @@ namespace Orchestrator.Worker.Images.Sharing;
 /// </summary>
 internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
 {
-    private static readonly TimeSpan Memory = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
     private readonly ConcurrentDictionary<string, SharedLayer> all = new(StringComparer.Ordinal);
 
     /// <param name="any">Also what did not come from the cluster.</param>
     internal SharedLayer? Find(string digest, bool any)
     {
-        if (!all.TryGetValue(digest, out var layer) || layer.IsWhole)
+        if (!all.TryGetValue(digest, out var layer) || layer.IsComplete)
         {
             var file = new FileInfo(blobs.PathOf(digest));
             if (!file.Exists || (layer is null && !any))
                 return null;
-            layer ??= all.GetOrAdd(digest, new SharedLayer(new(file.Length), file.FullName, isWhole: true));
+            layer ??= all.GetOrAdd(digest, new SharedLayer(new(file.Length), file.FullName, isComplete: true));
         }
 
-        layer.Touched = time.GetTimestamp();
+        layer.LastUsed = time.GetTimestamp();
         return layer;
     }
 
     /// <summary>Begins to share a layer that this node is getting.</summary>
-    internal SharedLayer Begin(string digest, PieceGrid grid, string place)
+    internal SharedLayer Begin(string digest, ChunkGrid grid, string filePath)
     {
-        foreach (var (key, old) in all.Where(l => l.Value.IsWhole && time.GetElapsedTime(l.Value.Touched) > Memory))
+        foreach (var (key, old) in all.Where(l => l.Value.IsComplete && time.GetElapsedTime(l.Value.LastUsed) > Retention))
             all.TryRemove(KeyValuePair.Create(key, old));
-        return all[digest] = new(grid, place, isWhole: false) { Touched = time.GetTimestamp() };
+        return all[digest] = new(grid, filePath, isComplete: false) { LastUsed = time.GetTimestamp() };
     }
 
     /// <summary>Ends the sharing of a layer that this node could not get.</summary>
     internal void GiveUp(string digest, SharedLayer layer) => all.TryRemove(KeyValuePair.Create(digest, layer));
 
     /// <summary>Records that a node gets the layer, and returns the ones that it can get chunks from.</summary>
-    internal IReadOnlyList<string> Meet(SharedLayer layer, string node)
+    internal IReadOnlyList<string> RegisterPeer(SharedLayer layer, string node)
     {
         var now = time.GetTimestamp();
-        return layer.Meet(node, now, now - (long)(Memory.TotalSeconds * time.TimestampFrequency));
+        return layer.RegisterPeer(node, now, now - (long)(Retention.TotalSeconds * time.TimestampFrequency));
     }
 }

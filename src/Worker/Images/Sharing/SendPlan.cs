@@ -12,13 +12,13 @@ internal static class SendPlan
     /// <param name="wanted">In ascending order.</param>
     /// <param name="sent">How often each chunk was sent.</param>
     /// <returns>Null: none of them is here.</returns>
-    internal static int? Piece(IEnumerable<int> wanted, IReadOnlyList<bool> here, IReadOnlyList<int> sent)
+    internal static int? ChooseChunk(IEnumerable<int> wanted, IReadOnlyList<bool> here, IReadOnlyList<int> sent)
     {
         int? chosen = null;
-        foreach (var piece in wanted.Where(p => here[p]))
+        foreach (var chunk in wanted.Where(p => here[p]))
         {
-            if (chosen is null || sent[piece] < sent[chosen.Value])
-                chosen = piece;
+            if (chosen is null || sent[chunk] < sent[chosen.Value])
+                chosen = chunk;
         }
 
         return chosen;
@@ -28,10 +28,10 @@ internal static class SendPlan
     /// The other nodes that a manager names to a node: those after it in the order of ids, and after the last one the first again. So every
     /// node is named equally often.
     /// </summary>
-    internal static ImmutableArray<string> Others(IEnumerable<string> nodes, string caller, int most)
+    internal static ImmutableArray<string> Others(IEnumerable<string> nodes, string caller, int max)
     {
         var others = nodes.Where(n => n != caller).Order(StringComparer.Ordinal).ToList();
         var after = others.FindIndex(n => string.CompareOrdinal(n, caller) > 0);
-        return [.. others.Skip(Math.Max(0, after)).Concat(others.Take(Math.Max(0, after))).Take(most)];
+        return [.. others.Skip(Math.Max(0, after)).Concat(others.Take(Math.Max(0, after))).Take(max)];
     }
 }

@@ -5,36 +5,36 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Sharing;
 
 /// <summary>A layer that other nodes can get from this one, which may still be getting it itself. Any thread may use it.</summary>
-/// <param name="place">The file with the chunks that are here.</param>
-/// <param name="isWhole">All of them are.</param>
-internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
+/// <param name="filePath">The file with the chunks that are here.</param>
+/// <param name="isComplete">All of them are.</param>
+internal sealed class SharedLayer(ChunkGrid grid, string filePath, bool isComplete)
 {
     private readonly Lock guard = new();
-    private readonly bool[] here = [.. Enumerable.Repeat(isWhole, grid.Count)];
+    private readonly bool[] here = [.. Enumerable.Repeat(isComplete, grid.Count)];
     private readonly int[] sent = new int[grid.Count];
     private readonly string?[] sums = new string?[grid.Count];
     private readonly Dictionary<string, long> nodes = new(StringComparer.Ordinal);
-    private volatile string place = place;
+    private volatile string filePath = filePath;
 
-    internal PieceGrid Grid => grid;
+    internal ChunkGrid Grid => grid;
 
     /// <summary>Whether this node has finished getting it, so that the file can be deleted as any content.</summary>
-    internal bool IsWhole { get; private set; } = isWhole;
+    internal bool IsComplete { get; private set; } = isComplete;
 
     /// <summary>The time of its last use.</summary>
-    internal long Touched { get; set; }
+    internal long LastUsed { get; set; }
 
-    internal void Add(int piece)
+    internal void Add(int chunk)
     {
         lock (guard)
-            here[piece] = true;
+            here[chunk] = true;
     }
 
     /// <summary>This node has all chunks, and has checked the whole.</summary>
     internal void Finish(string at)
     {
-        place = at;
-        IsWhole = true;
+        filePath = at;
+        IsComplete = true;
     }
 
     /// <summary>Chooses the chunk to send to a node, and counts it as sent; null: none of them is here.</summary>
@@ -42,15 +42,15 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
     {
         lock (guard)
         {
-            if (SendPlan.Piece(wanted, here, sent) is not { } piece)
+            if (SendPlan.ChooseChunk(wanted, here, sent) is not { } chunk)
                 return null;
-            sent[piece]++;
-            return piece;
+            sent[chunk]++;
+            return chunk;
         }
     }
 
     /// <summary>Records that a node gets this layer. Returns the others that did so since the given time.</summary>
-    internal IReadOnlyList<string> Meet(string node, long now, long since)
+    internal IReadOnlyList<string> RegisterPeer(string node, long now, long since)
     {
         lock (guard)
         {
@@ -66,7 +66,7 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
     {
         try
         {
-            return File.OpenHandle(place, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            return File.OpenHandle(filePath, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         }
         catch (FileNotFoundException)
         {
@@ -75,20 +75,20 @@ internal sealed class SharedLayer(PieceGrid grid, string place, bool isWhole)
     }
 
     /// <summary>The checksum of a chunk, by which another node checks what a third one sent; null: the chunk is not here.</summary>
-    internal string? SumOf(int piece)
+    internal string? SumOf(int chunk)
     {
         lock (guard)
         {
-            if (!here[piece] || sums[piece] is not null)
-                return sums[piece];
+            if (!here[chunk] || sums[chunk] is not null)
+                return sums[chunk];
         }
 
         using var file = Open();
-        var bytes = new byte[grid.LengthOf(piece)];
-        if (file is null || RandomAccess.Read(file, bytes, grid.StartOf(piece)) != bytes.Length)
+        var bytes = new byte[grid.LengthOf(chunk)];
+        if (file is null || RandomAccess.Read(file, bytes, grid.StartOf(chunk)) != bytes.Length)
             return null;
-        var sum = Digests.Of(SHA256.HashData(bytes));
+        var sum = Digests.Compute(SHA256.HashData(bytes));
         lock (guard)
-            return sums[piece] = sum;
+            return sums[chunk] = sum;
     }
 }

@@ -9,8 +9,8 @@ namespace Orchestrator.Worker.Images.Trust;
 internal sealed class SignatureCheck(RegistrySession session, string root, SignedDigests signed)
 {
     /// <summary>The maximum number of an image's signatures that are examined, and the maximum size of each.</summary>
-    private const int Most = 32;
-    private const int Longest = 1 << 20;
+    private const int MaxSignatures = 32;
+    private const int MaxSignatureBytes = 1 << 20;
 
     private const string BundleType = "application/vnd.dev.sigstore.bundle";
     private const string SignatureKey = "dev.cosignproject.cosign/signature";
@@ -63,7 +63,7 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
     {
         if (await ReadAsync($"v2/{name.Path}/manifests/{digest.Replace(':', '-')}.sig", stop) is not { } found)
             return null;
-        foreach (var layer in Manifest(found).Layers.Take(Most))
+        foreach (var layer in Manifest(found).Layers.Take(MaxSignatures))
         {
             if (layer.Annotations?.GetValueOrDefault(SignatureKey) is { } signature && await BlobAsync(name, layer, stop) is { } payload
                 && SignaturePlan.OfPayload(payload, signature, digest, keys) is { } signer)
@@ -77,12 +77,12 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
     {
         if (await Referrers.ReadAsync(session, name, digest, stop) is not { } list)
             return null;
-        foreach (var entry in RegistryAnswers.Parse(list, "the list of signatures", OciContentJson.Default.OciIndex).Manifests.Take(Most))
+        foreach (var entry in RegistryResponseReader.Parse(list, "the list of signatures", OciContentJson.Default.OciIndex).Manifests.Take(MaxSignatures))
         {
             if (!Digests.IsValid(entry.Digest) || await ReadAsync($"v2/{name.Path}/manifests/{entry.Digest}", stop) is not { } manifest)
                 continue;
             foreach (var layer in Manifest(manifest).Layers.Where(l => l.MediaType.StartsWith(BundleType, StringComparison.Ordinal))
-                .Take(Most))
+                .Take(MaxSignatures))
             {
                 if (await BlobAsync(name, layer, stop) is { } bundle && SignaturePlan.OfBundle(bundle, digest, keys) is { } signer)
                     return signer;
@@ -93,7 +93,7 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
     }
 
     private Task<byte[]?> BlobAsync(ImageReference name, Descriptor layer, CancellationToken stop) =>
-        layer.Size <= Longest && Digests.IsValid(layer.Digest)
+        layer.Size <= MaxSignatureBytes && Digests.IsValid(layer.Digest)
             ? ReadAsync($"v2/{name.Path}/blobs/{layer.Digest}", stop)
             : Task.FromResult<byte[]?>(null);
 
@@ -102,5 +102,5 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
         Referrers.FindAsync(session, path, "the image's signature", stop);
 
     private static OciManifest Manifest(byte[] text) =>
-        RegistryAnswers.Parse(text, "the image's signature", OciContentJson.Default.OciManifest);
+        RegistryResponseReader.Parse(text, "the image's signature", OciContentJson.Default.OciManifest);
 }

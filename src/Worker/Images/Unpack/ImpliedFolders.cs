@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Images.Unpack;
 internal static class ImpliedFolders
 {
     /// <param name="diff">The unpacked layer.</param>
-    internal static void Note(string diff, IReadOnlyCollection<string> implied)
+    internal static void Save(string diff, IReadOnlyCollection<string> implied)
     {
         if (implied.Count > 0)
             File.WriteAllBytes(ListOf(diff), FileNames.Bytes(string.Join('\0', implied)));

@@ -62,9 +62,9 @@ internal sealed class LayerStore(string root, Pins pins)
     /// <summary>The layer's digest and size when it was last compressed for a push; null: it never was.</summary>
     internal Blob? CompressedAs(string diffId)
     {
-        if (!File.Exists(CompressedNote(diffId)))
+        if (!File.Exists(CompressedRecordPath(diffId)))
             return null;
-        return File.ReadAllText(CompressedNote(diffId)).Split(' ') is [var digest, var size] && Digests.IsValid(digest)
+        return File.ReadAllText(CompressedRecordPath(diffId)).Split(' ') is [var digest, var size] && Digests.IsValid(digest)
             ? new(digest, long.Parse(size, CultureInfo.InvariantCulture))
             : null;
     }
@@ -72,10 +72,10 @@ internal sealed class LayerStore(string root, Pins pins)
     /// <summary>
     /// Records the compressed layer's digest and size, so that a later push can find it in a registry without compressing it again.
     /// </summary>
-    internal void NoteCompressed(string diffId, Blob blob)
+    internal void RecordCompressed(string diffId, Blob blob)
     {
         if (Has(diffId))
-            AtomicFile.Write(CompressedNote(diffId),
+            DurableFile.Write(CompressedRecordPath(diffId),
                 System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{blob.Digest} {blob.Size}")));
     }
 
@@ -126,31 +126,31 @@ internal sealed class LayerStore(string root, Pins pins)
     /// </summary>
     private string? Restoring(ImmutableArray<string> diffs)
     {
-        var place = $"{diffs[0]}-{Convert.ToHexStringLower(SHA256.HashData(FileNames.Bytes(string.Join(':', diffs))), 0, 16)}";
-        if (!Directory.Exists(place))
+        var restoringPath = $"{diffs[0]}-{Convert.ToHexStringLower(SHA256.HashData(FileNames.Bytes(string.Join(':', diffs))), 0, 16)}";
+        if (!Directory.Exists(restoringPath))
         {
             lock (restoring)
             {
-                if (!Directory.Exists(place))
-                    MakeRestoring(diffs, place);
+                if (!Directory.Exists(restoringPath))
+                    MakeRestoring(diffs, restoringPath);
             }
         }
 
-        return FileTree.Names(place).Count > 0 ? place : null;
+        return FileTree.Names(restoringPath).Count > 0 ? restoringPath : null;
     }
 
-    private void MakeRestoring(ImmutableArray<string> diffs, string place)
+    private void MakeRestoring(ImmutableArray<string> diffs, string restoringPath)
     {
         var entries = ImpliedFolders.Restoring(diffs);
         var temporary = Directory.CreateDirectory(Temporary()).FullName;
-        using (var unpacker = new LayerUnpacker(temporary, WhiteoutUse.Keep))
+        using (var unpacker = new LayerUnpacker(temporary, WhiteoutMode.Keep))
         {
             entries.ForEach(entry => unpacker.Apply(entry, Stream.Null));
             unpacker.Finish();
         }
         if (entries.Count > 0)
             FileOps.SyncFileSystem(temporary);
-        Directory.Move(temporary, place);
+        Directory.Move(temporary, restoringPath);
     }
 
     private void Unpack(string diffId, Func<Stream> openBlob)
@@ -187,10 +187,10 @@ internal sealed class LayerStore(string root, Pins pins)
         using var blob = openBlob();
         var what = $"layer {ImageIds.Short(diffId)}";
         using var hashing = new LayerStream(Compression.Open(blob, what), what);
-        using var unpacker = new LayerUnpacker(diff, WhiteoutUse.Convert);
+        using var unpacker = new LayerUnpacker(diff, WhiteoutMode.Convert);
         unpacker.Unpack(new(hashing), CancellationToken.None);
         hashing.Drain();
-        ImpliedFolders.Note(diff, unpacker.Implied);
+        ImpliedFolders.Save(diff, unpacker.Implied);
         var actual = hashing.Digest();
         return actual == diffId
             ? unpacker.Size
@@ -200,7 +200,7 @@ internal sealed class LayerStore(string root, Pins pins)
 
     private string Temporary() => Path.Combine(root, $"{TemporaryPrefix}{Interlocked.Increment(ref next)}");
 
-    private string CompressedNote(string diffId) => Path.Combine(FolderOf(diffId), "compressed");
+    private string CompressedRecordPath(string diffId) => Path.Combine(FolderOf(diffId), "compressed");
 
     private string FolderOf(string diffId) => Path.Combine(root, Digests.Hex(diffId));
 }

@@ -9,14 +9,14 @@ namespace Orchestrator.Worker.Images.Unpack;
 internal sealed class LayerStream(Stream inner, string what) : ForwardStream
 {
     /// <summary>tar pads an archive to whole records, of 10 KiB unless the user asks for more.</summary>
-    private const long LongestPadding = 64 << 20;
+    private const long MaxPadding = 64 << 20;
 
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private long length;
 
     public override bool CanRead => true;
 
-    internal string Digest() => Digests.Of(hash.GetHashAndReset());
+    internal string Digest() => Digests.Compute(hash.GetHashAndReset());
 
     /// <summary>Reads the padding after the tar's end marker, because the digest includes it.</summary>
     internal void Drain()
@@ -24,8 +24,8 @@ internal sealed class LayerStream(Stream inner, string what) : ForwardStream
         Span<byte> rest = stackalloc byte[16 * 1024];
         for (var end = length; Read(rest) > 0;)
         {
-            if (length - end > LongestPadding)
-                throw ImageException.Bad($"{what} has more than {LongestPadding >> 20} MB after the end of its archive");
+            if (length - end > MaxPadding)
+                throw ImageException.Bad($"{what} has more than {MaxPadding >> 20} MB after the end of its archive");
         }
     }
 
@@ -34,7 +34,7 @@ internal sealed class LayerStream(Stream inner, string what) : ForwardStream
         var read = inner.Read(buffer);
         hash.AppendData(buffer[..read]);
         length += read;
-        return length <= DiskRoom.LargestLayer ? read : throw DiskRoom.TooLarge(what);
+        return length <= FreeSpaceGuard.MaxLayerBytes ? read : throw FreeSpaceGuard.TooLarge(what);
     }
 
     protected override void Dispose(bool disposing)

@@ -57,7 +57,7 @@ internal static class LayerTar
 
     private static IEnumerable<(string Name, string Path, FileStatus Status)> Tree(string folder, string prefix, Func<string, bool>? skip)
     {
-        FileTree.DemandDepth(prefix);
+        FileTree.EnsureStackSpace(prefix);
         foreach (var name in FileTree.Names(folder).Order(StringComparer.Ordinal))
         {
             var path = $"{folder}/{name}";

@@ -16,20 +16,20 @@ internal sealed class LayerUnpacker : IDisposable
     /// <summary>The approximate disk space of an entry without content.</summary>
     private const int EntryBytes = 4096;
 
-    private readonly DiskRoom room;
-    private readonly WhiteoutUse whiteouts;
+    private readonly FreeSpaceGuard spaceGuard;
+    private readonly WhiteoutMode whiteouts;
     private readonly SafeFileHandle root;
     private readonly ParentFolders parents;
     private readonly List<TarEntry> directories = [];
     private readonly Dictionary<string, bool> isNamed = new(StringComparer.Ordinal);
     private readonly byte[] buffer = new byte[CopyBuffer.Size];
 
-    internal LayerUnpacker(string directory, WhiteoutUse whiteouts)
+    internal LayerUnpacker(string directory, WhiteoutMode whiteouts)
     {
         this.whiteouts = whiteouts;
-        room = new(directory);
+        spaceGuard = new(directory);
         root = FileOps.OpenDirectory(directory);
-        parents = new(path => FileOps.FindDirectoryInRoot(root, path), Nowhere);
+        parents = new(path => FileOps.FindDirectoryInRoot(root, path), UnresolvedPath);
     }
 
     /// <summary>Bytes of regular files written so far.</summary>
@@ -46,9 +46,9 @@ internal sealed class LayerUnpacker : IDisposable
         while (tar.Next() is { } entry)
         {
             stop.ThrowIfCancellationRequested();
-            if (entry.Size > DiskRoom.LargestLayer - Size)
-                throw DiskRoom.TooLarge($"the unpacked content with {entry.Name} ({entry.Size} bytes)");
-            room.Demand(entry.Size + EntryBytes);
+            if (entry.Size > FreeSpaceGuard.MaxLayerBytes - Size)
+                throw FreeSpaceGuard.TooLarge($"the unpacked content with {entry.Name} ({entry.Size} bytes)");
+            spaceGuard.Demand(entry.Size + EntryBytes);
             try
             {
                 Apply(entry, tar.Content);
@@ -96,7 +96,7 @@ internal sealed class LayerUnpacker : IDisposable
             above = EntryPath.Split(above).Parent;
         if (entry.Kind == TarKind.Directory)
             isNamed[path] = true;
-        if (whiteouts == WhiteoutUse.Convert && Whiteouts.Of(leaf) is { Kind: not WhiteoutKind.None } whiteout)
+        if (whiteouts == WhiteoutMode.Convert && Whiteouts.Parse(leaf) is { Kind: not WhiteoutKind.None } whiteout)
         {
             Hide(parent, whiteout.Kind, whiteout.Hidden);
             return;
@@ -156,7 +156,7 @@ internal sealed class LayerUnpacker : IDisposable
         for (int read; (read = content.Read(buffer)) > 0; offset += read)
         {
             if (offset > 0)
-                room.Demand(read); // other transfers may have taken the space since the file began
+                spaceGuard.Demand(read); // other transfers may have taken the space since the file began
             RandomAccess.Write(file, buffer.AsSpan(0, read), offset);
         }
         Size += offset;
@@ -183,7 +183,7 @@ internal sealed class LayerUnpacker : IDisposable
         {
             // Overlayfs's own attributes would let a layer redirect directories. Only whiteouts may set them.
             if (!name.StartsWith("trusted.overlay.", StringComparison.Ordinal))
-                ExtendedAttributes.SetIfKept(parent, leaf, name, value.AsSpan());
+                ExtendedAttributes.SetIfSupported(parent, leaf, name, value.AsSpan());
         }
         FileOps.ChangeTime(parent, leaf, entry.ModifiedSeconds, entry.ModifiedNanoseconds);
     }
@@ -195,7 +195,7 @@ internal sealed class LayerUnpacker : IDisposable
         FileTree.Delete(parent, leaf);
     }
 
-    private static ImageException Nowhere(string path) =>
+    private static ImageException UnresolvedPath(string path) =>
         ImageException.Bad($"the archive puts files below {path}, which is a link to something it does not contain");
 
     public void Dispose()
@@ -206,7 +206,7 @@ internal sealed class LayerUnpacker : IDisposable
 }
 
 /// <summary>The handling of whiteout names during unpacking.</summary>
-internal enum WhiteoutUse
+internal enum WhiteoutMode
 {
     /// <summary>They become overlayfs's devices and attributes.</summary>
     Convert,

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Images.Unpack;
 /// </summary>
 internal sealed class LayeredView(ImmutableArray<string> layers)
 {
-    private const int MostLinks = 40; // as the kernel's MAXSYMLINKS
+    private const int MaxLinks = 40; // as the kernel's MAXSYMLINKS
 
     /// <summary>Finds the file at a path and follows a link at its end; null if there is no such file.</summary>
     internal ViewNode? Find(string path) => Walk(path, LastLink.Followed).Node;
@@ -56,7 +56,7 @@ internal sealed class LayeredView(ImmutableArray<string> layers)
                 return (null, ConfigJoin(trail[^1].Path, [part, .. left]));
             if (child.Status.Kind == FileKind.Symlink && (left.Count > 0 || last == LastLink.Followed))
             {
-                if (++links > MostLinks)
+                if (++links > MaxLinks)
                     throw ImageException.Bad($"too many levels of symbolic links at {path}");
                 var target = FileOps.ReadLink(child.HostPath);
                 if (target.StartsWith('/'))

@@ -75,6 +75,6 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
     private void Save(string file, IEnumerable<string> lines)
     {
         Directory.CreateDirectory(folder);
-        WholeFile.ReplaceUnsynced(file, System.Text.Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
+        AtomicFile.ReplaceUnsynced(file, System.Text.Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
     }
 }

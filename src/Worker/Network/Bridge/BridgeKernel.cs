@@ -196,24 +196,24 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     /// Deletes the conntrack entries of UDP flows to the ports that lead to a removed backend, or to the host itself from before the port
     /// was published. The rules then decide again.
     /// </summary>
-    internal void ForgetFlows(ImmutableArray<LostBackends> ports)
+    internal void FlushUdpFlows(ImmutableArray<LostBackends> ports)
     {
         var changed = ports.Where(port => port.Port.Protocol == PortProtocol.Udp)
             .ToDictionary(port => port.Port.Port, port => port.Backends);
         if (changed.Count == 0)
             return;
         var own = Addresses().Select(address => address.Address).ToHashSet();
-        Conntrack.Forget(netfilter, flow => flow.Protocol == NftExpressions.Udp
-            && changed.TryGetValue(flow.AskedPort, out var gone) && (gone.Contains(flow.Answerer) || own.Contains(flow.Answerer)));
+        Conntrack.Flush(netfilter, flow => flow.Protocol == NftExpressions.Udp
+            && changed.TryGetValue(flow.OriginalPort, out var gone) && (gone.Contains(flow.ReplySource) || own.Contains(flow.ReplySource)));
     }
 
     /// <summary>
     /// Deletes the conntrack entries of TCP connections to the ports that a removed backend never replied to, so that the rules decide
     /// again.
     /// </summary>
-    internal void ForgetUnanswered(ImmutableDictionary<int, ImmutableHashSet<IPAddress>> ports) => Conntrack.ForgetUnanswered(
+    internal void FlushUnreplied(ImmutableDictionary<int, ImmutableHashSet<IPAddress>> ports) => Conntrack.FlushUnreplied(
         netfilter, flow =>
-            flow.Protocol == NftExpressions.Tcp && ports.TryGetValue(flow.AskedPort, out var gone) && gone.Contains(flow.Answerer));
+            flow.Protocol == NftExpressions.Tcp && ports.TryGetValue(flow.OriginalPort, out var gone) && gone.Contains(flow.ReplySource));
 
     internal void Apply(NetlinkBatch rules) => netfilter.Execute(rules);
 

@@ -9,13 +9,13 @@ namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>A change of the rules for virtual addresses in one container.</summary>
 /// <param name="Namespace">Closed after the change.</param>
-/// <param name="Have">The addresses in the rules now; null: unknown.</param>
-/// <param name="Turn">See <see cref="VirtualRules.Change"/>.</param>
-internal sealed record Redirection(
-    SafeFileHandle Namespace, ImmutableArray<VirtualAddress>? Have, ImmutableArray<VirtualAddress> Want, int Turn);
+/// <param name="Actual">The addresses in the rules now; null: unknown.</param>
+/// <param name="Rotation">See <see cref="VirtualRules.Change"/>.</param>
+internal sealed record VirtualRulesChange(
+    SafeFileHandle Namespace, ImmutableArray<VirtualAddress>? Actual, ImmutableArray<VirtualAddress> Desired, int Rotation);
 
 /// <summary>The connections of one container that may be waiting for backends that died.</summary>
-internal sealed record UnansweredContainer(SafeFileHandle Namespace, ImmutableArray<IPAddress> Backends);
+internal sealed record UnrepliedConnections(SafeFileHandle Namespace, ImmutableArray<IPAddress> Backends);
 
 /// <summary>
 /// Changes the rules inside running containers, on a thread of its own. Closing a netlink socket that has deleted something waits for a
@@ -28,17 +28,17 @@ internal sealed class ContainerRules : IDisposable
     private Task closing = Task.CompletedTask;
 
     /// <summary>Changes each container in one transaction. Returns the error of each, or null.</summary>
-    internal Task<IReadOnlyList<LinuxException?>> ChangeAsync(IReadOnlyList<Redirection> containers)
+    internal Task<IReadOnlyList<LinuxException?>> ChangeAsync(IReadOnlyList<VirtualRulesChange> containers)
         => VisitAsync([.. containers.Select(container => new Visit(container.Namespace, socket => Change(socket, container)))]);
 
     /// <summary>
     /// Deletes the conntrack entries of connections that one of the backends never replied to, so that the rules decide again.
     /// </summary>
-    internal Task<IReadOnlyList<LinuxException?>> ForgetUnansweredAsync(IReadOnlyList<UnansweredContainer> containers)
+    internal Task<IReadOnlyList<LinuxException?>> FlushUnrepliedAsync(IReadOnlyList<UnrepliedConnections> containers)
         => VisitAsync([.. containers.Select(container => new Visit(container.Namespace, socket =>
         {
             foreach (var backend in Conntrack.Known(socket, container.Backends))
-                Conntrack.ForgetUnansweredTo(socket, NftExpressions.Tcp, backend);
+                Conntrack.FlushUnrepliedTo(socket, NftExpressions.Tcp, backend);
         }))]);
 
     public void Dispose()
@@ -47,18 +47,18 @@ internal sealed class ContainerRules : IDisposable
         closing.GetAwaiter().GetResult();
     }
 
-    private static void Change(NetlinkSocket netfilter, Redirection container)
+    private static void Change(NetlinkSocket netfilter, VirtualRulesChange container)
     {
-        var gone = VirtualPlan.Lost(container.Have ?? [], container.Want);
+        var gone = VirtualRulesPlan.Lost(container.Actual ?? [], container.Desired);
         // A program in the container may have changed the rules. Then all of them are written again.
-        if (netfilter.TryExecute(VirtualRules.Change(container.Have, container.Want, container.Turn)) is not null)
-            netfilter.Execute(VirtualRules.Change(have: null, container.Want, container.Turn));
-        else if (!container.Want.IsEmpty)
+        if (netfilter.TryExecute(VirtualRules.Change(container.Actual, container.Desired, container.Rotation)) is not null)
+            netfilter.Execute(VirtualRules.Change(actual: null, container.Desired, container.Rotation));
+        else if (!container.Desired.IsEmpty)
             gone = VirtualRules.WithDatagrams(netfilter, gone);
         foreach (var lost in Conntrack.Known(netfilter, gone))
         {
-            Conntrack.ForgetTo(netfilter, NftExpressions.Udp, lost);
-            Conntrack.ForgetTo(netfilter, NftExpressions.Icmp, lost);
+            Conntrack.FlushTo(netfilter, NftExpressions.Udp, lost);
+            Conntrack.FlushTo(netfilter, NftExpressions.Icmp, lost);
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class HostForwarding(string recordPath)
         // If "default" is on, another instance or an earlier release has switched every link.
         ImmutableArray<string> found =
             NetSysctl.Read(Switch("default")) == "1" ? [] : [.. Links().Where(link => NetSysctl.Read(Switch(link)) == "1")];
-        WholeFile.Replace(recordPath, System.Text.Encoding.UTF8.GetBytes(string.Join('\n', found)));
+        AtomicFile.Replace(recordPath, System.Text.Encoding.UTF8.GetBytes(string.Join('\n', found)));
         return found;
     }
 }

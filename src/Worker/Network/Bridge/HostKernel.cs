@@ -28,7 +28,7 @@ internal sealed class HostKernel : IAsyncDisposable
         Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
         Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
         Probe = new TunnelProbe(options.Conditions);
-        Answers = new AnswerKernel(Names, netfilter, log);
+        Outliers = new OutlierRules(Names, netfilter, log);
         Monitor = new HostMonitor(Names, route, netfilter, Encryption);
     }
 
@@ -50,7 +50,7 @@ internal sealed class HostKernel : IAsyncDisposable
 
     internal HostForwarding Forwarding { get; }
 
-    internal AnswerKernel Answers { get; }
+    internal OutlierRules Outliers { get; }
 
     internal HostMonitor Monitor { get; }
 

@@ -60,7 +60,7 @@ internal static class RuleSet
         batch.AddPortMap(Ports);
         batch.AddPortSet(Refused);
         batch.AddAddressPortSet(RefusedOnAddress);
-        batch.AddLinkPairMemory(SameBridge, TimeSpan.FromHours(1));
+        batch.AddDynamicLinkPairSet(SameBridge, TimeSpan.FromHours(1));
         batch.AddBaseChain("raw", "filter", NftHook.PreRouting, -300);
         batch.AddBaseChain("prerouting", "nat", NftHook.PreRouting, -100);
         batch.AddBaseChain("output", "nat", NftHook.Output, -100);
@@ -124,7 +124,7 @@ internal static class RuleSet
         return batch.Finish();
     }
 
-    internal static NetlinkBatch Change(LinkNames names, PortPlan plan, ForwardedPorts have)
+    internal static NetlinkBatch Change(LinkNames names, PortForwardingPlan plan, ForwardedPorts have)
     {
         var batch = new NftBatch(names.Table);
         foreach (var port in plan.Remove)
@@ -296,9 +296,9 @@ internal static class RuleSet
     /// </summary>
     private static void Refuse(NftBatch batch, HostPort port, ImmutableArray<PortTarget> had, ImmutableArray<PortTarget> has)
     {
-        static IEnumerable<IPAddress?> Unanswered(ImmutableArray<PortTarget> targets) =>
+        static IEnumerable<IPAddress?> WithoutBackends(ImmutableArray<PortTarget> targets) =>
             targets.Where(target => target.Backends.IsEmpty).Select(target => target.HostIp);
-        foreach (var address in Unanswered(had).Except(Unanswered(has)))
+        foreach (var address in WithoutBackends(had).Except(WithoutBackends(has)))
         {
             if (address is null)
                 batch.DeletePortElement(Refused, (byte)port.Protocol, port.Port);
@@ -306,7 +306,7 @@ internal static class RuleSet
                 batch.DeleteAddressPortElement(RefusedOnAddress, address, (byte)port.Protocol, port.Port);
         }
 
-        foreach (var address in Unanswered(has).Except(Unanswered(had)))
+        foreach (var address in WithoutBackends(has).Except(WithoutBackends(had)))
         {
             if (address is null)
                 batch.AddPortElement(Refused, (byte)port.Protocol, port.Port, goTo: null);

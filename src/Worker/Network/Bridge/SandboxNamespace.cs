@@ -57,7 +57,7 @@ internal sealed class SandboxNamespace : IDisposable
             NetSysctl.Ensure("ipv6/conf/default/disable_ipv6", "1");
             NetSysctl.Ensure(
                 "netfilter/nf_conntrack_tcp_timeout_close_wait",
-                AnswerKernel.HalfClosedTimeout.TotalSeconds.ToString(CultureInfo.InvariantCulture));
+                OutlierRules.HalfClosedTimeout.TotalSeconds.ToString(CultureInfo.InvariantCulture));
             // A new namespace inherits the machine's filter. Clients of a published port may come by a link without the default route.
             foreach (var filter in (string[])[NetSysctl.OfLink("all", "rp_filter"), NetSysctl.OfLink("default", "rp_filter")])
             {
@@ -71,7 +71,7 @@ internal sealed class SandboxNamespace : IDisposable
             socket.Execute(loopback);
             var port = RandomNumberGenerator.GetInt32(LowestDnsPort, HighestDnsPort + 1);
             var rules = NetlinkSocket.Open(NetlinkFamily.Netfilter);
-            rules.Execute(DnsRules.First(port));
+            rules.Execute(DnsRules.Initial(port));
             return new SandboxNamespace(handle, socket, rules, port);
         }
         catch
@@ -129,7 +129,7 @@ internal sealed class SandboxNamespace : IDisposable
     }
 
     /// <summary>Adds routes to further ranges on the interfaces' links. Existing routes stay.</summary>
-    internal void Reach(ImmutableArray<LinkRange> beside)
+    internal void AddLinkRoutes(ImmutableArray<LinkRange> beside)
     {
         var batch = new NetlinkBatch();
         AddRoutes(batch, beside);
@@ -158,7 +158,7 @@ internal sealed class SandboxNamespace : IDisposable
     internal void AddVirtualAddresses(ImmutableArray<VirtualAddress> addresses, int turn)
     {
         if (!addresses.IsEmpty)
-            netfilter!.Execute(VirtualRules.Change(have: [], addresses, turn));
+            netfilter!.Execute(VirtualRules.Change(actual: [], addresses, turn));
     }
 
     public void Dispose()

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// rules change.
 /// <code>
 /// output      destination -> chain of the address, which picks a backend and rewrites the destination, or refuses
-/// replies     drops the first refusal of a backend, if the address has others. See <see cref="AnswerKernel.WriteRefusals"/>
+/// replies     drops the first refusal of a backend, if the address has others. See <see cref="OutlierRules.WriteRefusals"/>
 /// datagrams   notes the backends that get UDP or ICMP. See <see cref="WithDatagrams"/>
 /// </code>
 /// </summary>
@@ -23,45 +23,45 @@ internal static class VirtualRules
     private const string Datagrams = "datagrams";
 
     /// <summary>Packets do not prolong an entry; the first one after it has expired makes a new one. So it has to expire seldom.</summary>
-    private static readonly TimeSpan DatagramMemory = TimeSpan.FromDays(7);
+    private static readonly TimeSpan DatagramEntryTimeout = TimeSpan.FromDays(7);
 
     /// <summary>Changes the rules in one transaction. A namespace without virtual addresses has no table.</summary>
-    /// <param name="have">The addresses in the rules now; null: unknown.</param>
-    /// <param name="turn">Differs between containers on a network, so that each begins with another backend.</param>
-    internal static NetlinkBatch Change(ImmutableArray<VirtualAddress>? have, ImmutableArray<VirtualAddress> want, int turn)
+    /// <param name="actual">The addresses in the rules now; null: unknown.</param>
+    /// <param name="rotation">Differs between containers on a network, so that each begins with another backend.</param>
+    internal static NetlinkBatch Change(ImmutableArray<VirtualAddress>? actual, ImmutableArray<VirtualAddress> desired, int rotation)
     {
         var batch = new NftBatch(Table);
-        if (have is { IsEmpty: false } existing && !want.IsEmpty)
+        if (actual is { IsEmpty: false } existing && !desired.IsEmpty)
         {
-            Write(batch, VirtualPlan.Diff(existing, want), turn);
-            foreach (var address in Several(existing).Except(Several(want)))
+            Write(batch, VirtualRulesPlan.Diff(existing, desired), rotation);
+            foreach (var address in Several(existing).Except(Several(desired)))
                 batch.DeleteAddressElement(Shared, address);
-            foreach (var address in Several(want).Except(Several(existing)))
+            foreach (var address in Several(desired).Except(Several(existing)))
                 batch.AddAddressElement(Shared, address, goTo: null);
             return batch.Finish();
         }
 
-        if (have is not { IsEmpty: true })
+        if (actual is not { IsEmpty: true })
         {
             // Adding the table first prevents an error if it does not exist.
             batch.AddTable();
             batch.DeleteTable();
         }
 
-        if (!want.IsEmpty)
+        if (!desired.IsEmpty)
         {
             batch.AddTable();
             batch.AddAddressMap(Addresses);
             batch.AddBaseChain("output", "nat", NftHook.Output, -100);
             batch.AddRule("output", rule => rule.DestinationVerdict(Addresses));
-            Write(batch, new([], [], want), turn);
+            Write(batch, new([], [], desired), rotation);
             batch.AddAddressSet(Shared);
-            batch.AddAddressPortMemory(AnswerKernel.Refused, TimeSpan.FromSeconds(30));
-            foreach (var address in Several(want))
+            batch.AddDynamicAddressPortSet(OutlierRules.Refused, TimeSpan.FromSeconds(30));
+            foreach (var address in Several(desired))
                 batch.AddAddressElement(Shared, address, goTo: null);
             batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
-            AnswerKernel.WriteRefusals(batch, "replies", rule => rule.AskedAddressIn(Shared));
-            WriteDatagrams(batch, have is null ? want.SelectMany(address => address.Backends) : []);
+            OutlierRules.WriteRefusals(batch, "replies", rule => rule.OriginalAddressIn(Shared));
+            WriteDatagrams(batch, actual is null ? desired.SelectMany(address => address.Backends) : []);
         }
 
         return batch.Finish();
@@ -73,12 +73,12 @@ internal static class VirtualRules
     /// </summary>
     internal static ImmutableArray<IPAddress> WithDatagrams(NetlinkSocket netfilter, ImmutableArray<IPAddress> backends) => backends.IsEmpty
         ? []
-        : [.. backends.Intersect(NftDump.Remembered(netfilter, NftFamily.Ipv4, Table, Datagrams).Select(noted => noted.Address))];
+        : [.. backends.Intersect(NftDump.DynamicElements(netfilter, NftFamily.Ipv4, Table, Datagrams).Select(noted => noted.Address))];
 
     /// <param name="unknown">Backends that may have got datagrams under former rules.</param>
     private static void WriteDatagrams(NftBatch batch, IEnumerable<IPAddress> unknown)
     {
-        batch.AddAddressMemory(Datagrams, DatagramMemory);
+        batch.AddDynamicAddressSet(Datagrams, DatagramEntryTimeout);
         foreach (var backend in unknown.Distinct())
             batch.AddAddressElement(Datagrams, backend, goTo: null);
         batch.AddBaseChain(Datagrams, "filter", NftHook.Output, 0);
@@ -97,7 +97,7 @@ internal static class VirtualRules
     private static IEnumerable<IPAddress> Several(ImmutableArray<VirtualAddress> addresses) =>
         addresses.Where(address => address.Backends.Length > 1).Select(address => address.Address).Distinct();
 
-    private static void Write(NftBatch batch, VirtualPlan plan, int turn)
+    private static void Write(NftBatch batch, VirtualRulesPlan plan, int rotation)
     {
         foreach (var address in plan.Gone)
         {
@@ -109,18 +109,18 @@ internal static class VirtualRules
         foreach (var address in plan.Changed)
         {
             batch.FlushChain(Chain(address.Address));
-            WriteBackends(batch, address, turn);
+            WriteBackends(batch, address, rotation);
         }
 
         foreach (var address in plan.Fresh)
         {
             batch.AddChain(Chain(address.Address));
-            WriteBackends(batch, address, turn);
+            WriteBackends(batch, address, rotation);
             batch.AddAddressElement(Addresses, address.Address, Chain(address.Address));
         }
     }
 
-    private static void WriteBackends(NftBatch batch, VirtualAddress address, int turn)
+    private static void WriteBackends(NftBatch batch, VirtualAddress address, int rotation)
     {
         var chain = Chain(address.Address);
         if (address.Backends.IsEmpty)
@@ -134,7 +134,7 @@ internal static class VirtualRules
             return;
         }
 
-        var backends = VirtualPlan.Rotate(address.Backends, turn);
+        var backends = VirtualRulesPlan.Rotate(address.Backends, rotation);
         if (backends.Count > 1)
             batch.AddBalanceRule(chain, backends, port: null);
         // Also after the balancing rule: a packet that the old rules process while a transaction commits finds their map already empty.

@@ -14,7 +14,7 @@ internal sealed class WarmNamespaces : IAsyncDisposable
 {
     private readonly Channel<SandboxNamespace> ready;
     private readonly Func<string, SafeFileHandle> makeOwned;
-    private readonly NamespaceThread maker = new("orch netns");
+    private readonly NamespaceThread thread = new("orch netns");
     private readonly CancellationTokenSource stop = new();
     private readonly Task filling;
 
@@ -34,8 +34,8 @@ internal sealed class WarmNamespaces : IAsyncDisposable
     internal async ValueTask<SandboxNamespace> TakeAsync(string? ownerPath)
     {
         if (ownerPath is not null)
-            return await maker.RunAsync(() => SandboxNamespace.Create(() => makeOwned(ownerPath)));
-        return ready.Reader.TryRead(out var warm) ? warm : await maker.RunAsync(() => SandboxNamespace.Create());
+            return await thread.RunAsync(() => SandboxNamespace.Create(() => makeOwned(ownerPath)));
+        return ready.Reader.TryRead(out var warm) ? warm : await thread.RunAsync(() => SandboxNamespace.Create());
     }
 
     public async ValueTask DisposeAsync()
@@ -44,14 +44,14 @@ internal sealed class WarmNamespaces : IAsyncDisposable
         await filling;
         while (ready.Reader.TryRead(out var unused))
             unused.Dispose();
-        maker.Dispose();
+        thread.Dispose();
         stop.Dispose();
     }
 
     private async Task FillAsync()
     {
         await ready.Writer.WaitToWriteAsync(stop.Token);
-        var made = await maker.RunAsync(() => SandboxNamespace.Create());
+        var made = await thread.RunAsync(() => SandboxNamespace.Create());
         if (!ready.Writer.TryWrite(made))
             made.Dispose();
     }

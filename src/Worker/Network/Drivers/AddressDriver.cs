@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Network.Drivers;
 
 /// <summary>A range that an address driver has allocated to a network.</summary>
 /// <param name="Gateway">Null: the driver has to be asked for it.</param>
-internal sealed record GivenPool(string Id, IPNetwork Prefix, IPAddress? Gateway);
+internal sealed record AllocatedPool(string Id, IPNetwork Prefix, IPAddress? Gateway);
 
 /// <summary>
 /// The client of an IPAM plugin, which allocates addresses, in Docker's protocol. All methods throw <see cref="PluginException"/>.
@@ -26,23 +26,23 @@ internal sealed class AddressDriver(Plugin plugin, TimeSpan? limit = null)
     internal const string NameOption = "com.docker.network.endpoint.name";
 
     private const string Gateway = "com.docker.network.gateway";
-    private static readonly TimeSpan Most = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
     private static readonly Dictionary<string, string> ForGateway = new(StringComparer.Ordinal) { ["RequestAddressType"] = Gateway };
     private static readonly Dictionary<string, string> NoOptions = [];
 
     private static readonly AddressMessagesJson Json = AddressMessagesJson.Default;
     private static readonly PluginMethod<NoRequest, AddressCapabilities> GetCapabilities =
-        new($"{Kind}.GetCapabilities", Json.NoRequest, Json.AddressCapabilities, Most);
+        new($"{Kind}.GetCapabilities", Json.NoRequest, Json.AddressCapabilities, CallTimeout);
     private static readonly PluginMethod<NoRequest, AddressSpaces> GetSpaces =
-        new($"{Kind}.GetDefaultAddressSpaces", Json.NoRequest, Json.AddressSpaces, Most);
-    private static readonly PluginMethod<PoolRequest, PoolAnswer> RequestPool =
-        new($"{Kind}.RequestPool", Json.PoolRequest, Json.PoolAnswer, Most);
-    private static readonly PluginMethod<PoolName, PluginAnswer> ReleasePool =
-        new($"{Kind}.ReleasePool", Json.PoolName, Json.PluginAnswer, Most);
-    private static readonly PluginMethod<AddressRequest, AddressAnswer> RequestAddress =
-        new($"{Kind}.RequestAddress", Json.AddressRequest, Json.AddressAnswer, Most);
-    private static readonly PluginMethod<AddressRequest, PluginAnswer> ReleaseAddress =
-        new($"{Kind}.ReleaseAddress", Json.AddressRequest, Json.PluginAnswer, Most);
+        new($"{Kind}.GetDefaultAddressSpaces", Json.NoRequest, Json.AddressSpaces, CallTimeout);
+    private static readonly PluginMethod<PoolRequest, PoolResponse> RequestPool =
+        new($"{Kind}.RequestPool", Json.PoolRequest, Json.PoolResponse, CallTimeout);
+    private static readonly PluginMethod<PoolName, PluginResponse> ReleasePool =
+        new($"{Kind}.ReleasePool", Json.PoolName, Json.PluginResponse, CallTimeout);
+    private static readonly PluginMethod<AddressRequest, AddressResponse> RequestAddress =
+        new($"{Kind}.RequestAddress", Json.AddressRequest, Json.AddressResponse, CallTimeout);
+    private static readonly PluginMethod<AddressRequest, PluginResponse> ReleaseAddress =
+        new($"{Kind}.ReleaseAddress", Json.AddressRequest, Json.PluginResponse, CallTimeout);
 
     /// <summary>Older drivers lack this method, and need nothing special.</summary>
     internal async Task<AddressCapabilities> CapabilitiesAsync()
@@ -61,20 +61,20 @@ internal sealed class AddressDriver(Plugin plugin, TimeSpan? limit = null)
     internal async Task<string> SpaceAsync() => (await plugin.CallAsync(GetSpaces, NoRequest.Value, limit)).LocalDefaultAddressSpace ?? "";
 
     /// <param name="subnet">Null: the driver chooses a range.</param>
-    internal async Task<GivenPool> RequestPoolAsync(
+    internal async Task<AllocatedPool> RequestPoolAsync(
         string space, string? subnet, string? range, IReadOnlyDictionary<string, string>? options)
     {
-        var answer = await plugin.CallAsync(
+        var response = await plugin.CallAsync(
             RequestPool, new PoolRequest(space, subnet ?? "", range ?? "") { Options = options ?? NoOptions }, limit);
-        if (!AddressText.TryReadNetwork(answer.Pool, out var prefix) || prefix.BaseAddress.AddressFamily != AddressFamily.InterNetwork)
+        if (!AddressText.TryReadNetwork(response.Pool, out var prefix) || prefix.BaseAddress.AddressFamily != AddressFamily.InterNetwork)
         {
             throw new PluginException(
                 PluginFault.Refused,
-                $"{RequestPool.Name}: the driver answered '{answer.Pool}', which is not an IPv4 range such as 10.1.2.0/24");
+                $"{RequestPool.Name}: the driver answered '{response.Pool}', which is not an IPv4 range such as 10.1.2.0/24");
         }
 
-        var gateway = answer.Data?.GetValueOrDefault(Gateway);
-        return new GivenPool(answer.PoolId, prefix, string.IsNullOrEmpty(gateway) ? null : Read(RequestPool.Name, gateway));
+        var gateway = response.Data?.GetValueOrDefault(Gateway);
+        return new AllocatedPool(response.PoolId, prefix, string.IsNullOrEmpty(gateway) ? null : Read(RequestPool.Name, gateway));
     }
 
     internal Task ReleasePoolAsync(string pool) => plugin.CallAsync(ReleasePool, new(pool), limit);

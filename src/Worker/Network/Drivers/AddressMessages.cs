@@ -23,7 +23,7 @@ internal sealed record AddressRequest([property: JsonPropertyName("PoolID")] str
         FrozenDictionary<string, string>.Empty;
 }
 
-internal sealed record AddressCapabilities : PluginAnswer
+internal sealed record AddressCapabilities : PluginResponse
 {
     /// <summary>The driver needs an interface's MAC to choose its address.</summary>
     [JsonPropertyName("RequiresMACAddress")]
@@ -33,12 +33,12 @@ internal sealed record AddressCapabilities : PluginAnswer
     public bool RequiresRequestReplay { get; init; }
 }
 
-internal sealed record AddressSpaces : PluginAnswer
+internal sealed record AddressSpaces : PluginResponse
 {
     public string? LocalDefaultAddressSpace { get; init; }
 }
 
-internal sealed record PoolAnswer : PluginAnswer
+internal sealed record PoolResponse : PluginResponse
 {
     [JsonPropertyName("PoolID")]
     public string PoolId { get => field ?? ""; init; } = "";
@@ -47,7 +47,7 @@ internal sealed record PoolAnswer : PluginAnswer
     public IReadOnlyDictionary<string, string>? Data { get; init; }
 }
 
-internal sealed record AddressAnswer : PluginAnswer
+internal sealed record AddressResponse : PluginResponse
 {
     /// <summary>With a prefix length.</summary>
     public string? Address { get; init; }
@@ -55,12 +55,12 @@ internal sealed record AddressAnswer : PluginAnswer
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
 [JsonSerializable(typeof(NoRequest))]
-[JsonSerializable(typeof(PluginAnswer))]
+[JsonSerializable(typeof(PluginResponse))]
 [JsonSerializable(typeof(PoolRequest))]
 [JsonSerializable(typeof(PoolName))]
 [JsonSerializable(typeof(AddressRequest))]
 [JsonSerializable(typeof(AddressCapabilities))]
 [JsonSerializable(typeof(AddressSpaces))]
-[JsonSerializable(typeof(PoolAnswer))]
-[JsonSerializable(typeof(AddressAnswer))]
+[JsonSerializable(typeof(PoolResponse))]
+[JsonSerializable(typeof(AddressResponse))]
 internal sealed partial class AddressMessagesJson : JsonSerializerContext;

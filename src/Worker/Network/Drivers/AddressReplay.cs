@@ -10,17 +10,17 @@ namespace Orchestrator.Worker.Network.Drivers;
 /// </summary>
 internal sealed class AddressReplay(PluginHost plugins, ILogger log)
 {
-    private static readonly TimeSpan Most = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock guard = new();
 
     /// <summary>The allocations that each driver made before the start, and may have forgotten.</summary>
-    private readonly Dictionary<string, ImmutableArray<Hold>> due = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ImmutableArray<PluginHold>> due = new(StringComparer.Ordinal);
 
     private readonly Dictionary<string, Task> running = new(StringComparer.Ordinal);
 
     /// <param name="kept">What is still in use.</param>
-    internal void Recover(IEnumerable<Hold> kept)
+    internal void Recover(IEnumerable<PluginHold> kept)
     {
         lock (guard)
         {
@@ -45,7 +45,7 @@ internal sealed class AddressReplay(PluginHost plugins, ILogger log)
     }
 
     /// <summary>Informs the drivers that answer now.</summary>
-    internal async Task GoOnAsync()
+    internal async Task ReplayPendingAsync()
     {
         string[] drivers;
         lock (guard)
@@ -63,9 +63,9 @@ internal sealed class AddressReplay(PluginHost plugins, ILogger log)
         }
     }
 
-    private async Task ReplayAsync(string name, ImmutableArray<Hold> given)
+    private async Task ReplayAsync(string name, ImmutableArray<PluginHold> given)
     {
-        var driver = new AddressDriver(await plugins.GetNowAsync(name, AddressDriver.Kind, CancellationToken.None), Most);
+        var driver = new AddressDriver(await plugins.GetNowAsync(name, AddressDriver.Kind, CancellationToken.None), CallTimeout);
         if ((await driver.CapabilitiesAsync()).RequiresRequestReplay)
         {
             foreach (var hold in given)
@@ -82,7 +82,7 @@ internal sealed class AddressReplay(PluginHost plugins, ILogger log)
             due.Remove(name);
     }
 
-    private async Task AskAsync(Hold hold, Func<Task> request)
+    private async Task AskAsync(PluginHold hold, Func<Task> request)
     {
         try
         {

@@ -64,7 +64,7 @@ internal sealed record DriverInterface
     public string MacAddress { get => field ?? ""; init; } = "";
 }
 
-internal sealed record DriverCapabilities : PluginAnswer
+internal sealed record DriverCapabilities : PluginResponse
 {
     /// <summary><c>local</c> or <c>global</c>.</summary>
     public string? Scope { get; init; }
@@ -80,15 +80,15 @@ internal sealed record DriverNotice(int DiscoveryType, DriverNode DiscoveryData)
 internal sealed record DriverNode(string Address, [property: JsonPropertyName("self")] bool Self);
 
 /// <param name="Value">Facts about an endpoint under Docker's names.</param>
-internal sealed record DriverEndpointFacts(JsonObject? Value) : PluginAnswer;
+internal sealed record DriverEndpointFacts(JsonObject? Value) : PluginResponse;
 
-internal sealed record DriverEndpointAnswer : PluginAnswer
+internal sealed record DriverEndpointResponse : PluginResponse
 {
     /// <summary>The addresses that the driver has chosen itself.</summary>
     public DriverInterface? Interface { get; init; }
 }
 
-internal sealed record DriverJoinAnswer : PluginAnswer
+internal sealed record DriverJoinResponse : PluginResponse
 {
     public DriverLinkName? InterfaceName { get; init; }
     public string? Gateway { get; init; }
@@ -107,14 +107,14 @@ internal sealed record DriverRoute(string? Destination, int RouteType, string? N
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
 [JsonSerializable(typeof(NoRequest))]
-[JsonSerializable(typeof(PluginAnswer))]
+[JsonSerializable(typeof(PluginResponse))]
 [JsonSerializable(typeof(DriverNetwork))]
 [JsonSerializable(typeof(DriverNetworkName))]
 [JsonSerializable(typeof(DriverEndpoint))]
 [JsonSerializable(typeof(DriverEndpointName))]
 [JsonSerializable(typeof(DriverCapabilities))]
-[JsonSerializable(typeof(DriverEndpointAnswer))]
-[JsonSerializable(typeof(DriverJoinAnswer))]
+[JsonSerializable(typeof(DriverEndpointResponse))]
+[JsonSerializable(typeof(DriverJoinResponse))]
 [JsonSerializable(typeof(DriverEndpointFacts))]
 [JsonSerializable(typeof(DriverNotice))]
 internal sealed partial class NetworkMessagesJson : JsonSerializerContext;

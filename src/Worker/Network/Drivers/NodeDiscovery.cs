@@ -9,12 +9,12 @@ namespace Orchestrator.Worker.Network.Drivers;
 /// Informs the drivers that connect containers of several hosts (connectivity scope <c>global</c>) about the cluster's nodes. Only one
 /// loop uses this object.
 /// </summary>
-internal sealed class NodeDiscovery(PluginHost plugins, HoldStore holds)
+internal sealed class NodeDiscovery(PluginHost plugins, PluginHoldStore holds)
 {
-    private static readonly TimeSpan Most = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The nodes that each driver knows. A new daemon begins again, as Docker does.</summary>
-    private readonly Dictionary<string, ImmutableHashSet<IPAddress>> told = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ImmutableHashSet<IPAddress>> notified = new(StringComparer.Ordinal);
 
     /// <param name="table">Names this node's address and the others'.</param>
     internal async Task FollowAsync(TunnelTable table)
@@ -22,15 +22,15 @@ internal sealed class NodeDiscovery(PluginHost plugins, HoldStore holds)
         var nodes = table.Local is null ? [] : table.Peers.Add(table.Local).ToImmutableHashSet();
         foreach (var name in holds.Drivers)
         {
-            var known = told.GetValueOrDefault(name, []);
+            var known = notified.GetValueOrDefault(name, []);
             if (known.SetEquals(nodes))
                 continue;
             try
             {
-                var driver = new NetworkDriver(await plugins.GetNowAsync(name, NetworkDriver.Kind, CancellationToken.None), Most);
+                var driver = new NetworkPluginClient(await plugins.GetNowAsync(name, NetworkPluginClient.Kind, CancellationToken.None), CallTimeout);
                 if (await driver.SpansHostsAsync())
-                    await TellAsync(driver, known, nodes, table.Local);
-                told[name] = nodes;
+                    await NotifyAsync(driver, known, nodes, table.Local);
+                notified[name] = nodes;
             }
             catch (PluginException)
             {
@@ -39,12 +39,12 @@ internal sealed class NodeDiscovery(PluginHost plugins, HoldStore holds)
         }
     }
 
-    private static async Task TellAsync(
-        NetworkDriver driver, ImmutableHashSet<IPAddress> known, ImmutableHashSet<IPAddress> nodes, IPAddress? self)
+    private static async Task NotifyAsync(
+        NetworkPluginClient driver, ImmutableHashSet<IPAddress> known, ImmutableHashSet<IPAddress> nodes, IPAddress? self)
     {
         foreach (var gone in known.Except(nodes))
-            await driver.LeavesAsync(gone);
+            await driver.NotifyNodeLeftAsync(gone);
         foreach (var come in nodes.Except(known))
-            await driver.ComesAsync(come, come.Equals(self));
+            await driver.NotifyNodeJoinedAsync(come, come.Equals(self));
     }
 }

@@ -10,13 +10,13 @@ using Orchestrator.Worker.Plugins;
 namespace Orchestrator.Worker.Network.Drivers;
 
 /// <summary>Asks plugins for containers' addresses and interfaces. For endpoints on other networks its methods do nothing.</summary>
-internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldReturns returns, AddressReplay replay)
+internal sealed class PluginEndpoints(PluginHost plugins, PluginHoldStore holds, PluginHoldReleaser returns, AddressReplay replay)
 {
-    /// <summary>Asks for the addresses of a container's endpoints. The caller has to release them with <see cref="GiveUpAsync"/>.</summary>
+    /// <summary>Asks for the addresses of a container's endpoints. The caller has to release them with <see cref="ReleaseAsync"/>.</summary>
     /// <exception cref="NetworkException">A plugin refused, or does not respond.</exception>
     internal async Task<SandboxRequest> OpenAsync(SandboxRequest container)
     {
-        if (container.Endpoints.All(endpoint => holds.Of(endpoint.NetworkId) is null))
+        if (container.Endpoints.All(endpoint => holds.Find(endpoint.NetworkId) is null))
             return container;
         var opened = ImmutableArray.CreateBuilder<EndpointRequest>();
         try
@@ -27,7 +27,7 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
         }
         catch
         {
-            await GiveUpAsync(opened);
+            await ReleaseAsync(opened);
             throw;
         }
     }
@@ -35,9 +35,9 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
     /// <summary>Asks for the address of one endpoint.</summary>
     internal async Task<EndpointRequest> OpenAsync(SandboxRequest container, EndpointRequest wanted)
     {
-        if (holds.Of(wanted.NetworkId) is not { } network)
+        if (holds.Find(wanted.NetworkId) is not { } network)
             return wanted;
-        await returns.GiveUpLeftAsync(network.Id); // the container may ask for the address that its last run had
+        await returns.ReleaseUnusedAsync(network.Id); // the container may ask for the address that its last run had
         // The network's driver does not know the endpoint yet, so it has nothing to give up.
         var hold = network with { Id = IdText.Host(RandomNumberGenerator.GetBytes(32)), Driver = null, Pools = [], Addresses = [] };
         if (network.AddressDriver is null)
@@ -57,7 +57,7 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
             holds.Keep(hold with { Addresses = [given] });
             var range = network.Pools.First(pool => pool.Id == given.Pool).Prefix;
             if (!range.Contains(given.Address))
-                await returns.GiveUpAsync(hold.Id);
+                await returns.ReleaseHoldAsync(hold.Id);
             AddressDriver.Check(range, given.Address);
             return wanted with { HoldId = hold.Id, Address = given.Address, Mac = mac };
         });
@@ -79,17 +79,17 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
     /// <summary>Lets the network's plugin make one interface.</summary>
     internal async Task<EndpointInfo> JoinAsync(SandboxRequest container, EndpointRequest wanted, EndpointInfo endpoint, string netns)
     {
-        if (holds.Of(endpoint.HoldId) is not { } hold || holds.Of(endpoint.NetworkId)?.Driver is not { } name)
+        if (holds.Find(endpoint.HoldId) is not { } hold || holds.Find(endpoint.NetworkId)?.Driver is not { } name)
             return endpoint;
         return await AskAsync(container, hold, name, async () =>
         {
-            var driver = new NetworkDriver(await plugins.GetAsync(name, NetworkDriver.Kind, CancellationToken.None));
+            var driver = new NetworkPluginClient(await plugins.GetAsync(name, NetworkPluginClient.Kind, CancellationToken.None));
             var mac = wanted.Mac is null ? "" : string.Join(':', wanted.Mac.GetAddressBytes().Select(part => part.ToString("x2")));
             holds.Keep(hold = hold with { Driver = name });
             var addresses = new DriverInterface { Address = $"{endpoint.Address}/{endpoint.PrefixLength}", MacAddress = mac };
-            var created = await CreateAsync(driver, hold, addresses, PluginOptions.Of(container, wanted));
-            var answer = await driver.JoinAsync(hold.NetworkId, hold.Id, netns, PluginOptions.Of(container, wanted));
-            return PluginAnswerPlan.Joined(PluginAnswerPlan.Created(endpoint, wanted.Mac, created), answer);
+            var created = await CreateAsync(driver, hold, addresses, PluginOptions.Build(container, wanted));
+            var response = await driver.JoinAsync(hold.NetworkId, hold.Id, netns, PluginOptions.Build(container, wanted));
+            return PluginResponsePlan.Joined(PluginResponsePlan.Created(endpoint, wanted.Mac, created), response);
         });
     }
 
@@ -100,14 +100,14 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
     /// <exception cref="NetworkException">The container has ports, and the plugin cannot publish them.</exception>
     internal async Task<ImmutableArray<BoundPort>> PublishAsync(SandboxRequest container, EndpointInfo wayOut)
     {
-        if (holds.Of(wayOut.HoldId) is not { Driver: { } name } hold)
+        if (holds.Find(wayOut.HoldId) is not { Driver: { } name } hold)
             return [];
         var wanted = container.Endpoints.First(endpoint => endpoint.HoldId == hold.Id);
         holds.Keep(hold with { Publishes = true });
         return await AskAsync(container, hold, name, async () =>
         {
-            var driver = new NetworkDriver(await plugins.GetAsync(name, NetworkDriver.Kind, CancellationToken.None));
-            var publishes = await driver.PublishAsync(hold.NetworkId, hold.Id, PluginOptions.Of(container, wanted));
+            var driver = new NetworkPluginClient(await plugins.GetAsync(name, NetworkPluginClient.Kind, CancellationToken.None));
+            var publishes = await driver.PublishAsync(hold.NetworkId, hold.Id, PluginOptions.Build(container, wanted));
             if (container.HostPorts.IsEmpty)
                 return [];
             return publishes ? PluginOptions.Ports(await driver.FactsAsync(hold.NetworkId, hold.Id)) : throw new NetworkException(
@@ -117,13 +117,13 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
     }
 
     /// <summary>Releases the plugins' holds for the endpoints. Does not fail if a plugin is unreachable.</summary>
-    internal async Task GiveUpAsync(IEnumerable<EndpointRequest> endpoints)
+    internal async Task ReleaseAsync(IEnumerable<EndpointRequest> endpoints)
     {
         foreach (var endpoint in endpoints)
-            await returns.GiveUpAsync(endpoint.HoldId);
+            await returns.ReleaseHoldAsync(endpoint.HoldId);
     }
 
-    private async Task<DriverInterface> CreateAsync(NetworkDriver driver, Hold hold, DriverInterface wanted, JsonObject options)
+    private async Task<DriverInterface> CreateAsync(NetworkPluginClient driver, PluginHold hold, DriverInterface wanted, JsonObject options)
     {
         try
         {
@@ -137,7 +137,7 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
     }
 
     private static async Task<HeldAddress> RequestAsync(
-        AddressDriver driver, Hold network, SandboxRequest container, IPAddress? wanted, PhysicalAddress? mac)
+        AddressDriver driver, PluginHold network, SandboxRequest container, IPAddress? wanted, PhysicalAddress? mac)
     {
         var options = new Dictionary<string, string>(StringComparer.Ordinal) { [AddressDriver.NameOption] = container.Name };
         if (mac is not null)
@@ -159,7 +159,7 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
             PluginFault.Refused, $"address {wanted} is not in {string.Join(" or ", network.Pools.Select(pool => pool.Prefix))}");
     }
 
-    private static async Task<T> AskAsync<T>(SandboxRequest container, Hold hold, string driver, Func<Task<T>> work)
+    private static async Task<T> AskAsync<T>(SandboxRequest container, PluginHold hold, string driver, Func<Task<T>> work)
     {
         try
         {
@@ -167,7 +167,7 @@ internal sealed class PluginEndpoints(PluginHost plugins, HoldStore holds, HoldR
         }
         catch (PluginException e)
         {
-            throw PluginFailures.Of($"container {container.Name}: network {hold.Network}", driver, e);
+            throw PluginFailures.Create($"container {container.Name}: network {hold.Network}", driver, e);
         }
     }
 }

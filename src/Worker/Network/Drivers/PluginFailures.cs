@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Network.Drivers;
 internal static class PluginFailures
 {
     /// <param name="subject">As in <c>network lan</c>.</param>
-    internal static NetworkException Of(string subject, string driver, PluginException failure) =>
+    internal static NetworkException Create(string subject, string driver, PluginException failure) =>
         new($"{subject}: driver {driver}: {failure.Message}", failure)
     {
         Fault = failure.Fault == PluginFault.NotFound ? NetworkFault.NoPlugin : NetworkFault.PluginFailed,

@@ -14,13 +14,13 @@ namespace Orchestrator.Worker.Network.Drivers;
 /// </summary>
 /// <param name="thread">The network thread.</param>
 internal sealed class PluginNetworks(
-    PluginHost plugins, HoldStore holds, HoldReturns returns, NamespaceThread thread, NetworkSetup networks)
+    PluginHost plugins, PluginHoldStore holds, PluginHoldReleaser returns, NamespaceThread thread, NetworkSetup networks)
 {
     /// <summary>Docker's name for the ranges that the engine itself gives.</summary>
     private const string OwnSpace = "LocalDefault";
 
     /// <summary>The maximum number of ranges that an address driver may offer until one is free on this host.</summary>
-    private const int MostOffers = 64;
+    private const int MaxOffers = 64;
 
     private static readonly Dictionary<string, string> NoAddresses = [];
 
@@ -28,7 +28,7 @@ internal sealed class PluginNetworks(
     internal async Task<HostNetwork> CreateAsync(HostNetwork network)
     {
         // The network's driver does not know the network yet, so it has nothing to give up.
-        var hold = new Hold
+        var hold = new PluginHold
         {
             Id = network.Id,
             NetworkId = network.Id,
@@ -49,18 +49,18 @@ internal sealed class PluginNetworks(
         }
         catch
         {
-            await returns.GiveUpAsync(network.Id);
+            await returns.ReleaseHoldAsync(network.Id);
             throw;
         }
     }
 
     /// <summary>Lets the network's driver create it.</summary>
-    private async Task<HostNetwork> ConnectAsync(Hold hold, HostNetwork network)
+    private async Task<HostNetwork> ConnectAsync(PluginHold hold, HostNetwork network)
     {
         network = await thread.RunAsync(() => networks.Choose(network)); // the driver gets the subnet
         return await AskAsync(network.Name, network.Driver, async () =>
         {
-            var driver = new NetworkDriver(await plugins.GetAsync(network.Driver, NetworkDriver.Kind, CancellationToken.None));
+            var driver = new NetworkPluginClient(await plugins.GetAsync(network.Driver, NetworkPluginClient.Kind, CancellationToken.None));
             if (!await driver.IsLocalAsync())
                 throw new PluginException(
                     PluginFault.Refused, "its networks span hosts (scope global), and orch has drivers of its own for that: use overlay");
@@ -78,7 +78,7 @@ internal sealed class PluginNetworks(
         });
     }
 
-    private static DriverNetwork Described(Hold hold, HostNetwork network) => new()
+    private static DriverNetwork Described(PluginHold hold, HostNetwork network) => new()
     {
         NetworkId = network.Id,
         Options = new() { Generic = network.Plugins!.Options, Internal = network.Internal },
@@ -90,7 +90,7 @@ internal sealed class PluginNetworks(
         ],
     };
 
-    private static DriverRange Described(Hold hold, Subnet subnet, IReadOnlyDictionary<string, string> reserved)
+    private static DriverRange Described(PluginHold hold, Subnet subnet, IReadOnlyDictionary<string, string> reserved)
     {
         var length = subnet.Prefix.PrefixLength;
         return new(hold.Space, subnet.Prefix.ToString(), $"{subnet.Gateway}/{length}")
@@ -100,7 +100,7 @@ internal sealed class PluginNetworks(
     }
 
     /// <summary>Asks the address driver for the network's ranges, their gateways and the reserved addresses.</summary>
-    private async Task<(Hold Hold, HostNetwork Network)> RequestRangesAsync(Hold hold, HostNetwork network, string name)
+    private async Task<(PluginHold Hold, HostNetwork Network)> RequestRangesAsync(PluginHold hold, HostNetwork network, string name)
     {
         var driver = new AddressDriver(await plugins.GetAsync(name, AddressDriver.Kind, CancellationToken.None));
         hold = hold with { Space = await driver.SpaceAsync() };
@@ -129,13 +129,13 @@ internal sealed class PluginNetworks(
         return (hold, network with { Subnets = subnets.ToImmutable() });
     }
 
-    private static Hold With(Hold hold, GivenPool pool, IPAddress address) =>
+    private static PluginHold With(PluginHold hold, AllocatedPool pool, IPAddress address) =>
         hold with { Addresses = hold.Addresses.Add(new(pool.Id, address)) };
 
     /// <summary>
     /// Asks for ranges until one is free on this host. The others are kept until then, so that the driver does not offer them again.
     /// </summary>
-    private async Task<GivenPool> FreeRangeAsync(AddressDriver driver, Hold hold, HostNetwork network)
+    private async Task<AllocatedPool> FreeRangeAsync(AddressDriver driver, PluginHold hold, HostNetwork network)
     {
         var taken = await thread.RunAsync(() => networks.Ranges.BesideNetwork(network.Id, bridge: ""));
         var unfit = hold with { Id = IdText.Host(RandomNumberGenerator.GetBytes(32)), Driver = null, Pools = [], Addresses = [] };
@@ -146,7 +146,7 @@ internal sealed class PluginNetworks(
                 var pool = await driver.RequestPoolAsync(hold.Space, subnet: null, range: null, network.Plugins!.Ipam.Options);
                 if (!taken.Any(range => SubnetPlan.Overlap(range.Prefix, pool.Prefix)))
                     return pool;
-                if (unfit.Pools.Length == MostOffers || unfit.Pools.Any(other => other.Id == pool.Id))
+                if (unfit.Pools.Length == MaxOffers || unfit.Pools.Any(other => other.Id == pool.Id))
                     throw new PluginException(
                         PluginFault.Refused,
                         $"this host already uses the range {pool.Prefix} that the driver offers: choose another with --subnet");
@@ -155,7 +155,7 @@ internal sealed class PluginNetworks(
         }
         finally
         {
-            await returns.GiveUpAsync(unfit.Id);
+            await returns.ReleaseHoldAsync(unfit.Id);
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class PluginNetworks(
         }
         catch (PluginException e)
         {
-            throw PluginFailures.Of($"network {network}", driver, e);
+            throw PluginFailures.Create($"network {network}", driver, e);
         }
     }
 }

@@ -13,7 +13,7 @@ internal static class PluginOptions
     private const int Tcp = 6;
     private const int Udp = 17;
 
-    internal static JsonObject Of(SandboxRequest container, EndpointRequest endpoint)
+    internal static JsonObject Build(SandboxRequest container, EndpointRequest endpoint)
     {
         var options = new JsonObject
         {
@@ -34,20 +34,20 @@ internal static class PluginOptions
         var ports = ImmutableArray.CreateBuilder<BoundPort>();
         foreach (var port in (facts?[Published] as JsonArray ?? []).OfType<JsonObject>())
         {
-            if (Whole(port, "Port") is { } inside && Whole(port, "HostPort") is > 0 and var outside)
+            if (ReadInteger(port, "Port") is { } inside && ReadInteger(port, "HostPort") is > 0 and var outside)
             {
                 var address = AddressText.TryRead(
                     port["HostIP"] is JsonValue text && text.TryGetValue<string>(out var ip) ? ip : null, out var read)
                     ? read
                     : null;
-                ports.Add(new(Whole(port, "Proto") == Udp ? PortProtocol.Udp : PortProtocol.Tcp, address, outside, inside));
+                ports.Add(new(ReadInteger(port, "Proto") == Udp ? PortProtocol.Udp : PortProtocol.Tcp, address, outside, inside));
             }
         }
 
         return ports.ToImmutable();
     }
 
-    private static int? Whole(JsonObject port, string member) =>
+    private static int? ReadInteger(JsonObject port, string member) =>
         port[member] is JsonValue value && value.TryGetValue<int>(out var number) ? number : null;
 
     private static JsonObject Port(PortRequest port) => new()

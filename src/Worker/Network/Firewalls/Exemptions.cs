@@ -27,25 +27,25 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
     /// <param name="refused">Receives a table that could not be changed, and the error. The other tables are still changed.</param>
     internal IReadOnlyList<NftChainInfo> Reconcile(NftHook hook, IReadOnlyList<Exemption> wanted, Action<string, LinuxException> refused)
     {
-        var places = wanted.SelectMany(exemption => firewall.Drops(hook, exemption.Packet, without: comment)
-            .Where(drop => !firewall.HasOwner(drop.Chain)).Select(drop => PlaceOf(exemption, drop))).Distinct().ToList();
+        var positions = wanted.SelectMany(exemption => firewall.Drops(hook, exemption.Packet, without: comment)
+            .Where(drop => !firewall.HasOwner(drop.Chain)).Select(drop => PositionFor(exemption, drop))).Distinct().ToList();
         var present = firewall.BaseChains(hook).Union(firewall.ReadChains).ToList().SelectMany(PresentIn)
             .Where(rule => (rule.Key.Field == NftField.DestinationPort) == (hook == NftHook.Input)).ToList();
-        var missing = places.Where(place => !present.Exists(rule => IsAt(rule, place))).ToList();
+        var missing = positions.Where(position => !present.Exists(rule => IsAt(rule, position))).ToList();
 
         // A rule stays while its table drops nothing, because ufw accepts everything for a moment when it reloads.
         var obsolete = present.Where(rule => !wanted.Any(exemption => (exemption.Field, exemption.Value) == rule.Key)
-            || (missing.Exists(place => place.Key == rule.Key && TableOf(place.Chain) == TableOf(rule.Chain))
-                && !places.Exists(place => IsAt(rule, place)))).ToList();
+            || (missing.Exists(position => position.Key == rule.Key && TableOf(position.Chain) == TableOf(rule.Chain))
+                && !positions.Exists(position => IsAt(rule, position)))).ToList();
         var changed = new List<NftChainInfo>();
-        foreach (var table in missing.Select(place => place.Chain).Concat(obsolete.Select(rule => rule.Chain)).DistinctBy(TableOf))
+        foreach (var table in missing.Select(position => position.Chain).Concat(obsolete.Select(rule => rule.Chain)).DistinctBy(TableOf))
         {
-            var added = missing.FindAll(place => TableOf(place.Chain) == TableOf(table));
+            var added = missing.FindAll(position => TableOf(position.Chain) == TableOf(table));
             var deleted = obsolete.Where(rule => TableOf(rule.Chain) == TableOf(table));
             if (netfilter.TryExecute(Changes(table, hook, added, deleted)) is { } error)
                 refused(table.Table, error);
             else
-                changed.AddRange(added.Select(place => place.Chain).Distinct());
+                changed.AddRange(added.Select(position => position.Chain).Distinct());
         }
 
         return changed;
@@ -53,10 +53,10 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
 
     private static (NftFamily Family, string Table) TableOf(NftChainInfo chain) => (chain.Family, chain.Table);
 
-    private static bool IsAt(Present rule, Place place) =>
-        rule.Key == place.Key && rule.Chain == place.Chain && (rule.Before == place.Before || place.Chain.Name == DockerChain);
+    private static bool IsAt(ExistingRule rule, RulePosition position) =>
+        rule.Key == position.Key && rule.Chain == position.Chain && (rule.Before == position.Before || position.Chain.Name == DockerChain);
 
-    private NetlinkBatch Changes(NftChainInfo table, NftHook hook, List<Place> added, IEnumerable<Present> deleted)
+    private NetlinkBatch Changes(NftChainInfo table, NftHook hook, List<RulePosition> added, IEnumerable<ExistingRule> deleted)
     {
         var forIptables = hook == NftHook.Input && firewall.IsOfIptables(table);
         var batch = new NftBatch(table.Table, table.Family) { IptablesProtocol = forIptables ? NftExpressions.Udp : null };
@@ -88,7 +88,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         rule.Verdict(NftVerdict.Accept);
     }
 
-    private Place PlaceOf(Exemption exemption, FirewallDrop drop)
+    private RulePosition PositionFor(Exemption exemption, FirewallDrop drop)
     {
         var key = (exemption.Field, exemption.Value);
         if (drop.Path.FirstOrDefault(chain => chain.Name == DockerChain) is { } docker)
@@ -101,7 +101,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         return new(drop.Chain, firstLog?.Handle ?? drop.Rule, key);
     }
 
-    private IEnumerable<Present> PresentIn(NftChainInfo chain)
+    private IEnumerable<ExistingRule> PresentIn(NftChainInfo chain)
     {
         ulong? before = null;
         foreach (var rule in firewall.Rules(chain).Reverse())
@@ -123,7 +123,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         };
 
     /// <param name="Before">The handle of the firewall's next rule; null: the end of the chain.</param>
-    private sealed record Place(NftChainInfo Chain, ulong? Before, (NftField Field, string Value) Key);
+    private sealed record RulePosition(NftChainInfo Chain, ulong? Before, (NftField Field, string Value) Key);
 
-    private sealed record Present(NftChainInfo Chain, ulong? Before, (NftField Field, string Value) Key, ulong Handle);
+    private sealed record ExistingRule(NftChainInfo Chain, ulong? Before, (NftField Field, string Value) Key, ulong Handle);
 }

@@ -63,7 +63,7 @@ public sealed class Firewall
     /// <summary>Each place where the packet is dropped. A packet passes only if every base chain at the hook accepts it.</summary>
     /// <param name="without">Leaves out the rules with this comment.</param>
     internal IReadOnlyList<FirewallDrop> Drops(NftHook hook, FirstPacket packet, string? without = null) =>
-        [.. BaseChains(hook).Select(chain => new FirewallWalk(this, packet, without).Run(chain)).OfType<FirewallDrop>()];
+        [.. BaseChains(hook).Select(chain => new ChainEvaluation(this, packet, without).Run(chain)).OfType<FirewallDrop>()];
 
     internal IEnumerable<NftChainInfo> BaseChains(NftHook hook) => chains.Values.Where(chain => chain.Hook == hook);
 

@@ -81,9 +81,9 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
         return failure;
     }
 
-    private void LogOnce(ILogger log, string place, string advice)
+    private void LogOnce(ILogger log, string location, string advice)
     {
-        if (logged.Add(place))
-            log.ForeignForwardPolicy(place, advice);
+        if (logged.Add(location))
+            log.ForeignForwardPolicy(location, advice);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
     /// The maximum number of bytes that encryption adds to a packet: the ESP header, the initialisation vector, the padding and the tag
     /// (RFC 4106).
     /// </summary>
-    internal const int Wrapping = 38;
+    internal const int Overhead = 38;
 
     private NetlinkSocket? ipsec;
     private TunnelIdentity? identity;
@@ -30,9 +30,9 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
     private TunnelTable applied = TunnelTable.None;
 
     /// <summary>The IPsec state derived from <see cref="applied"/> with the present key pair; null: it has not been derived.</summary>
-    private IpsecState? made;
+    private IpsecState? derived;
 
-    /// <summary>Whether the kernel is known to have <see cref="made"/>.</summary>
+    /// <summary>Whether the kernel is known to have <see cref="derived"/>.</summary>
     private bool isVerified;
 
     /// <summary>The key that other hosts need; null: this kernel cannot encrypt.</summary>
@@ -62,20 +62,20 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
     /// </summary>
     internal bool Apply(TunnelTable table)
     {
-        var isUnused = !table.IsEncrypted && (made?.IsEmpty ?? !File.Exists(keyPath));
+        var isUnused = !table.IsEncrypted && (derived?.IsEmpty ?? !File.Exists(keyPath));
         if (isUnused || (isVerified && table.HasSameKeys(applied)) || Open() is not { } own)
             return false;
         // Releases before 0.11.0 deleted associations and kept the key pair.
-        var mayBeSpent = made is null && !own.IsNew;
-        made ??= own.IsNew ? IpsecState.None : Derive(own, applied);
-        var have = isVerified ? made : Read(table, made);
+        var mayBeSpent = derived is null && !own.IsNew;
+        derived ??= own.IsNew ? IpsecState.None : Derive(own, applied);
+        var actual = isVerified ? derived : Read(table, derived);
         isVerified = false;
-        var want = !made.IsEmpty && table.HasSameKeys(applied) ? made : Derive(own, table);
-        if (IpsecState.NeedsNewKey(made, have, want) || (mayBeSpent && have.Associations.IsEmpty))
-            want = Derive(ReplaceKey(), table);
-        var changes = IpsecState.Changes(have, want);
+        var desired = !derived.IsEmpty && table.HasSameKeys(applied) ? derived : Derive(own, table);
+        if (IpsecState.NeedsNewKey(derived, actual, desired) || (mayBeSpent && actual.Associations.IsEmpty))
+            desired = Derive(ReplaceKey(), table);
+        var changes = IpsecState.Changes(actual, desired);
         ipsec!.Execute(changes, Errno.ENOENT, Errno.ESRCH);
-        (applied, made, isVerified) = (table, want, true);
+        (applied, derived, isVerified) = (table, desired, true);
         return !changes.IsEmpty;
     }
 
@@ -90,7 +90,7 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
     {
         var next = TunnelIdentity.Create(keyPath);
         identity!.Dispose();
-        (identity, made) = (next, IpsecState.None);
+        (identity, derived) = (next, IpsecState.None);
         published.Value = next.PublicKey;
         return next;
     }

@@ -54,7 +54,7 @@ internal sealed class TunnelIdentity : IDisposable
     internal static TunnelIdentity Create(string path)
     {
         var keys = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        WholeFile.Replace(path, keys.ExportPkcs8PrivateKey(), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        AtomicFile.Replace(path, keys.ExportPkcs8PrivateKey(), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return new(keys) { IsNew = true };
     }
 

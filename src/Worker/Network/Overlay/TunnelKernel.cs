@@ -12,12 +12,12 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     internal const BridgePortOptions PortOptions = BridgePortOptions.NeighbourSuppress;
 
     /// <summary>The bytes that VXLAN adds to a packet: the IPv4, UDP and VXLAN headers and the inner Ethernet header.</summary>
-    private const int Wrapping = 50;
+    private const int Overhead = 50;
 
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
     /// <summary>The size of the largest packet that fits into a tunnel from this address; null: no link has the address.</summary>
-    internal int? Mtu(IPAddress local) => Underlay(local)?.Mtu - Wrapping;
+    internal int? Mtu(IPAddress local) => Underlay(local)?.Mtu - Overhead;
 
     /// <summary>The link that has the address.</summary>
     internal LinkInfo? Underlay(IPAddress local)
@@ -138,7 +138,7 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         $"no link of this host has the tunnel address {local}. The tunnels start when a link gets it; if none will, leave the swarm and "
         + "join again with --data-path-addr ADDRESS");
 
-    private static int DeviceMtu(LinkInfo underlay, LinkInfo? bridge) => Math.Min(underlay.Mtu - Wrapping, bridge?.Mtu ?? int.MaxValue);
+    private static int DeviceMtu(LinkInfo underlay, LinkInfo? bridge) => Math.Min(underlay.Mtu - Overhead, bridge?.Mtu ?? int.MaxValue);
 
     private void Create(Tunnel tunnel, IPAddress local, int port)
     {

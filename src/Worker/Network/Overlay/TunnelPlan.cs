@@ -27,9 +27,9 @@ internal sealed record TunnelEntries(
     internal bool IsEmpty => Tunnels.IsEmpty && Peers.IsEmpty && Neighbours.IsEmpty && Routes.IsEmpty;
 
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
-    /// <param name="have">The existing entries. A tunnel stays as long as its network: tasks on other hosts come and go, and deleting a
+    /// <param name="actual">The existing entries. A tunnel stays as long as its network: tasks on other hosts come and go, and deleting a
     /// device holds the machine's rtnl lock for 20 ms.</param>
-    internal static TunnelEntries Want(TunnelTable table, IReadOnlyDictionary<string, string> bridges, TunnelEntries have)
+    internal static TunnelEntries Desired(TunnelTable table, IReadOnlyDictionary<string, string> bridges, TunnelEntries actual)
     {
         if (table.Local is null || table.Peers.IsEmpty)
             return None;
@@ -38,7 +38,7 @@ internal sealed record TunnelEntries(
         foreach (var network in table.Networks)
         {
             if (bridges.TryGetValue(network.NetworkId, out var bridge) && new Tunnel(network.Vxlan, bridge) is var tunnel
-                && (used.Contains(network.NetworkId) || have.Tunnels.Contains(tunnel)))
+                && (used.Contains(network.NetworkId) || actual.Tunnels.Contains(tunnel)))
                 tunnels[network.NetworkId] = tunnel;
         }
 
@@ -56,7 +56,7 @@ internal sealed record TunnelEntries(
 /// <summary>The changes from the existing entries to the wanted ones.</summary>
 internal sealed record TunnelPlan(TunnelEntries Add, TunnelEntries Remove)
 {
-    internal static TunnelPlan Diff(TunnelEntries have, TunnelEntries want) => new(Add: Without(want, have), Remove: Without(have, want));
+    internal static TunnelPlan Diff(TunnelEntries actual, TunnelEntries desired) => new(Add: Without(desired, actual), Remove: Without(actual, desired));
 
     private static TunnelEntries Without(TunnelEntries all, TunnelEntries some) => new(
         all.Tunnels.Except(some.Tunnels), all.Peers.Except(some.Peers), all.Neighbours.Except(some.Neighbours), all.Routes.Except(

@@ -5,7 +5,7 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <summary>This host's public key for encrypted tunnels, which the other hosts have to learn. Any thread may read it.</summary>
 internal sealed class TunnelPublicKey
 {
-    private readonly Pulse signal = new();
+    private readonly AsyncSignal signal = new();
     private volatile string? current;
 
     /// <summary>Null: the host has no key pair.</summary>
@@ -15,7 +15,7 @@ internal sealed class TunnelPublicKey
         set
         {
             current = value;
-            signal.Beat();
+            signal.NotifyAll();
         }
     }
 

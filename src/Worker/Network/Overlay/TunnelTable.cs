@@ -26,7 +26,7 @@ public sealed record TunnelTable
 
     public ImmutableArray<TunnelNetwork> Networks { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    public ImmutableArray<RemoteEndpoint> Endpoints { get; init => field = value.IsDefault ? [] : value; } = [];
+    public ImmutableArray<TunnelEndpoint> Endpoints { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The UDP port of encrypted tunnels. The kernel accepts only encrypted packets there.</summary>
     internal int EncryptedPort => EncryptedPortAfter(Port);
@@ -41,7 +41,7 @@ public sealed record TunnelTable
     /// <summary>The size of the largest packet on the network; null: unknown, or the network does not leave this host.</summary>
     /// <param name="tunnelMtu">The size of the largest packet that fits into a tunnel without encryption.</param>
     internal int? MtuOf(string networkId, int? tunnelMtu) => Networks.FirstOrDefault(n => n.NetworkId == networkId) is { } found
-        ? tunnelMtu - (found.IsEncrypted ? TunnelEncryption.Wrapping : 0)
+        ? tunnelMtu - (found.IsEncrypted ? TunnelEncryption.Overhead : 0)
         : null;
 
     /// <summary>Whether the encrypted connections to other hosts are the same.</summary>
@@ -60,4 +60,4 @@ public sealed record TunnelNetwork(string NetworkId, int Vxlan)
 public sealed record TunnelPeerKey(IPAddress Peer, string Key);
 
 /// <summary>A container's address on a network, and the host that has it.</summary>
-public sealed record RemoteEndpoint(string NetworkId, IPAddress Address, IPAddress Peer);
+public sealed record TunnelEndpoint(string NetworkId, IPAddress Address, IPAddress Peer);

@@ -123,12 +123,12 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     private bool Apply(IReadOnlyDictionary<string, string> bridges)
     {
         var table = encryption.Possible(Table);
-        var (have, damaged) = present is { } known
+        var (actual, damaged) = present is { } known
             ? (known, TunnelEntries.None)
             : new TunnelDrift(names, table, kernel.Dump()).Classify(bridges, formerPeers);
         present = null;
-        var want = TunnelEntries.Want(table, bridges, have);
-        var plan = TunnelPlan.Diff(have, want);
+        var desired = TunnelEntries.Desired(table, bridges, actual);
+        var plan = TunnelPlan.Diff(actual, desired);
         formerPeers = formerPeers.Union(plan.Add.Peers);
         // The order matters: only members can send into a device from its start to its end, and no packet leaves it unencrypted.
         var wanted = TunnelGuard.For(table, bridges.Values.Where(bridge => !LinkNames.IsBridge(bridge)));
@@ -141,7 +141,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
             kernel.Add(plan.Add, local, table);
         if (wanted is null && (!areRulesKnown || guard is not null))
             SetRules(null);
-        (present, formerPeers) = (want, want.Peers);
+        (present, formerPeers) = (desired, desired.Peers);
         return hasChangedKeys || !damaged.IsEmpty || !plan.Remove.IsEmpty || !plan.Add.IsEmpty;
     }
 

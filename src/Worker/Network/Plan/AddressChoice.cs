@@ -10,7 +10,7 @@ internal static class AddressChoice
     /// <param name="holder">Describes the container that has an address, for the error message.</param>
     /// <returns>The interface, and the network's pool without the address.</returns>
     /// <exception cref="NetworkException">The network has no free address, or the requested one cannot be used.</exception>
-    internal static (AddressPool Pool, EndpointInfo Endpoint) Of(
+    internal static (LocalAddressPool Pool, EndpointInfo Endpoint) Choose(
         string hostname, EndpointRequest wanted, NetworkState network, int index, Func<IPAddress, string> holder)
     {
         var (pool, address) = Take(hostname, wanted, network, holder);
@@ -25,11 +25,11 @@ internal static class AddressChoice
             Mac = wanted.Mac ?? LinkNames.Mac(address),
             LinkLocal = wanted.LinkLocal,
             HoldId = wanted.HoldId,
-            IsOnlyWayOut = wanted.IsOnlyWayOut,
+            IsGatewayOnly = wanted.IsGatewayOnly,
         });
     }
 
-    private static (AddressPool Pool, IPAddress Address) Take(
+    private static (LocalAddressPool Pool, IPAddress Address) Take(
         string hostname, EndpointRequest wanted, NetworkState network, Func<IPAddress, string> holder)
     {
         if (wanted.Address is not { } address)

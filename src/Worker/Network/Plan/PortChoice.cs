@@ -27,7 +27,7 @@ internal static class PortChoice
 
     /// <param name="isTaken">Whether a port is known to be taken.</param>
     /// <exception cref="NetworkException">A range has no port left.</exception>
-    internal static ImmutableArray<HeldPort> Of(ImmutableArray<PortRequest> wanted, Func<HeldPort, bool> isTaken)
+    internal static ImmutableArray<HeldPort> Choose(ImmutableArray<PortRequest> wanted, Func<HeldPort, bool> isTaken)
     {
         // A port that the container asks for by number is not taken for one of its ranges.
         var chosen = wanted.Where(port => !port.IsRange).Select(port => (port.Protocol, port.HostPort)).ToHashSet();

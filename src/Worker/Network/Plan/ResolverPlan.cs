@@ -35,7 +35,7 @@ internal static class ResolverPlan
     /// <summary>The text of a container's <c>/etc/resolv.conf</c>.</summary>
     /// <param name="host">The host's own. Its search domains and options apply where the container asks for none.</param>
     internal static string ResolvConf(SandboxRequest request, ResolverFile host) =>
-        host.With([], request.DnsSearch, request.DnsOptions).Toward(Resolver).ToString();
+        host.With([], request.DnsSearch, request.DnsOptions).WithResolver(Resolver).ToString();
 
     /// <summary>The names of the services, and the aliases of this host's own containers.</summary>
     internal static DnsTable Names(

@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Network.Plan;
 internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, ImmutableArray<PortInUse> Conflicts)
 {
     /// <param name="published">The service ports that are published now.</param>
-    internal static ServicePortPlan Of(
+    internal static ServicePortPlan Build(
         ServiceTable table, ImmutableArray<PublishedPort> published, IReadOnlyCollection<SandboxFile> containers)
     {
         var fresh = ImmutableArray.CreateBuilder<PublishedPort>();
@@ -24,7 +24,7 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
             var key = new HostPort(port.Protocol, port.Port);
             var container = bound[key].FirstOrDefault(other => other.Port.HostIp is null || other.Port.HostIp.Equals(port.HostIp)).File;
             var same = seen.TryGetValue(key, out var known) ? known : seen[key] = [];
-            var earlier = same.Find(other => HostState.Meet(other.HostIp, port.HostIp));
+            var earlier = same.Find(other => HostState.Overlaps(other.HostIp, port.HostIp));
             var reason = port.Protocol is not (PortProtocol.Tcp or PortProtocol.Udp)
                 ? $"port {port.Port}: sctp is not supported; use tcp or udp"
                 : earlier is not null ? $"port {key} is already published by service {earlier.ServiceName}"

@@ -17,7 +17,7 @@ internal static class SubnetPlan
 {
     private const int WidestNetwork = 8;
     private const int NarrowestNetwork = 30;
-    private const int MostRanges = 256;
+    private const int MaxRanges = 256;
 
     /// <summary>The first reason why the network cannot be created, or null.</summary>
     internal static string? Refuse(HostNetwork network, IReadOnlyList<TakenRange> taken)
@@ -72,14 +72,14 @@ internal static class SubnetPlan
     /// </summary>
     internal static ImmutableArray<TakenRange> Widest(IEnumerable<TakenRange> ranges)
     {
-        var apart = new List<TakenRange>();
+        var disjoint = new List<TakenRange>();
         foreach (var range in ranges.OrderBy(r => NumberOf(r.Prefix)).ThenBy(r => r.Prefix.PrefixLength))
         {
-            if (apart.Count == 0 || !apart[^1].Prefix.Contains(range.Prefix.BaseAddress))
-                apart.Add(range);
+            if (disjoint.Count == 0 || !disjoint[^1].Prefix.Contains(range.Prefix.BaseAddress))
+                disjoint.Add(range);
         }
 
-        return [.. apart.OrderBy(r => r.Prefix.PrefixLength).Take(MostRanges).OrderBy(r => NumberOf(r.Prefix))];
+        return [.. disjoint.OrderBy(r => r.Prefix.PrefixLength).Take(MaxRanges).OrderBy(r => NumberOf(r.Prefix))];
     }
 
     internal static bool Overlap(IPNetwork a, IPNetwork b) => a.Contains(b.BaseAddress) || b.Contains(a.BaseAddress);

@@ -19,18 +19,18 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     /// <summary>Writes the whole nf_tables table again from the known state.</summary>
     internal void Rebuild()
     {
-        var want = state.WantedPorts();
+        var desired = state.WantedPorts();
         state.Foreign = kernel.Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links);
-        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, state.RuledNetworks, state.Foreign, want));
-        kernel.Answers.Create(PortPlan.Shared(want));
-        forwarded = want;
+        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, state.RuledNetworks, state.Foreign, desired));
+        kernel.Outliers.Create(PortForwardingPlan.Shared(desired));
+        forwarded = desired;
     }
 
     /// <summary>The same after another program has changed the table. UDP flows that began without the rules get a backend.</summary>
     internal void Restore()
     {
         Rebuild();
-        kernel.Bridges.ForgetFlows([.. forwarded.Keys.Select(port => new LostBackends(port, []))]);
+        kernel.Bridges.FlushUdpFlows([.. forwarded.Keys.Select(port => new LostBackends(port, []))]);
     }
 
     /// <summary>Changes a part of the table. If the kernel refuses because another program has changed it, writes all of it.</summary>
@@ -59,32 +59,32 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     /// <summary>Changes the kernel's rules to match the state.</summary>
     internal void Apply()
     {
-        var want = state.WantedPorts();
-        var plan = PortPlan.Diff(forwarded, want);
+        var desired = state.WantedPorts();
+        var plan = PortForwardingPlan.Diff(forwarded, desired);
         if (plan.IsEmpty)
             return;
-        var gone = plan.Lost(forwarded, want);
+        var gone = plan.Lost(forwarded, desired);
         Change(RuleSet.Change(kernel.Names, plan, forwarded));
-        kernel.Answers.Share(PortPlan.Shared(want));
-        kernel.Bridges.ForgetFlows(gone);
-        forwarded = want;
+        kernel.Outliers.SetBalancedPorts(PortForwardingPlan.Shared(desired));
+        kernel.Bridges.FlushUdpFlows(gone);
+        forwarded = desired;
         lost.AddRange(
             gone.Where(port => port.Port.Protocol == PortProtocol.Tcp
-                && port.Backends.Any(backend => state.Silent.Contains(backend) || kernel.Tunnels.LeadTo(backend))));
+                && port.Backends.Any(backend => state.Ejected.Contains(backend) || kernel.Tunnels.LeadTo(backend))));
         if (lost.Count > 0)
             whenLost();
     }
 
     /// <summary>Deletes the conntrack entries of connections that a removed backend never replied to.</summary>
-    internal void ForgetUnanswered()
+    internal void FlushUnreplied()
     {
         if (lost.Count == 0)
             return;
         var gone = lost.GroupBy(port => port.Port).ToImmutableDictionary(
             port => port.Key.Port, port =>
-                port.SelectMany(one => one.Backends).Except(PortPlan.Backends(forwarded, port.Key)).ToImmutableHashSet());
+                port.SelectMany(one => one.Backends).Except(PortForwardingPlan.Backends(forwarded, port.Key)).ToImmutableHashSet());
         lost.Clear();
-        kernel.Bridges.ForgetUnanswered(gone);
+        kernel.Bridges.FlushUnreplied(gone);
     }
 
     /// <summary>Forgets the rules, which were deleted.</summary>
@@ -92,7 +92,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     /// <summary>Decides which ports of the table to publish; null: a newer table is in force.</summary>
     internal ServicePortPlan? Plan(ServiceTable table) =>
-        table.Version >= state.Services.Version ? ServicePortPlan.Of(table, state.Services.Ports, state.Sandboxes.Values) : null;
+        table.Version >= state.Services.Version ? ServicePortPlan.Build(table, state.Services.Ports, state.Sandboxes.Values) : null;
 
     /// <summary>Puts the table into force. Returns the ports that are no longer published.</summary>
     internal ImmutableArray<HeldPort> Publish(ServiceTable table, IReadOnlySet<HeldPort> refused)
@@ -110,7 +110,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         var bound = SocketTable.Read();
         return [.. wanted.Where(port => port.HostPort != 0)
             .Select(port => (Port: port, Reason: state.PublishedBy(port.Protocol, port.HostIp, port.HostPort)
-                ?? bound.WhoHas(port.Protocol, port.HostIp, port.HostPort)))
+                ?? bound.DescribeHolder(port.Protocol, port.HostIp, port.HostPort)))
             .Where(found => found.Reason is not null)
             .Select(found => new PortInUse(found.Port.Protocol, found.Port.HostIp, found.Port.HostPort, found.Reason!))];
     }
@@ -121,7 +121,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     /// <summary>Says which other program has a port.</summary>
     internal static string ExplainForeign(HeldPort port)
-        => SocketTable.Read().WhoHas(port.Protocol, port.HostIp, port.Port)
+        => SocketTable.Read().DescribeHolder(port.Protocol, port.HostIp, port.Port)
             ?? (port.HostIp is { } ip && !IPAddress.Any.Equals(ip)
                 ? $"port {new HostPort(port.Protocol, port.Port)} cannot be published on {ip}: it is in use, or the host does not have that address"
                 : $"port {new HostPort(port.Protocol, port.Port)} is already in use by another process");

@@ -35,7 +35,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
         PortHeld held;
         while (true)
         {
-            var wanted = await kernel.Thread.RunAsync(() => PortChoice.Of(
+            var wanted = await kernel.Thread.RunAsync(() => PortChoice.Choose(
                 ports, port => refused.Contains(port) || state.PublishedBy(port.Protocol, port.HostIp, port.Port) is not null));
             held = await shim.HoldAsync(new PortHold(request.Id, wanted), stop);
             if (held.Taken.IsEmpty)

@@ -14,13 +14,13 @@ internal sealed class SandboxSockets : IDisposable
     private readonly NamespaceThread thread = new("orch sockets");
 
     /// <summary>None for a namespace that is gone.</summary>
-    internal Task<ImmutableHashSet<ContainerPort>> ListenedAsync(string netnsPath) =>
+    internal Task<ImmutableHashSet<ContainerPort>> ListeningPortsAsync(string netnsPath) =>
         thread.RunAsync(() => Read(netnsPath, diagnostics => Reachable(SocketDiagnostics.ReadListening(diagnostics))) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
-    internal Task<ServedClients> ClientsAsync(string netnsPath) => thread.RunAsync(() => Read<ServedClients?>(
+    internal Task<ClientActivity> ClientsAsync(string netnsPath) => thread.RunAsync(() => Read<ClientActivity?>(
         netnsPath, diagnostics =>
-            Clients(SocketDiagnostics.ReadListening(diagnostics), TcpConnections.Read(diagnostics))) ?? ServedClients.None);
+            Clients(SocketDiagnostics.ReadListening(diagnostics), TcpConnections.Read(diagnostics))) ?? ClientActivity.None);
 
     /// <summary>
     /// Returns the ports that can be reached from outside the container, which is over IPv4 and not through its loopback.
@@ -30,11 +30,11 @@ internal sealed class SandboxSockets : IDisposable
             .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
 
     /// <summary>Counts only connections to listening ports: a program's own connections to others may stay open for ever.</summary>
-    internal static ServedClients Clients(IEnumerable<BoundSocket> sockets, IEnumerable<TcpConnection> connections)
+    internal static ClientActivity Clients(IEnumerable<BoundSocket> sockets, IEnumerable<TcpConnection> connections)
     {
         var listened = sockets.Where(s => (PortProtocol)s.Protocol == PortProtocol.Tcp).Select(s => s.Port).ToHashSet();
         var served = connections.Where(c => listened.Contains(c.Port)).ToList();
-        return served.Exists(c => c.IsAwaited) ? ServedClients.Waiting : served.Count > 0 ? ServedClients.Connected : ServedClients.None;
+        return served.Exists(c => c.IsAwaited) ? ClientActivity.Waiting : served.Count > 0 ? ClientActivity.Connected : ClientActivity.None;
     }
 
     public void Dispose() => thread.Dispose();

@@ -19,7 +19,7 @@ internal sealed class SocketTable
     }
 
     /// <summary>An error message that names the process that uses the port; null if the port is free.</summary>
-    internal string? WhoHas(PortProtocol protocol, IPAddress? hostIp, int port)
+    internal string? DescribeHolder(PortProtocol protocol, IPAddress? hostIp, int port)
     {
         if (Find(protocol, hostIp, port) is not { } found)
             return null;
@@ -29,7 +29,7 @@ internal sealed class SocketTable
             : $"port {name} is already in use by another process";
     }
 
-    /// <summary>The socket that has the port. Much cheaper than <see cref="WhoHas"/>, which searches all processes.</summary>
+    /// <summary>The socket that has the port. Much cheaper than <see cref="DescribeHolder"/>, which searches all processes.</summary>
     internal BoundSocket? Find(PortProtocol protocol, IPAddress? hostIp, int port) =>
         sockets.FirstOrDefault(socket => socket.Protocol == (byte)protocol && socket.Port == port && Meets(socket.Address, hostIp));
 

@@ -16,7 +16,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
     private readonly SandboxLinks sandboxLinks = new(state, kernel);
 
     /// <summary>Bridges that networks use and another program has made. That program makes them again, too.</summary>
-    private readonly HashSet<string> borrowed = new(StringComparer.Ordinal);
+    private readonly HashSet<string> foreignBridges = new(StringComparer.Ordinal);
 
     /// <summary>The names of this instance's links in the last pass, by interface index.</summary>
     private Dictionary<int, string> names = [];
@@ -39,7 +39,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
             report.Run($"bridge {network.Bridge} of network {network.Network.Name}", () =>
             {
                 var link = links.GetValueOrDefault(network.Bridge);
-                var isWrong = !IsBorrowed(network, link) && (link is null || !IsRight(network, link, addresses, routes));
+                var isWrong = !IsForeignBridge(network, link) && (link is null || !IsRight(network, link, addresses, routes));
                 var index = isWrong ? kernel.Bridges.RepairBridge(network.Bridge, network.Network, mtu) : link!.Index;
                 state.Networks[network.Network.Id] = network with { BridgeIndex = index };
                 usable.Add(network.Network.Id);
@@ -67,15 +67,15 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
             && routes.Contains((link.Index, subnet.Prefix)));
 
     /// <exception cref="NetworkException">The other program has deleted its bridge.</exception>
-    private bool IsBorrowed(NetworkState network, LinkInfo? link)
+    private bool IsForeignBridge(NetworkState network, LinkInfo? link)
     {
-        if (link is null && borrowed.Contains(network.Bridge))
+        if (link is null && foreignBridges.Contains(network.Bridge))
             throw new NetworkException("it belongs to another program and no longer exists. Its containers are connected when it is back");
         if (link is not null && !kernel.Names.IsOwn(link.Name, link.Alias))
-            borrowed.Add(link.Name);
+            foreignBridges.Add(link.Name);
         else
-            borrowed.Remove(network.Bridge);
-        return borrowed.Contains(network.Bridge);
+            foreignBridges.Remove(network.Bridge);
+        return foreignBridges.Contains(network.Bridge);
     }
 
     private IReadOnlyList<LinkInfo> RestoreNames(RepairReport report)
@@ -88,7 +88,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
             report.Run($"the name of link {name}", () => kernel.Bridges.Change(batch => batch.Rename(link.Index, name)));
         }
 
-        borrowed.IntersectWith(state.NamedBridges);
+        foreignBridges.IntersectWith(state.NamedBridges);
         return renamed.Count == 0 ? links : kernel.Bridges.Links();
     }
 
@@ -103,7 +103,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
             using var ns = SandboxNamespace.Open(sandbox.Sandbox.NetnsPath, sandbox.DnsPort);
             if (link is null)
             {
-                var isDefault = state.WayOut(sandbox.Request.Endpoints, sandbox.Sandbox.Endpoints) == endpoint;
+                var isDefault = state.DefaultRouteEndpoint(sandbox.Request.Endpoints, sandbox.Sandbox.Endpoints) == endpoint;
                 sandboxLinks.Configure([sandboxLinks.Plug(sandbox.Request.Id, endpoint, ns)], ns, isDefault ? endpoint.Gateway : null);
                 return true;
             }

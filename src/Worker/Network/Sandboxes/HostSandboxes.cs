@@ -20,14 +20,14 @@ internal sealed class HostSandboxes(
     /// </summary>
     private readonly Dictionary<string, (DnsListen Listen, PortHold? Hold)> pending = new(StringComparer.Ordinal);
 
-    internal required DefaultWayOut DefaultWayOut { get; init; }
+    internal required DefaultGateway DefaultGateway { get; init; }
 
     /// <summary>Makes all decisions: when this returns, the addresses are reserved and the namespace is pinned under its name.</summary>
     internal (ImmutableArray<EndpointInfo> Endpoints, DnsListen Listen) Reserve(SandboxRequest request, SandboxNamespace ns)
     {
         if (state.Sandboxes.ContainsKey(request.Id) || !state.Busy.Add(request.Id))
             throw new NetworkException($"container {request.Hostname} ({HostState.Short(request.Id)}) already has a network sandbox");
-        var pools = new Dictionary<string, AddressPool>(StringComparer.Ordinal);
+        var pools = new Dictionary<string, LocalAddressPool>(StringComparer.Ordinal);
         try
         {
             PortChoice.Check(request, state.PublishedBy);
@@ -38,7 +38,7 @@ internal sealed class HostSandboxes(
                 HostState.CheckPlugin(network.Network, wanted);
                 if (!pools.TryAdd(wanted.NetworkId, network.Pool))
                     throw new NetworkException($"container {request.Hostname}: network {network.Network.Name} is named twice");
-                var (pool, endpoint) = AddressChoice.Of(
+                var (pool, endpoint) = AddressChoice.Choose(
                     request.Hostname, wanted, network, endpoints.Count, address => state.Holder(wanted.NetworkId, address));
                 pools[wanted.NetworkId] = pool;
                 endpoints.Add(endpoint);
@@ -68,7 +68,7 @@ internal sealed class HostSandboxes(
         var reached = state.Beside(endpoints);
         endpoints = [.. endpoints.Select(endpoint => links.Plug(request.Id, endpoint, ns))];
         if (!endpoints.IsEmpty)
-            links.Configure(endpoints, ns, state.WayOut(request.Endpoints, endpoints)?.Gateway);
+            links.Configure(endpoints, ns, state.DefaultRouteEndpoint(request.Endpoints, endpoints)?.Gateway);
         addresses.Add(request, endpoints, ns);
         var sandbox = new Sandbox
         {
@@ -85,7 +85,7 @@ internal sealed class HostSandboxes(
     {
         var beside = state.Beside(file.Sandbox.Endpoints);
         if (beside.Length != reached.Length)
-            ns.Reach(beside); // a network has got further ranges since the sandbox was built
+            ns.AddLinkRoutes(beside); // a network has got further ranges since the sandbox was built
         pending.Remove(file.Request.Id);
         state.Sandboxes.Add(file.Request.Id, file);
         if (!file.Sandbox.Ports.IsEmpty)
@@ -129,7 +129,7 @@ internal sealed class HostSandboxes(
                 continue;
             state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Release(endpoint.Address) };
             if (!network.Network.IsOfPlugin)
-                state.Left[(endpoint.NetworkId, endpoint.Address)] = (id, endpoint.Index);
+                state.FormerOwners[(endpoint.NetworkId, endpoint.Address)] = (id, endpoint.Index);
         }
     }
 
@@ -166,11 +166,11 @@ internal sealed class HostSandboxes(
     }
 
     /// <summary>The endpoint that has the container's default route.</summary>
-    internal EndpointInfo? WayOut(SandboxRequest request, ImmutableArray<EndpointInfo> endpoints) =>
-        state.WayOut(request.Endpoints, endpoints);
+    internal EndpointInfo? DefaultRouteEndpoint(SandboxRequest request, ImmutableArray<EndpointInfo> endpoints) =>
+        state.DefaultRouteEndpoint(request.Endpoints, endpoints);
 
     /// <summary>Gives a container that has just been created a default gateway, if its plugins leave that to orch.</summary>
-    internal SandboxFile LetOut(SandboxFile file) => DefaultWayOut.Follow(file);
+    internal SandboxFile AddDefaultGateway(SandboxFile file) => DefaultGateway.Follow(file);
 
     /// <summary>The settings of the shim's resolver for a container.</summary>
     internal DnsListen Listen(SandboxRequest request, int port) =>

@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Network.Sandboxes;
 /// </summary>
 /// <param name="thread">The network thread.</param>
 internal sealed class RunningConnections(
-    NamespaceThread thread, SandboxConnections connections, DefaultWayOut wayOut, PluginEndpoints plugins)
+    NamespaceThread thread, SandboxConnections connections, DefaultGateway wayOut, PluginEndpoints plugins)
 {
     internal async Task<SandboxFile> ConnectAsync(string sandboxId, EndpointRequest wanted)
     {
@@ -26,8 +26,8 @@ internal sealed class RunningConnections(
         catch
         {
             if (chosen is not null)
-                await thread.RunAsync(() => connections.Forgo(chosen));
-            await plugins.GiveUpAsync([wanted]);
+                await thread.RunAsync(() => connections.ReleaseAddress(chosen));
+            await plugins.ReleaseAsync([wanted]);
             throw;
         }
     }
@@ -36,7 +36,7 @@ internal sealed class RunningConnections(
     {
         var (before, after) = await thread.RunAsync(
             () => (connections.Running(sandboxId), wayOut.Follow(connections.Disconnect(sandboxId, networkId))));
-        await plugins.GiveUpAsync(before.Request.Endpoints.Where(endpoint => endpoint.NetworkId == networkId));
+        await plugins.ReleaseAsync(before.Request.Endpoints.Where(endpoint => endpoint.NetworkId == networkId));
         return after;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
 {
     private readonly SandboxLinks links = new(state, kernel);
 
-    /// <summary>Chooses the new interface, and reserves its address until <see cref="Connect"/> or <see cref="Forgo"/>.</summary>
+    /// <summary>Chooses the new interface, and reserves its address until <see cref="Connect"/> or <see cref="ReleaseAddress"/>.</summary>
     internal EndpointInfo Choose(string sandboxId, EndpointRequest wanted)
     {
         var file = Running(sandboxId);
@@ -19,18 +19,18 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         var network = state.NetworkFor(request, wanted);
         if (file.Uses(wanted.NetworkId))
             throw new NetworkException($"container {request.Hostname} is already connected to network {network.Network.Name}");
-        if (sandbox.Endpoints.Length == SandboxLinks.MostInterfaces)
-            throw new NetworkException($"container {request.Hostname} already has {SandboxLinks.MostInterfaces} networks, the maximum");
+        if (sandbox.Endpoints.Length == SandboxLinks.MaxInterfaces)
+            throw new NetworkException($"container {request.Hostname} already has {SandboxLinks.MaxInterfaces} networks, the maximum");
         HostState.CheckPlugin(network.Network, wanted);
-        var index = Enumerable.Range(0, SandboxLinks.MostInterfaces).Except(sandbox.Endpoints.Select(other => other.Index)).First();
-        var (pool, endpoint) = AddressChoice.Of(
+        var index = Enumerable.Range(0, SandboxLinks.MaxInterfaces).Except(sandbox.Endpoints.Select(other => other.Index)).First();
+        var (pool, endpoint) = AddressChoice.Choose(
             request.Hostname, wanted, network, index, address => state.Holder(wanted.NetworkId, address));
         state.Networks[wanted.NetworkId] = network with { Pool = pool };
         return endpoint;
     }
 
     /// <summary>Releases the address of an interface that was not made.</summary>
-    internal void Forgo(EndpointInfo endpoint)
+    internal void ReleaseAddress(EndpointInfo endpoint)
     {
         if (state.Networks.TryGetValue(endpoint.NetworkId, out var network))
             state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Return(endpoint.Address) };
@@ -50,7 +50,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         };
         try
         {
-            links.Configure([endpoint], ns, NewWayOut(file, next));
+            links.Configure([endpoint], ns, NewGateway(file, next));
             store.SaveSandbox(next);
         }
         catch
@@ -76,7 +76,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         };
         store.SaveSandbox(next); // first: the next daemon removes links that are on no record
         links.Delete(file.Request.Id, gone);
-        if (NewWayOut(file, next) is { } gateway)
+        if (NewGateway(file, next) is { } gateway)
         {
             using var ns = SandboxNamespace.Open(file.Sandbox.NetnsPath, file.DnsPort);
             links.Configure([], ns, gateway);
@@ -100,9 +100,9 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
     }
 
     /// <summary>The new default gateway; null if it does not change, because the container may have changed its routes itself.</summary>
-    private IPAddress? NewWayOut(SandboxFile before, SandboxFile after)
-        => state.WayOut(after.Request.Endpoints, after.Sandbox.Endpoints) is { } way
-            && way != state.WayOut(before.Request.Endpoints, before.Sandbox.Endpoints)
+    private IPAddress? NewGateway(SandboxFile before, SandboxFile after)
+        => state.DefaultRouteEndpoint(after.Request.Endpoints, after.Sandbox.Endpoints) is { } way
+            && way != state.DefaultRouteEndpoint(before.Request.Endpoints, before.Sandbox.Endpoints)
             ? way.Gateway
             : null;
 }

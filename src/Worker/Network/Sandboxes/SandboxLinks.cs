@@ -8,10 +8,10 @@ namespace Orchestrator.Worker.Network.Sandboxes;
 /// <summary>The links between containers and bridges. Only the network thread uses this object.</summary>
 internal sealed class SandboxLinks(HostState state, HostKernel kernel)
 {
-    internal const int MostInterfaces = 16;
+    internal const int MaxInterfaces = 16;
 
     /// <summary>The kernel's BR_MAX_PORTS without number 0, which no port gets.</summary>
-    private const int MostOnBridge = 1023;
+    private const int MaxBridgePorts = 1023;
 
     /// <summary>All of 169.254.0.0/16 is on every link (RFC 3927).</summary>
     private const int LinkLocalPrefix = 16;
@@ -52,19 +52,19 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     /// </summary>
     internal void Return(string sandboxId, IEnumerable<EndpointInfo> endpoints)
     {
-        var lent = endpoints.Where(endpoint => endpoint.HostLink is not null).ToList();
-        if (lent.Count == 0)
+        var pluginLinks = endpoints.Where(endpoint => endpoint.HostLink is not null).ToList();
+        if (pluginLinks.Count == 0)
             return;
         using var host = Namespaces.OpenCurrent();
         using var ns = SandboxNamespace.Open(kernel.NetnsPath(sandboxId), dnsPort: 0);
-        foreach (var endpoint in lent)
+        foreach (var endpoint in pluginLinks)
             ns.Return(endpoint.InterfaceName, endpoint.HostLink!, host);
     }
 
     private void Create(string sandboxId, EndpointInfo endpoint, SandboxNamespace ns)
     {
         var network = state.Networks[endpoint.NetworkId];
-        if (state.Left.Remove((endpoint.NetworkId, endpoint.Address), out var left) && !state.Sandboxes.ContainsKey(left.Sandbox)
+        if (state.FormerOwners.Remove((endpoint.NetworkId, endpoint.Address), out var left) && !state.Sandboxes.ContainsKey(left.Sandbox)
             && !state.Busy.Contains(left.Sandbox))
             kernel.Bridges.Unplug(kernel.Names.Veth(left.Sandbox, left.Interface));
         var link = kernel.Names.Veth(sandboxId, endpoint.Index);
@@ -76,7 +76,7 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
         catch (LinuxException full) when (full.Errno == Errno.EXFULL)
         {
             throw new NetworkException(
-                $"network {network.Network.Name} already has {MostOnBridge} containers on this host, the maximum for a Linux bridge", full);
+                $"network {network.Network.Name} already has {MaxBridgePorts} containers on this host, the maximum for a Linux bridge", full);
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class SandboxSetup(
         {
             endpoints = await plugins.JoinAsync(request, endpoints, listen.NetnsPath);
             var wayOut = endpoints.Any(endpoint => endpoint.HostLink is not null)
-                ? await thread.RunAsync(() => sandboxes.WayOut(request, endpoints))
+                ? await thread.RunAsync(() => sandboxes.DefaultRouteEndpoint(request, endpoints))
                 : null;
             // The plugin whose network has the default route also publishes the ports.
             var own = wayOut?.HostLink is null ? request : request with { HostPorts = [] };
@@ -57,8 +57,8 @@ internal sealed class SandboxSetup(
                     $"container {request.Hostname}: the DNS resolver could not listen on port {ns.DnsPort} of the new network namespace");
             var outdated = await thread.RunAsync(() => sandboxes.Commit(file, ns, reached));
             var published = wayOut is null ? [] : await plugins.PublishAsync(request, wayOut);
-            if (endpoints.Any(endpoint => endpoint.LacksWayOut))
-                file = await thread.RunAsync(() => sandboxes.LetOut(file));
+            if (endpoints.Any(endpoint => endpoint.NeedsDefaultGateway))
+                file = await thread.RunAsync(() => sandboxes.AddDefaultGateway(file));
             if (outdated || HasNames(request))
                 await Publish(stop);
             return file.Sandbox with { PluginPorts = published };
@@ -100,7 +100,7 @@ internal sealed class SandboxSetup(
         }
         catch
         {
-            await plugins.GiveUpAsync(request.Endpoints);
+            await plugins.ReleaseAsync(request.Endpoints);
             throw;
         }
     }
@@ -126,7 +126,7 @@ internal sealed class SandboxSetup(
     private async Task TakeDownAsync(SandboxRequest request, ImmutableArray<EndpointInfo> endpoints, CancellationToken stop)
     {
         await thread.RunAsync(() => sandboxes.Remove(request.Id, endpoints));
-        await plugins.GiveUpAsync(request.Endpoints);
+        await plugins.ReleaseAsync(request.Endpoints);
         await dns.ForgetAsync(request.Id, stop);
         if (!request.HostPorts.IsEmpty)
             await ports.ReleaseAsync(request.Id, stop);

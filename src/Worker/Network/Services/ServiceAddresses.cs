@@ -21,7 +21,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     private readonly List<(ContainerAddresses Container, ImmutableArray<IPAddress> Backends)> lost = [];
 
     /// <summary>Includes a table that is still being applied, so that no container is created with the previous one.</summary>
-    private VirtualTable table = VirtualTable.Empty;
+    private VirtualAddressTable table = VirtualAddressTable.Empty;
 
     internal void Use(ServiceTable services) => table = table.After(services);
 
@@ -29,7 +29,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     internal void Add(SandboxRequest container, ImmutableArray<EndpointInfo> endpoints, SandboxNamespace ns)
     {
         var addresses = Wanted(endpoints);
-        ns.AddVirtualAddresses(addresses, Turn(endpoints));
+        ns.AddVirtualAddresses(addresses, Rotation(endpoints));
         containers[container.Id] = new(container) { Addresses = addresses };
     }
 
@@ -41,12 +41,12 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     internal void Clear()
     {
         containers.Clear();
-        table = VirtualTable.Empty;
+        table = VirtualAddressTable.Empty;
     }
 
     /// <summary>Whether the virtual addresses have changed since the container's rules were written.</summary>
     internal bool IsOutdated(string sandboxId, ImmutableArray<EndpointInfo> endpoints) =>
-        containers[sandboxId].Addresses is not { } have || !VirtualPlan.Same(have, Wanted(endpoints));
+        containers[sandboxId].Addresses is not { } have || !VirtualRulesPlan.Same(have, Wanted(endpoints));
 
     /// <summary>Updates the rules inside the running containers whose rules differ from the table.</summary>
     internal async Task RedirectAsync()
@@ -59,10 +59,10 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
         {
             foreach (var ((container, change), problem) in outdated.Zip(problems))
             {
-                container.Addresses = problem is null ? change.Want : null;
+                container.Addresses = problem is null ? change.Desired : null;
                 if (problem is not null)
                     Fail(container, problem);
-                else if (VirtualPlan.Lost(change.Have ?? [], change.Want) is { IsEmpty: false } gone)
+                else if (VirtualRulesPlan.Lost(change.Actual ?? [], change.Desired) is { IsEmpty: false } gone)
                     lost.Add((container, gone));
             }
 
@@ -74,14 +74,14 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     internal bool DropRemoved()
     {
         var before = table;
-        table = before.Left();
+        table = before.WithoutLeaving();
         return table != before;
     }
 
     /// <summary>Returns the containers that still exist, with the backends that are still gone.</summary>
-    internal IReadOnlyList<UnansweredContainer> TakeUnanswered()
+    internal IReadOnlyList<UnrepliedConnections> TakeUnreplied()
     {
-        var found = new List<UnansweredContainer>();
+        var found = new List<UnrepliedConnections>();
         foreach (var one in lost.GroupBy(one => one.Container, one => one.Backends))
         {
             if (containers.GetValueOrDefault(one.Key.Container.Id) != one.Key)
@@ -97,24 +97,24 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     }
 
     /// <summary>Deletes the conntrack entries of connections that one of the backends never replied to.</summary>
-    internal async Task ForgetAsync(IReadOnlyList<UnansweredContainer> unanswered)
+    internal async Task FlushUnrepliedAsync(IReadOnlyList<UnrepliedConnections> unreplied)
     {
-        if ((await rules.ForgetUnansweredAsync(unanswered)).OfType<LinuxException>().FirstOrDefault() is { } problem)
+        if ((await rules.FlushUnrepliedAsync(unreplied)).OfType<LinuxException>().FirstOrDefault() is { } problem)
             log.ConnectionsNotForgotten(problem.Message);
     }
 
     public void Dispose() => rules.Dispose();
 
-    private List<(ContainerAddresses Container, Redirection Change)> Outdated()
+    private List<(ContainerAddresses Container, VirtualRulesChange Change)> Outdated()
     {
         ReportLost(); // removed addresses may still have to be dropped
         state.ContainerFaults = [];
-        var outdated = new List<(ContainerAddresses, Redirection)>();
+        var outdated = new List<(ContainerAddresses, VirtualRulesChange)>();
         foreach (var file in state.Sandboxes.Values)
         {
             var current = containers[file.Request.Id];
             if (IsOutdated(file.Request.Id, file.Sandbox.Endpoints) && Enter(current) is { } ns)
-                outdated.Add((current, new(ns, current.Addresses, Wanted(file.Sandbox.Endpoints), Turn(file.Sandbox.Endpoints))));
+                outdated.Add((current, new(ns, current.Addresses, Wanted(file.Sandbox.Endpoints), Rotation(file.Sandbox.Endpoints))));
         }
 
         return outdated;
@@ -135,7 +135,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     }
 
     private ImmutableArray<VirtualAddress> Wanted(ImmutableArray<EndpointInfo> endpoints) =>
-        SilencePlan.Answering(table.On(endpoints.Select(endpoint => endpoint.NetworkId)), state.Silent);
+        EjectionPlan.WithoutEjected(table.On(endpoints.Select(endpoint => endpoint.NetworkId)), state.Ejected);
 
     /// <summary>
     /// Opens a container's namespace; null if it is gone. Must run on the network thread: elsewhere, a later container with the same ID
@@ -155,7 +155,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     }
 
     /// <summary>Containers with consecutive addresses begin with different backends.</summary>
-    private static int Turn(ImmutableArray<EndpointInfo> endpoints) => endpoints.IsEmpty ? 0 : endpoints[0].Address.GetAddressBytes()[^1];
+    private static int Rotation(ImmutableArray<EndpointInfo> endpoints) => endpoints.IsEmpty ? 0 : endpoints[0].Address.GetAddressBytes()[^1];
 
     /// <summary>The virtual addresses in the rules inside a container.</summary>
     private sealed class ContainerAddresses(SandboxRequest container)

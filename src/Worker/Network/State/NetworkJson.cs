@@ -14,7 +14,7 @@ namespace Orchestrator.Worker.Network.State;
     Converters = [typeof(IPAddressConverter), typeof(IPNetworkConverter), typeof(PhysicalAddressConverter)])]
 [JsonSerializable(typeof(NetworksFile))]
 [JsonSerializable(typeof(SandboxFile))]
-[JsonSerializable(typeof(Hold))]
+[JsonSerializable(typeof(PluginHold))]
 [JsonSerializable(typeof(ServiceTable))]
 [JsonSerializable(typeof(TunnelTable))]
 internal sealed partial class NetworkJson : JsonSerializerContext;

@@ -19,7 +19,7 @@ internal sealed record SandboxFile(SandboxRequest Request, Sandbox Sandbox, int 
 /// The state of the networks in <c>data-root/network</c>. Every write replaces a whole file by rename. Namespaces and rules are gone after
 /// a reboot, so only the networks are flushed to disk; after a power cut the other files may be empty.
 /// </summary>
-internal sealed class NetworkStore(string root, SetAside unreadable)
+internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
 {
     private readonly string sandboxes = Directory.CreateDirectory(Path.Combine(root, "sandboxes")).FullName;
 
@@ -29,12 +29,12 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
         var path = Path.Combine(root, "networks.json");
         NetworksFile? salvaged = null;
         return Load(path, NetworkJson.Default.NetworksFile, "this host's networks",
-            file => !file.Networks.IsDefault && file.Networks.All(IsWhole), text => salvaged = Salvage(text))
+            file => !file.Networks.IsDefault && file.Networks.All(IsValid), text => salvaged = Salvage(text))
             ?? salvaged ?? new NetworksFile([]);
     }
 
     internal void SaveNetworks(NetworksFile file) =>
-        WholeFile.Replace(Path.Combine(root, "networks.json"), JsonSerializer.SerializeToUtf8Bytes(file, NetworkJson.Default.NetworksFile));
+        AtomicFile.Replace(Path.Combine(root, "networks.json"), JsonSerializer.SerializeToUtf8Bytes(file, NetworkJson.Default.NetworksFile));
 
     internal ServiceTable? LoadServices() =>
         Load(Path.Combine(root, "services.json"), NetworkJson.Default.ServiceTable, "the services' ports and names",
@@ -51,7 +51,7 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
     [
         .. Directory.GetFiles(sandboxes, "*.json")
             .Select(path => Load(
-                path, NetworkJson.Default.SandboxFile, $"the networks of container {Path.GetFileNameWithoutExtension(path)}", IsWhole))
+                path, NetworkJson.Default.SandboxFile, $"the networks of container {Path.GetFileNameWithoutExtension(path)}", IsValid))
             .OfType<SandboxFile>(),
     ];
 
@@ -70,15 +70,15 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
 
     private string SandboxPath(string id) => Path.Combine(sandboxes, id + ".json");
 
-    private static bool IsWhole(HostNetwork network) => network is { Id: not null, Name: not null, Subnets: { IsDefaultOrEmpty: false } };
+    private static bool IsValid(HostNetwork network) => network is { Id: not null, Name: not null, Subnets: { IsDefaultOrEmpty: false } };
 
-    private static bool IsWhole(SandboxFile file) =>
+    private static bool IsValid(SandboxFile file) =>
         file is { Request: { Endpoints.IsDefault: false }, Sandbox: { Endpoints.IsDefault: false, Ports.IsDefault: false } };
 
     /// <param name="what">Describes the content for the log.</param>
-    /// <param name="isWhole">Whether the content is complete.</param>
+    /// <param name="isValid">Whether the content is complete.</param>
     /// <param name="salvage">Gets the content of a damaged file before that is moved away.</param>
-    private T? Load<T>(string path, JsonTypeInfo<T> type, string what, Func<T, bool> isWhole, Action<byte[]>? salvage = null)
+    private T? Load<T>(string path, JsonTypeInfo<T> type, string what, Func<T, bool> isValid, Action<byte[]>? salvage = null)
         where T : class
     {
         if (!File.Exists(path))
@@ -88,7 +88,7 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
             var text = File.ReadAllBytes(path);
             try
             {
-                return JsonSerializer.Deserialize(text, type) is { } read && isWhole(read)
+                return JsonSerializer.Deserialize(text, type) is { } read && isValid(read)
                     ? read
                     : throw new JsonException("it is incomplete");
             }
@@ -100,7 +100,7 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))
         {
-            unreadable.Take(path, what, damage.Message);
+            unreadable.Move(path, what, damage.Message);
             return null;
         }
     }
@@ -110,7 +110,7 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
         try
         {
             using var file = JsonDocument.Parse(text);
-            var all = file.RootElement.GetProperty("networks").EnumerateArray().Select(TryRead).OfType<HostNetwork>().Where(IsWhole);
+            var all = file.RootElement.GetProperty("networks").EnumerateArray().Select(TryRead).OfType<HostNetwork>().Where(IsValid);
             return new([.. all]);
         }
         catch (Exception damage) when (damage is JsonException or KeyNotFoundException or InvalidOperationException)
@@ -132,5 +132,5 @@ internal sealed class NetworkStore(string root, SetAside unreadable)
     }
 
     private static void Save<T>(string path, T value, JsonTypeInfo<T> type) =>
-        WholeFile.ReplaceUnsynced(path, JsonSerializer.SerializeToUtf8Bytes(value, type));
+        AtomicFile.ReplaceUnsynced(path, JsonSerializer.SerializeToUtf8Bytes(value, type));
 }

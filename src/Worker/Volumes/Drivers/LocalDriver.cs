@@ -17,7 +17,7 @@ internal sealed class LocalDriver : IVolumeDriver
         // Unmount first: deleting through a mount would delete the files on the volume's device.
         VolumeException.Guard($"remove volume {entry.Volume!.Name}", () =>
         {
-            if (DeviceMountPlan.Of(entry.Volume.Options) is not null)
+            if (DeviceMountPlan.FromOptions(entry.Volume.Options) is not null)
                 VolumeDevice.Unmount(entry.Folder.Data);
             if (Mounts.Below(entry.Folder.Data) is [var point, ..])
                 throw new VolumeException(
@@ -30,7 +30,7 @@ internal sealed class LocalDriver : IVolumeDriver
     public Task<string> MountAsync(VolumeEntry entry, string user, Func<string, bool>? fill)
     {
         var name = entry.Volume!.Name;
-        if (DeviceMountPlan.Of(entry.Volume.Options) is { } device)
+        if (DeviceMountPlan.FromOptions(entry.Volume.Options) is { } device)
         {
             if (!Mounts.IsMounted(entry.Folder.Data))
                 VolumeException.Guard($"mount volume {name}", () => VolumeDevice.Mount(device, entry.Folder.Data));
@@ -45,7 +45,7 @@ internal sealed class LocalDriver : IVolumeDriver
     public Task UnmountAsync(VolumeEntry entry, string user)
     {
         entry.Mounted.Remove(user);
-        if (entry.Mounted.Count == 0 && DeviceMountPlan.Of(entry.Volume!.Options) is not null)
+        if (entry.Mounted.Count == 0 && DeviceMountPlan.FromOptions(entry.Volume!.Options) is not null)
             VolumeException.Guard($"unmount volume {entry.Volume.Name}", () => VolumeDevice.Unmount(entry.Folder.Data));
         return Task.CompletedTask;
     }

@@ -14,7 +14,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
     /// </summary>
     internal static void Recover(VolumeEntry entry)
     {
-        entry.Left.UnionWith(entry.Folder.MountUsers().Except(entry.Mounted));
+        entry.StaleMounts.UnionWith(entry.Folder.MountUsers().Except(entry.Mounted));
         entry.Mountpoint = entry.Mounted.Select(entry.Folder.MountOf).FirstOrDefault(path => path is not null) ?? "";
     }
 
@@ -57,15 +57,15 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
         var name = entry.Volume!.Name;
         await EndMountsAsync(entry);
         var plugin = await FindAsync(entry.Volume.Driver, $"mount volume {name}");
-        entry.Left.Remove(user); // the plugin counts this container once, so ending its former mount would end the new one
+        entry.StaleMounts.Remove(user); // the plugin counts this container once, so ending its former mount would end the new one
         // first: after a crash the plugin may have mounted it.
-        VolumeException.Guard($"mount volume {name}", () => entry.Folder.NoteMount(user, ""));
+        VolumeException.Guard($"mount volume {name}", () => entry.Folder.RecordMount(user, ""));
         try
         {
             var path = await DoAsync($"mount volume {name}", () => plugin.MountAsync(name, user));
             VolumeException.Guard($"mount volume {name}", () =>
             {
-                entry.Folder.NoteMount(user, path);
+                entry.Folder.RecordMount(user, path);
                 if (fill is not null && entry.Mounted.Count == 0 && !Directory.EnumerateFileSystemEntries(path).Any())
                     VolumeDevice.Fill(path, fill);
             });
@@ -75,7 +75,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
         }
         catch
         {
-            entry.Left.Add(user);
+            entry.StaleMounts.Add(user);
             await EndMountsAsync(entry);
             throw;
         }
@@ -86,7 +86,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
         entry.Mounted.Remove(user);
         if (entry.Mounted.Count == 0)
             entry.Mountpoint = "";
-        entry.Left.Add(user);
+        entry.StaleMounts.Add(user);
         await EndMountsAsync(entry);
     }
 
@@ -98,7 +98,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
     {
         if (entry.Volume is not { } volume)
             return;
-        foreach (var user in entry.Left.ToList())
+        foreach (var user in entry.StaleMounts.ToList())
         {
             try
             {
@@ -116,7 +116,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
                 log.VolumeWorkFailed(e, volume.Name, $"ending its mount in container {user}");
             }
 
-            entry.Left.Remove(user);
+            entry.StaleMounts.Remove(user);
             entry.Folder.ForgetMount(user);
         }
     }

@@ -8,27 +8,27 @@ namespace Orchestrator.Worker.Volumes.Drivers;
 internal sealed class PluginVolumeList(PluginHost plugins)
 {
     /// <summary>A plugin that is down must not hold up work on volumes that are not its own.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Asks every plugin that answers. The warnings name those that failed.</summary>
-    internal async Task<(IReadOnlyList<PluginVolumes> Answers, IReadOnlyList<string> Warnings)> AskAsync(CancellationToken stop)
+    internal async Task<(IReadOnlyList<PluginVolumes> Responses, IReadOnlyList<string> Warnings)> AskAsync(CancellationToken stop)
     {
         var warnings = new List<string>();
-        var answers = new List<PluginVolumes>();
+        var responses = new List<PluginVolumes>();
         foreach (var (name, asked) in (await PluginsAsync(stop)).Select(p => (p.Name, AskAsync(p))).ToList())
         {
             try
             {
-                answers.Add(new(name, await asked));
+                responses.Add(new(name, await asked));
             }
             catch (PluginException e)
             {
-                answers.Add(new(name, null));
+                responses.Add(new(name, null));
                 warnings.Add($"list {name}: {e.Message}");
             }
         }
 
-        return (answers, warnings);
+        return (responses, warnings);
     }
 
     /// <summary>Finds a volume by name; null if no plugin that answers has it.</summary>
@@ -51,7 +51,7 @@ internal sealed class PluginVolumeList(PluginHost plugins)
     }
 
     private async Task<IReadOnlyList<VolumePlugin>> PluginsAsync(CancellationToken stop) =>
-        [.. (await plugins.ListAsync(VolumePlugin.Kind, stop)).Select(plugin => new VolumePlugin(plugin, Patience))];
+        [.. (await plugins.ListAsync(VolumePlugin.Kind, stop)).Select(plugin => new VolumePlugin(plugin, CallTimeout))];
 
     private static async Task<IReadOnlyList<VolumeView>> AskAsync(VolumePlugin plugin)
     {

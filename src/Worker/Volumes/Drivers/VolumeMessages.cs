@@ -4,16 +4,16 @@ using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Volumes.Drivers;
 
-internal sealed record PluginCreate(string Name)
+internal sealed record PluginCreateRequest(string Name)
 {
     public IReadOnlyDictionary<string, string> Opts { get =>
         field ?? FrozenDictionary<string, string>.Empty; init; } = FrozenDictionary<string, string>.Empty;
 }
 
-internal sealed record PluginName(string Name);
+internal sealed record PluginNameRequest(string Name);
 
 /// <param name="Id">One mount of the volume. The plugin counts them.</param>
-internal sealed record PluginMount(string Name, [property: JsonPropertyName("ID")] string Id);
+internal sealed record PluginMountRequest(string Name, [property: JsonPropertyName("ID")] string Id);
 
 /// <summary>A volume as its plugin knows it.</summary>
 internal sealed record PluginVolume
@@ -25,22 +25,22 @@ internal sealed record PluginVolume
     public string? CreatedAt { get; init; }
 }
 
-internal sealed record PluginMountpoint : PluginAnswer
+internal sealed record PluginMountpoint : PluginResponse
 {
     public string? Mountpoint { get; init; }
 }
 
-internal sealed record PluginVolumeAnswer : PluginAnswer
+internal sealed record PluginVolumeResponse : PluginResponse
 {
     public PluginVolume? Volume { get; init; }
 }
 
-internal sealed record PluginVolumesAnswer : PluginAnswer
+internal sealed record PluginVolumesResponse : PluginResponse
 {
     public IReadOnlyList<PluginVolume?>? Volumes { get; init; }
 }
 
-internal sealed record PluginCapabilities : PluginAnswer
+internal sealed record PluginCapabilities : PluginResponse
 {
     public PluginScope? Capabilities { get; init; }
 }
@@ -50,12 +50,12 @@ internal sealed record PluginScope(string? Scope);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
 [JsonSerializable(typeof(NoRequest))]
-[JsonSerializable(typeof(PluginAnswer))]
-[JsonSerializable(typeof(PluginCreate))]
-[JsonSerializable(typeof(PluginName))]
-[JsonSerializable(typeof(PluginMount))]
+[JsonSerializable(typeof(PluginResponse))]
+[JsonSerializable(typeof(PluginCreateRequest))]
+[JsonSerializable(typeof(PluginNameRequest))]
+[JsonSerializable(typeof(PluginMountRequest))]
 [JsonSerializable(typeof(PluginMountpoint))]
-[JsonSerializable(typeof(PluginVolumeAnswer))]
-[JsonSerializable(typeof(PluginVolumesAnswer))]
+[JsonSerializable(typeof(PluginVolumeResponse))]
+[JsonSerializable(typeof(PluginVolumesResponse))]
 [JsonSerializable(typeof(PluginCapabilities))]
 internal sealed partial class VolumeMessagesJson : JsonSerializerContext;

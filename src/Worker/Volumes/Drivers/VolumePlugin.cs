@@ -14,25 +14,25 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
     private const string Global = "global";
     private const string Local = "local";
 
-    private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Short = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMinutes(1);
 
     private static VolumeMessagesJson Json => VolumeMessagesJson.Default;
-    private static readonly PluginMethod<PluginCreate, PluginAnswer> Create = new(
-        $"{Kind}.Create", Json.PluginCreate, Json.PluginAnswer, Long);
-    private static readonly PluginMethod<PluginName, PluginAnswer> Remove = new($"{Kind}.Remove", Json.PluginName, Json.PluginAnswer, Long);
-    private static readonly PluginMethod<PluginMount, PluginMountpoint> Mount = new(
-        $"{Kind}.Mount", Json.PluginMount, Json.PluginMountpoint, Long);
-    private static readonly PluginMethod<PluginMount, PluginAnswer> Unmount = new(
-        $"{Kind}.Unmount", Json.PluginMount, Json.PluginAnswer, Long);
-    private static readonly PluginMethod<PluginName, PluginMountpoint> Path = new(
-        $"{Kind}.Path", Json.PluginName, Json.PluginMountpoint, Short);
-    private static readonly PluginMethod<PluginName, PluginVolumeAnswer> Get = new(
-        $"{Kind}.Get", Json.PluginName, Json.PluginVolumeAnswer, Short);
-    private static readonly PluginMethod<NoRequest, PluginVolumesAnswer> List = new(
-        $"{Kind}.List", Json.NoRequest, Json.PluginVolumesAnswer, Short);
+    private static readonly PluginMethod<PluginCreateRequest, PluginResponse> Create = new(
+        $"{Kind}.Create", Json.PluginCreateRequest, Json.PluginResponse, LongTimeout);
+    private static readonly PluginMethod<PluginNameRequest, PluginResponse> Remove = new($"{Kind}.Remove", Json.PluginNameRequest, Json.PluginResponse, LongTimeout);
+    private static readonly PluginMethod<PluginMountRequest, PluginMountpoint> Mount = new(
+        $"{Kind}.Mount", Json.PluginMountRequest, Json.PluginMountpoint, LongTimeout);
+    private static readonly PluginMethod<PluginMountRequest, PluginResponse> Unmount = new(
+        $"{Kind}.Unmount", Json.PluginMountRequest, Json.PluginResponse, LongTimeout);
+    private static readonly PluginMethod<PluginNameRequest, PluginMountpoint> Path = new(
+        $"{Kind}.Path", Json.PluginNameRequest, Json.PluginMountpoint, ShortTimeout);
+    private static readonly PluginMethod<PluginNameRequest, PluginVolumeResponse> Get = new(
+        $"{Kind}.Get", Json.PluginNameRequest, Json.PluginVolumeResponse, ShortTimeout);
+    private static readonly PluginMethod<NoRequest, PluginVolumesResponse> List = new(
+        $"{Kind}.List", Json.NoRequest, Json.PluginVolumesResponse, ShortTimeout);
     private static readonly PluginMethod<NoRequest, PluginCapabilities> Capabilities = new(
-        $"{Kind}.Capabilities", Json.NoRequest, Json.PluginCapabilities, Short);
+        $"{Kind}.Capabilities", Json.NoRequest, Json.PluginCapabilities, ShortTimeout);
 
     internal string Name => plugin.Name;
 
@@ -47,7 +47,7 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
         if (string.IsNullOrEmpty(path))
             path = (await CallAsync(Path, new(name))).Mountpoint;
         return path is ['/', ..]
-            ? plugin.Place.OnHost(path)
+            ? plugin.Location.OnHost(path)
             : throw new PluginException(PluginFault.Refused, $"{Mount.Name}: plugin {Name} named no directory, but '{path}'");
     }
 
@@ -82,6 +82,6 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
         }
     }
 
-    private Task<TAnswer> CallAsync<TRequest, TAnswer>(PluginMethod<TRequest, TAnswer> method, TRequest request)
-        where TAnswer : PluginAnswer => plugin.CallAsync(method, request, limit);
+    private Task<TResponse> CallAsync<TRequest, TResponse>(PluginMethod<TRequest, TResponse> method, TRequest request)
+        where TResponse : PluginResponse => plugin.CallAsync(method, request, limit);
 }

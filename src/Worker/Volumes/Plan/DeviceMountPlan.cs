@@ -28,7 +28,7 @@ internal sealed record DeviceMountPlan(string Source, string? Type, ulong Flags,
     internal bool IsReadOnly => (Flags & 1) != 0;
 
     /// <summary>Null when the volume has no device and consists of its directory only.</summary>
-    internal static DeviceMountPlan? Of(IReadOnlyDictionary<string, string> options)
+    internal static DeviceMountPlan? FromOptions(IReadOnlyDictionary<string, string> options)
     {
         if (options.GetValueOrDefault("device") is not { Length: > 0 } device)
             return null;

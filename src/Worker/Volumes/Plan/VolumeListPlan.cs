@@ -11,12 +11,12 @@ internal static class VolumeListPlan
     /// A plugin decides which of its volumes exist, because others can create and remove them too. The record adds labels, options and
     /// users. Volumes of a plugin that does not answer are shown as they were recorded.
     /// </summary>
-    internal static IReadOnlyList<VolumeView> Of(IReadOnlyList<VolumeView> recorded, IReadOnlyList<PluginVolumes> answers)
+    internal static IReadOnlyList<VolumeView> Build(IReadOnlyList<VolumeView> recorded, IReadOnlyList<PluginVolumes> responses)
     {
         var known = recorded.ToDictionary(v => v.Volume.Name, StringComparer.Ordinal);
-        var answered = answers.Where(a => a.Volumes is not null).Select(a => a.Driver).ToHashSet(StringComparer.Ordinal);
-        var all = recorded.Where(v => !answered.Contains(v.Volume.Driver)).ToDictionary(v => v.Volume.Name, StringComparer.Ordinal);
-        foreach (var found in answers.SelectMany(a => a.Volumes ?? []))
+        var responded = responses.Where(a => a.Volumes is not null).Select(a => a.Driver).ToHashSet(StringComparer.Ordinal);
+        var all = recorded.Where(v => !responded.Contains(v.Volume.Driver)).ToDictionary(v => v.Volume.Name, StringComparer.Ordinal);
+        foreach (var found in responses.SelectMany(a => a.Volumes ?? []))
         {
             if (!known.TryGetValue(found.Volume.Name, out var record))
                 all.TryAdd(found.Volume.Name, found);

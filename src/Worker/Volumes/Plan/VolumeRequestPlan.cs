@@ -8,7 +8,7 @@ internal static partial class VolumeRequestPlan
 {
     internal const string Local = "local";
 
-    private const int LongestName = 255;
+    private const int MaxNameLength = 255;
 
     private static readonly string[] Known = ["type", "device", "o", "size"];
 
@@ -19,13 +19,13 @@ internal static partial class VolumeRequestPlan
         CheckOptions(request.Driver, request.DriverOpts, "DriverOpts", problems);
     }
 
-    internal static bool IsName(string name) => name.Length <= LongestName && NamePattern().IsMatch(name);
+    internal static bool IsName(string name) => name.Length <= MaxNameLength && NamePattern().IsMatch(name);
 
     internal static void CheckName(string name, string where, List<Problem> problems)
     {
-        if (name.Length > LongestName)
+        if (name.Length > MaxNameLength)
             problems.Add(
-                new Problem(where, $"the volume name \"{name[..32]}…\" has {name.Length} characters; at most {LongestName} are allowed"));
+                new Problem(where, $"the volume name \"{name[..32]}…\" has {name.Length} characters; at most {MaxNameLength} are allowed"));
         else if (!IsName(name))
         {
             problems.Add(new Problem(

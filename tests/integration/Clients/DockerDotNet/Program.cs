@@ -37,7 +37,7 @@ internal static class Program
         });
         await StepAsync("an image is built", async () =>
         {
-            var lines = new Kept<JSONMessage>();
+            var lines = new RecordingProgress<JSONMessage>();
             await docker.Images.BuildImageFromDockerfileAsync(
                 new() { Tags = ["greeter:1"], BuildArgs = new Dictionary<string, string> { ["WHO"] = "eve" } },
                 Tar("Dockerfile", "FROM busybox\nARG WHO\nRUN echo made by $WHO\nCMD [\"echo\", \"hello\"]\n"), [],
@@ -53,7 +53,7 @@ internal static class Program
                 await saved.CopyToAsync(archive);
             await docker.Images.DeleteImageAsync("greeter:1", new());
             archive.Position = 0;
-            var lines = new Kept<JSONMessage>();
+            var lines = new RecordingProgress<JSONMessage>();
             await docker.Images.LoadImageAsync(new(), archive, lines);
             True(lines.Items.Any(l => l.Stream == "Loaded image: greeter:1\n"), string.Concat(lines.Items.Select(l => l.Stream)));
         });
@@ -128,16 +128,16 @@ internal static class Program
         await StepAsync("files are copied", async () =>
         {
             await docker.Containers.ExtractArchiveToContainerAsync("web", new() { Path = "/tmp" }, Tar("note", "copied"));
-            var note = await docker.Containers.GetArchiveFromContainerAsync("web", new() { Path = "/tmp/note" }, statOnly: false);
-            Equal(("note", 6L), (note.Stat.Name, note.Stat.Size));
-            await using var archive = new TarReader(note.Stream);
+            var downloaded = await docker.Containers.GetArchiveFromContainerAsync("web", new() { Path = "/tmp/note" }, statOnly: false);
+            Equal(("note", 6L), (downloaded.Stat.Name, downloaded.Stat.Size));
+            await using var archive = new TarReader(downloaded.Stream);
             using var text = new StreamReader((await archive.GetNextEntryAsync(copyData: true))!.DataStream!);
             Equal("copied", await text.ReadToEndAsync());
             True((await docker.Containers.InspectChangesAsync("web")).Any(c => c.Path == "/tmp/note"), "no change of /tmp/note");
         });
         await StepAsync("use is measured", async () =>
         {
-            var seen = new Kept<ContainerStatsResponse>();
+            var seen = new RecordingProgress<ContainerStatsResponse>();
             await docker.Containers.GetContainerStatsAsync("web", new() { Stream = false }, seen);
             True(seen.Items.Single() is { Name: "/web", MemoryStats.Usage: > 0, CPUStats.CPUUsage.TotalUsage: > 0, PidsStats.Current: > 0 },
                 seen.Items.Count);
@@ -165,7 +165,7 @@ internal static class Program
         await StepAsync("events tell what happened, and unused things are pruned", async () =>
         {
             using var enough = new CancellationTokenSource(TimeSpan.FromMinutes(1), TimeProvider.System);
-            var seen = new Kept<Message>();
+            var seen = new RecordingProgress<Message>();
             var watching = docker.System.MonitorEventsAsync(new() { Filters = Filter("container", "site") }, seen, enough.Token);
             Equal(true, await docker.Containers.StopContainerAsync("site", new() { WaitBeforeKillSeconds = 1 }));
             await EventuallyAsync(

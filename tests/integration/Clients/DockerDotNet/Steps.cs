@@ -50,7 +50,7 @@ internal static class Steps
     }
 
     /// <summary>Records the progress reports of a call, in order.</summary>
-    internal sealed class Kept<T> : IProgress<T>
+    internal sealed class RecordingProgress<T> : IProgress<T>
     {
         private readonly List<T> items = [];
 

@@ -9,13 +9,13 @@ public sealed class FirewalldTests
     [Fact]
     public async Task The_links_are_put_into_a_zone_also_after_a_reload_and_taken_out_at_the_end()
     {
-        FirewalldDouble.SkipWithoutBus();
+        FakeFirewalld.SkipWithoutBus();
         await using var world = await FirewallWorld.CreateAsync();
         var (host, links) = (world.Host, $"or{world.Host.Id}+");
         await world.JoinAsync(encrypted: true);
         var container = await host.ContainerAsync("a", "web");
-        await using var outside = await Server.StartAsync(host.OutsideNs, 80, "outside");
-        using var firewalld = new FirewalldDouble(host);
+        await using var outside = await NamespaceServer.StartAsync(host.OutsideNs, 80, "outside");
+        using var firewalld = new FakeFirewalld(host);
         await firewalld.ReloadAsync();
 
         Assert.Equal("4790/udp esp outbound", await world.CheckAsync()); // its bus does not answer yet
@@ -24,7 +24,7 @@ public sealed class FirewalldTests
             StringComparison.Ordinal);
         await firewalld.ListenAsync();
         Assert.Equal("esp", await world.CheckAsync());
-        Assert.Equal("outside 198.51.100.1", await Wire.FetchAsync(container.NetnsPath, "198.51.100.2", 80));
+        Assert.Equal("outside 198.51.100.1", await NamespaceClient.FetchAsync(container.NetnsPath, "198.51.100.2", 80));
 
         await firewalld.ReloadAsync();
         world.Run("ip link add lan0 type bridge");

@@ -10,11 +10,11 @@ public sealed class EngineAddressTests
     public void The_flag_is_before_ORCH_HOST_before_DOCKER_HOST_before_the_usual_socket()
     {
         var both = Environment(("ORCH_HOST", "unix:///a.sock"), ("DOCKER_HOST", "unix:///b.sock"));
-        Assert.Equal(("unix:///c.sock", "-H"), Told(EngineAddress.Find(new EngineFlags("/c.sock"), both)));
-        Assert.Equal(("unix:///a.sock", "ORCH_HOST"), Told(EngineAddress.Find(Nothing, both)));
+        Assert.Equal(("unix:///c.sock", "-H"), Describe(EngineAddress.Find(new EngineFlags("/c.sock"), both)));
+        Assert.Equal(("unix:///a.sock", "ORCH_HOST"), Describe(EngineAddress.Find(Nothing, both)));
         Assert.Equal(("unix:///b.sock", "DOCKER_HOST"),
-            Told(EngineAddress.Find(Nothing, Environment(("ORCH_HOST", ""), ("DOCKER_HOST", "unix:///b.sock")))));
-        Assert.Equal(("unix:///run/orch/orch.sock", "default"), Told(EngineAddress.Find(Nothing, Environment())));
+            Describe(EngineAddress.Find(Nothing, Environment(("ORCH_HOST", ""), ("DOCKER_HOST", "unix:///b.sock")))));
+        Assert.Equal(("unix:///run/orch/orch.sock", "default"), Describe(EngineAddress.Find(Nothing, Environment())));
     }
 
     [Theory]
@@ -47,7 +47,7 @@ public sealed class EngineAddressTests
     [InlineData("tcp://h:2376/v1", "has more than an address and a port")]
     [InlineData("ftp://h", "which is not an address: write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST")]
     [InlineData("ssh://me:secret@h", "write ssh://[USER@]HOST")]
-    public void What_is_no_address_is_told_so(string text, string sentence) =>
+    public void An_invalid_address_is_refused(string text, string sentence) =>
         Assert.Contains(sentence, Refused(new EngineFlags(text)), StringComparison.Ordinal);
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class EngineAddressTests
     private static string Refused(EngineFlags flags) =>
         Assert.Throws<EngineUnreachableException>(() => EngineAddress.Find(flags, Environment())).Message;
 
-    private static (string Url, string ChosenBy) Told(EngineAddress address) => (address.Url, address.ChosenBy);
+    private static (string Url, string ChosenBy) Describe(EngineAddress address) => (address.Url, address.ChosenBy);
 
     private static (string Authority, string Certificate, string Key) Files(EngineFlags flags, params (string, string)[] variables)
     {

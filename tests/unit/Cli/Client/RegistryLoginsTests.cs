@@ -15,17 +15,17 @@ public sealed class RegistryLoginsTests : IDisposable
     private string Config => Path.Combine(folder, "config.json");
 
     [Fact]
-    public async Task What_docker_wrote_is_read_and_what_is_not_about_it_stays()
+    public async Task Dockers_logins_are_read_and_its_other_settings_stay()
     {
         await File.WriteAllTextAsync(Config, """{"psFormat":"x","auths":{"https://index.docker.io/v1/":{"auth":"Ym9iOnB3"},"https://old.lab/v1/":{"auth":"Ym9iOm9sZA=="}}}""");
-        var logins = new RegistryLogins(ClientConfig.Of(Environment()));
+        var logins = new RegistryLogins(ClientConfig.Create(Environment()));
         Assert.Equal(("bob", "pw"), (await logins.FindAsync("docker.io", default)).Login);
         Assert.Equal(("bob", "old"), (await logins.FindAsync("old.lab", default)).Login);
         Assert.Null((await logins.FindAsync("new.lab", default)).Login);
-        Assert.False(await logins.KeepAsync("new.lab", Ann, default));
+        Assert.False(await logins.StoreAsync("new.lab", Ann, default));
         Assert.Equal(("ann", "se:cret"), (await logins.FindAsync("new.lab", default)).Login);
-        await logins.ForgetAsync("docker.io", default);
-        Assert.Equal(["new.lab", "old.lab"], (await logins.AllAsync(Assert.Fail, default)).Keys.Select(RegistryNames.Of).Order());
+        await logins.EraseAsync("docker.io", default);
+        Assert.Equal(["new.lab", "old.lab"], (await logins.AllAsync(Assert.Fail, default)).Keys.Select(RegistryNames.Parse).Order());
         Assert.Contains("\"psFormat\": \"x\"", await File.ReadAllTextAsync(Config), StringComparison.Ordinal);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Config));
     }
@@ -36,7 +36,7 @@ public sealed class RegistryLoginsTests : IDisposable
         var missing = Path.Combine(folder, "new");
         var logins = new RegistryLogins(new ClientConfig(missing));
         Assert.Empty(await logins.AllAsync(Assert.Fail, default));
-        Assert.False(await logins.KeepAsync("docker.io", Ann, default));
+        Assert.False(await logins.StoreAsync("docker.io", Ann, default));
         Assert.Equal(("ann", "se:cret"), (await logins.FindAsync("docker.io", default)).Login);
         Assert.Contains(
             "https://index.docker.io/v1/", await File.ReadAllTextAsync(Path.Combine(missing, "config.json")), StringComparison.Ordinal);
@@ -61,12 +61,12 @@ public sealed class RegistryLoginsTests : IDisposable
         System.Environment.SetEnvironmentVariable("PATH", $"{folder}:{path}");
         try
         {
-            var logins = new RegistryLogins(ClientConfig.Of(Environment()));
+            var logins = new RegistryLogins(ClientConfig.Create(Environment()));
             Assert.Null((await logins.FindAsync("kept.lab", default)).Login);
-            Assert.True(await logins.KeepAsync("kept.lab", Ann, default));
+            Assert.True(await logins.StoreAsync("kept.lab", Ann, default));
             Assert.DoesNotContain("cret", await File.ReadAllTextAsync(Config), StringComparison.Ordinal);
             Assert.Equal(("ann", "se:cret"), (await logins.FindAsync("kept.lab", default)).Login);
-            await logins.ForgetAsync("kept.lab", default);
+            await logins.EraseAsync("kept.lab", default);
             Assert.Null((await logins.FindAsync("kept.lab", default)).Login);
         }
         finally
@@ -79,7 +79,7 @@ public sealed class RegistryLoginsTests : IDisposable
     public async Task A_credential_program_that_fails_is_named_and_does_not_hold_up_a_build()
     {
         await File.WriteAllTextAsync(Config, """{"credsStore":"missing-1","auths":{"a.lab":{}},"credHelpers":{"b.lab":"missing-2"}}""");
-        var logins = new RegistryLogins(ClientConfig.Of(new Dictionary<string, string>(Environment())
+        var logins = new RegistryLogins(ClientConfig.Create(new Dictionary<string, string>(Environment())
         {
             ["DOCKER_AUTH_CONFIG"] = """{"auths":{"a.lab":{"auth":"Ym9iOnB3"}}}""",
         }));

@@ -137,7 +137,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public async Task A_daemon_that_is_not_there_is_told_with_the_socket_and_who_chose_it()
+    public async Task A_missing_daemon_is_reported_with_the_socket_and_the_setting_that_chose_it()
     {
         var ran = await Run.OrchAsync(["ps"], environment: ("ORCH_HOST", "unix:///nowhere/orch.sock"));
         Assert.Equal(
@@ -165,7 +165,7 @@ public sealed class CommandLineTests
         125, "invalid argument 'maybe' for --privileged: it is a switch, so write true or false", "run", "--privileged=maybe", "busybox")]
     [InlineData(125, "invalid argument '' for --force: it is a switch, so write true or false", "rm", "c", "--force=")]
     [InlineData(1, "invalid value 'soon' for --timeout: it must be a whole number", "stop", "-t", "soon", "c")]
-    public async Task Wrong_usage_is_told_with_a_hint(int code, string firstLine, params string[] args)
+    public async Task Wrong_usage_is_reported_with_a_hint(int code, string firstLine, params string[] args)
     {
         var ran = await Run.OrchAsync(args);
         Assert.Equal((code, firstLine), (ran.Code, ran.Error.Split('\n')[0]));
@@ -250,7 +250,7 @@ public sealed class CommandLineTests
             typeof(Orchestrator.Cli.Program).Assembly)?.InformationalVersion);
 
     [Fact]
-    public async Task Every_command_can_tell_its_usage()
+    public async Task Every_command_can_print_its_usage()
     {
         var root = await Run.OrchAsync(["--help"]);
         Assert.Equal(0, root.Code);

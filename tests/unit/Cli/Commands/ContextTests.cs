@@ -9,9 +9,9 @@ public sealed class ContextTests : IDisposable
 
     public void Dispose() => Directory.Delete(home, recursive: true);
 
-    private Task<Ran> Orch(params string[] words) => With([], words);
+    private Task<CliResult> Orch(params string[] words) => With([], words);
 
-    private Task<Ran> With((string, string)[] environment, params string[] words) =>
+    private Task<CliResult> With((string, string)[] environment, params string[] words) =>
         Run.OrchAsync(words, folder: home, environment: [("HOME", home), .. environment]);
 
     private string Meta(string name) =>

@@ -30,14 +30,14 @@ public sealed class ConvergenceTests
     };
 
     private static ServiceProgress Judge(Service service, TimeSpan blocked, params ServiceTask[] tasks) =>
-        Convergence.Judge(service, tasks, new(new HashSet<TaskId> { new("old") }, blocked, Grace));
+        Convergence.Evaluate(service, tasks, new(new HashSet<TaskId> { new("old") }, blocked, Grace));
 
     [Fact]
     public void All_replicas_running_is_the_end() =>
-        Assert.Equal(Outcome.Running, Judge(Service(2), default, Task("a", 1, TaskState.Running), Task("b", 2, TaskState.Running)).Outcome);
+        Assert.Equal(ConvergenceState.Running, Judge(Service(2), default, Task("a", 1, TaskState.Running), Task("b", 2, TaskState.Running)).Outcome);
 
     [Fact]
-    public void No_replicas_wanted_is_the_end_at_once() => Assert.Equal(Outcome.Running, Judge(Service(0), default).Outcome);
+    public void No_replicas_wanted_is_the_end_at_once() => Assert.Equal(ConvergenceState.Running, Judge(Service(0), default).Outcome);
 
     [Fact]
     public void A_task_that_is_being_stopped_does_not_count() =>
@@ -55,9 +55,9 @@ public sealed class ConvergenceTests
         var former = Task("old1", 2, TaskState.Complete, TaskState.Complete) with { JobIteration = new(3) };
         var first = Task("a", 1, TaskState.Complete, TaskState.Complete) with { JobIteration = run };
         var second = Task("b", 2, TaskState.Running, TaskState.Complete) with { JobIteration = run };
-        Assert.Equal((Outcome.Waiting, "1/2 completed, 1 running"), Both(Judge(job, default, former, first, second)));
+        Assert.Equal((ConvergenceState.Waiting, "1/2 completed, 1 running"), Both(Judge(job, default, former, first, second)));
         second = second with { Status = second.Status with { State = TaskState.Complete } };
-        Assert.Equal((Outcome.Running, "2/2 completed, 0 running"), Both(Judge(job, default, former, first, second)));
+        Assert.Equal((ConvergenceState.Running, "2/2 completed, 0 running"), Both(Judge(job, default, former, first, second)));
         var policy = job with
         {
             Spec = job.Spec with { TaskTemplate = new() { RestartPolicy = new() { Condition = RestartCondition.None } } },
@@ -68,7 +68,7 @@ public sealed class ConvergenceTests
         };
         Assert.Equal("web.2: task: non-zero exit (1)", Judge(policy, default, first, second).Reason);
 
-        static (Outcome, string) Both(ServiceProgress progress) => (progress.Outcome, progress.Text);
+        static (ConvergenceState, string) Both(ServiceProgress progress) => (progress.Outcome, progress.Text);
     }
 
     [Fact]
@@ -76,20 +76,20 @@ public sealed class ConvergenceTests
     {
         var none = new RestartPolicy { Condition = RestartCondition.None };
         var seen = Judge(Service(1, none), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (1)"));
-        Assert.Equal((Outcome.Failed, "web.1: task: non-zero exit (1)"), (seen.Outcome, seen.Reason));
+        Assert.Equal((ConvergenceState.Failed, "web.1: task: non-zero exit (1)"), (seen.Outcome, seen.Reason));
     }
 
     [Fact]
     public void A_failure_is_not_final_while_attempts_are_left()
     {
         var two = new RestartPolicy { Condition = RestartCondition.OnFailure, MaxAttempts = 1 };
-        Assert.Equal(Outcome.Waiting, Judge(Service(1, two), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
-        Assert.Equal(Outcome.Failed, Judge(Service(1, two), default,
+        Assert.Equal(ConvergenceState.Waiting, Judge(Service(1, two), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
+        Assert.Equal(ConvergenceState.Failed, Judge(Service(1, two), default,
             Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x"), Task("bb", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
     }
 
     [Fact]
-    public void Failing_again_and_again_is_told_although_restarts_go_on()
+    public void Failing_again_and_again_is_reported_although_restarts_go_on()
     {
         var seen = Judge(Service(1), default,
             Task("a", 1, TaskState.Failed, TaskState.Shutdown, "boom"), Task("bb", 1, TaskState.Failed, TaskState.Shutdown, "boom"),
@@ -98,9 +98,9 @@ public sealed class ConvergenceTests
     }
 
     [Fact]
-    public void Failures_from_before_the_wait_are_old_news() =>
+    public void Failures_from_before_the_wait_are_ignored() =>
         Assert.Equal(
-            Outcome.Waiting,
+            ConvergenceState.Waiting,
             Judge(Service(1, new RestartPolicy { Condition = RestartCondition.None }), default,
                 Task("old", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
 
@@ -112,21 +112,21 @@ public sealed class ConvergenceTests
                 Task("a", 1, TaskState.Complete, TaskState.Shutdown)).Text);
 
     [Theory]
-    [InlineData(UpdateState.Paused, "update paused due to failure", false, Outcome.Failed, "update paused due to failure")]
-    [InlineData(UpdateState.RollbackPaused, "rollback paused", true, Outcome.Failed, "rollback paused")]
-    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, Outcome.Waiting, "rolling back, 1/1 running: update rolled back")]
-    [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, Outcome.Failed, "update failed, rolled back")]
-    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, Outcome.Waiting,
+    [InlineData(UpdateState.Paused, "update paused due to failure", false, ConvergenceState.Failed, "update paused due to failure")]
+    [InlineData(UpdateState.RollbackPaused, "rollback paused", true, ConvergenceState.Failed, "rollback paused")]
+    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, ConvergenceState.Waiting, "rolling back, 1/1 running: update rolled back")]
+    [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, ConvergenceState.Failed, "update failed, rolled back")]
+    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, ConvergenceState.Waiting,
         "1/1 running, verifying that they keep running")]
-    [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, Outcome.Running, "1/1 running")]
-    [InlineData(UpdateState.Updating, "update in progress", false, Outcome.Waiting, "1/1 running, verifying that they keep running")]
-    [InlineData(UpdateState.Completed, "update completed", false, Outcome.Running, "1/1 running")]
+    [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, ConvergenceState.Running, "1/1 running")]
+    [InlineData(UpdateState.Updating, "update in progress", false, ConvergenceState.Waiting, "1/1 running, verifying that they keep running")]
+    [InlineData(UpdateState.Completed, "update completed", false, ConvergenceState.Running, "1/1 running")]
     public void An_update_is_waited_for_to_its_end(UpdateState state, string message, bool asked, object outcome, string text)
     {
         var service = Service(1) with { UpdateStatus = new UpdateStatus { State = state, Message = message } };
-        var seen = Convergence.Judge(
+        var seen = Convergence.Evaluate(
             service, [Task("a", 1, TaskState.Running)], new(new HashSet<TaskId>(), default, Grace) { IsRollback = asked });
-        Assert.Equal(((Outcome)outcome, text), (seen.Outcome, seen.Text));
+        Assert.Equal(((ConvergenceState)outcome, text), (seen.Outcome, seen.Text));
     }
 
     [Fact]
@@ -150,20 +150,20 @@ public sealed class ConvergenceTests
     {
         var waiting = Task("a", 1, TaskState.Pending, error: "no suitable node (scheduling constraints not satisfied on 1 node)");
         var early = Judge(Service(1), TimeSpan.FromSeconds(3), waiting);
-        Assert.Equal((Outcome.Waiting, true), (early.Outcome, early.Blocked));
+        Assert.Equal((ConvergenceState.Waiting, true), (early.Outcome, early.Blocked));
         Assert.Contains("no suitable node", early.Text, StringComparison.Ordinal);
         var late = Judge(Service(1), TimeSpan.FromSeconds(11), waiting);
         Assert.Equal(
-            (Outcome.Failed, "web.1: no suitable node (scheduling constraints not satisfied on 1 node)"), (late.Outcome, late.Reason));
+            (ConvergenceState.Failed, "web.1: no suitable node (scheduling constraints not satisfied on 1 node)"), (late.Outcome, late.Reason));
     }
 
     [Theory]
-    [InlineData("update in progress", Outcome.Waiting)]
-    [InlineData("update waits for a node for web.1 (no suitable node)", Outcome.Failed)]
+    [InlineData("update in progress", ConvergenceState.Waiting)]
+    [InlineData("update waits for a node for web.1 (no suitable node)", ConvergenceState.Failed)]
     public void A_task_without_a_place_does_not_end_the_wait_while_the_update_goes_on_with_the_others(string message, object outcome)
     {
         var service = Service(2) with { UpdateStatus = new() { State = UpdateState.Updating, Message = message } };
         var seen = Judge(service, TimeSpan.FromSeconds(11), Task("a", 1, TaskState.Pending, error: "no suitable node"));
-        Assert.Equal((Outcome)outcome, seen.Outcome);
+        Assert.Equal((ConvergenceState)outcome, seen.Outcome);
     }
 }

@@ -21,7 +21,7 @@ public sealed class CopyPlanTests
         {
             try
             {
-                var plan = CopyPlan.Of(
+                var plan = CopyPlan.Create(
                     new CopyEnd("/src/x", true, source == "dir"), new CopyEnd(destination, there != "none", there == "dir"));
                 return $"{plan.Directory} {plan.TopName}";
             }

@@ -106,7 +106,7 @@ public sealed class EscapingTests
         Assert.DoesNotContain("\nFORGED", output, StringComparison.Ordinal);
     }
 
-    private static async Task<Ran> RunAsync(params string[] command)
+    private static async Task<CliResult> RunAsync(params string[] command)
     {
         static string Fill(string json) => json.Replace("TEXT", Escaped, StringComparison.Ordinal);
 

@@ -14,7 +14,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands;
 public sealed class FakeEngine : IAsyncDisposable
 {
     private readonly WebApplication app;
-    private readonly Dictionary<string, Func<HttpContext, string, Task>> answers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Func<HttpContext, string, Task>> handlers = new(StringComparer.Ordinal);
 
     private FakeEngine(WebApplication app, string socket) => (this.app, Socket) = (app, socket);
 
@@ -31,7 +31,7 @@ public sealed class FakeEngine : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(k => k.ListenUnixSocket(socket));
         var built = builder.Build();
         var fake = new FakeEngine(built, socket);
-        built.Run(fake.AnswerAsync);
+        built.Run(fake.RespondAsync);
         await built.StartAsync();
         return fake;
     }
@@ -58,13 +58,13 @@ public sealed class FakeEngine : IAsyncDisposable
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     });
 
-    internal FakeEngine On(string call, Func<HttpContext, string, Task> answer)
+    internal FakeEngine On(string call, Func<HttpContext, string, Task> response)
     {
-        answers[call] = answer;
+        handlers[call] = response;
         return this;
     }
 
-    private async Task AnswerAsync(HttpContext http)
+    private async Task RespondAsync(HttpContext http)
     {
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body);
@@ -72,9 +72,9 @@ public sealed class FakeEngine : IAsyncDisposable
         var call = $"{http.Request.Method} {http.Request.Path}";
         lock (Calls)
             Calls.Add((call + Uri.UnescapeDataString(http.Request.QueryString.Value ?? ""), text));
-        if (answers.TryGetValue(call, out var answer))
+        if (handlers.TryGetValue(call, out var response))
         {
-            await answer(http, text);
+            await response(http, text);
             return;
         }
         if (call.StartsWith("GET /images/", StringComparison.Ordinal))
@@ -86,9 +86,9 @@ public sealed class FakeEngine : IAsyncDisposable
         await http.Response.WriteAsync($$"""{"message":"page not found: {{call}}"}""");
     }
 
-    internal Task<Ran> RunAsync(params string[] args) => RunAsync(TimeProvider.System, args);
+    internal Task<CliResult> RunAsync(params string[] args) => RunAsync(TimeProvider.System, args);
 
-    internal Task<Ran> RunAsync(TimeProvider time, params string[] args) => Run.OrchAsync(time, ["-H", "unix://" + Socket, .. args]);
+    internal Task<CliResult> RunAsync(TimeProvider time, params string[] args) => Run.OrchAsync(time, ["-H", "unix://" + Socket, .. args]);
 
     public async ValueTask DisposeAsync()
     {
@@ -98,15 +98,15 @@ public sealed class FakeEngine : IAsyncDisposable
     }
 }
 
-internal sealed record Ran(int Code, string Out, string Error);
+internal sealed record CliResult(int Code, string Out, string Error);
 
 internal static class Run
 {
-    internal static Task<Ran> OrchAsync(
+    internal static Task<CliResult> OrchAsync(
         string[] args, string folder = "/", string input = "", params (string Name, string Value)[] environment) =>
         OrchAsync(TimeProvider.System, args, folder, input, environment);
 
-    internal static async Task<Ran> OrchAsync(
+    internal static async Task<CliResult> OrchAsync(
         TimeProvider time, string[] args, string folder = "/", string input = "", params (string Name, string Value)[] environment)
     {
         using var output = new StringWriter();
@@ -128,6 +128,6 @@ internal static class Run
         var stop = TestContext.Current.CancellationToken;
         var code = await Task.Factory.StartNew(() => CommandLine.RunAsync(args, shell, stop).GetAwaiter().GetResult(),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        return new Ran(code, output + Encoding.UTF8.GetString(rawOut.ToArray()), error + Encoding.UTF8.GetString(rawError.ToArray()));
+        return new CliResult(code, output + Encoding.UTF8.GetString(rawOut.ToArray()), error + Encoding.UTF8.GetString(rawError.ToArray()));
     }
 }

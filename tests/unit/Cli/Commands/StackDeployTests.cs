@@ -67,7 +67,7 @@ public sealed class StackDeployTests
     }
 
     [Fact]
-    public async Task Every_problem_of_a_refused_stack_is_told()
+    public async Task Every_problem_of_a_refused_stack_is_reported()
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /tasks", "[]").On("GET /services", "[]")

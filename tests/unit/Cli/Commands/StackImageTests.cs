@@ -5,7 +5,7 @@ public sealed class StackImageTests
 {
     private const string Digest = "sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
     private const string Distribution = $$"""{"Descriptor":{"MediaType":"m","Digest":"{{Digest}}","Size":1},"Platforms":[]}""";
-    private const string Nowhere = """{"message":"no such image"}""";
+    private const string NotFound = """{"message":"no such image"}""";
     private const string BuiltHere = """{"Id":"sha256:0","Metadata":{"LastTagTime":"2026-01-01T00:00:00Z"}}""";
     private const string Renamed = """{"Id":"sha256:0","Metadata":{"LastTagTime":"2026-01-01T00:00:00Z","NotBuiltHere":true}}""";
     private const string Loaded = """{"Id":"sha256:0","Metadata":{"LastTagTime":"0001-01-01T00:00:00Z"}}""";
@@ -24,14 +24,14 @@ public sealed class StackImageTests
     public async Task An_image_of_a_registry_is_used_too()
     {
         await using var engine = await StartAsync();
-        engine.On("GET /images/shop:1/json", Nowhere, 404).On("GET /distribution/shop:1/json", Distribution);
+        engine.On("GET /images/shop:1/json", NotFound, 404).On("GET /distribution/shop:1/json", Distribution);
         Assert.Equal(0, (await DeployAsync(engine, "image: shop:1, build: ./not-there")).Code);
         Assert.Contains($"\"Image\":\"shop:1@{Digest}\"", Sent(engine), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("image: shop:1, build: .", Nowhere)]
-    [InlineData("image: shop:1, build: ., pull_policy: never", Nowhere)]
+    [InlineData("image: shop:1, build: .", NotFound)]
+    [InlineData("image: shop:1, build: ., pull_policy: never", NotFound)]
     [InlineData("image: shop:1, build: .", BuiltHere)]
     [InlineData("image: shop:1, build: ., pull_policy: build", Loaded)]
     [InlineData("image: shop:1, build: .", Renamed, false)]
@@ -40,7 +40,7 @@ public sealed class StackImageTests
     [InlineData("image: shop:1, build: {context: ., dockerfile: Elsewhere}", BuiltHere, false)]
     [InlineData("image: shop:1, build: {dockerfile_inline: FROM scratch}", BuiltHere)]
     [InlineData("image: shop:1, build: {ssh: [default=no-agent]}", BuiltHere, false)]
-    [InlineData("image: shop:1, build: 'https://git.example/shop.git'", Nowhere)]
+    [InlineData("image: shop:1, build: 'https://git.example/shop.git'", NotFound)]
     [InlineData("image: shop:1, build: 'https://git.example/shop.git'", BuiltHere, false)]
     public async Task It_is_built_when_nobody_has_it_or_it_was_built_here_before(string service, string here, bool isBuilt = true)
     {
@@ -49,9 +49,9 @@ public sealed class StackImageTests
         {
             await File.WriteAllTextAsync(Path.Combine(folder, "Dockerfile"), "FROM scratch\n", TestContext.Current.CancellationToken);
             await using var engine = await StartAsync();
-            engine.On("GET /images/shop:1/json", here, here == Nowhere ? 404 : 200);
-            if (here == Nowhere)
-                engine.On("GET /distribution/shop:1/json", Nowhere, 404);
+            engine.On("GET /images/shop:1/json", here, here == NotFound ? 404 : 200);
+            if (here == NotFound)
+                engine.On("GET /distribution/shop:1/json", NotFound, 404);
             engine.On("POST /build", (_, _) =>
             {
                 engine.On("GET /images/shop:1/json", BuiltHere).On("GET /distribution/shop:1/json", Distribution);
@@ -69,10 +69,10 @@ public sealed class StackImageTests
     }
 
     [Fact]
-    public async Task What_nobody_has_and_nobody_can_build_is_refused_with_the_reason()
+    public async Task An_image_that_can_be_neither_found_nor_built_is_refused_with_the_reason()
     {
         await using var engine = await StartAsync();
-        engine.On("GET /images/shop:1/json", Nowhere, 404).On("GET /distribution/shop:1/json", Nowhere, 404);
+        engine.On("GET /images/shop:1/json", NotFound, 404).On("GET /distribution/shop:1/json", NotFound, 404);
         var ran = await DeployAsync(engine, "image: shop:1, build: {sbom: true}");
         Assert.Equal(1, ran.Code);
         Assert.Contains("neither this host nor a registry has the image shop:1 of service web, and it cannot be built:\nstdin:1:",
@@ -161,7 +161,7 @@ public sealed class StackImageTests
     private static async Task<FakeEngine> StartAsync() =>
         (await FakeEngine.StartAsync()).On("PUT /orch/stacks/shop", """{"Changes":[]}""").On("GET /distribution/shop:1/json", Distribution);
 
-    private static Task<Ran> DeployAsync(FakeEngine engine, string service, string folder = "/") =>
+    private static Task<CliResult> DeployAsync(FakeEngine engine, string service, string folder = "/") =>
         Run.OrchAsync(["-H", "unix://" + engine.Socket, "stack", "deploy", "--detach", "-c", "-", "shop"], folder,
             $"services: {{web: {{{service}}}}}");
 

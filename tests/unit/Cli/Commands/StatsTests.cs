@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class StatsTests
 {
-    private static readonly ContainerStats Reading = new()
+    private static readonly ContainerStats Sample = new()
     {
         Id = new string('a', 64), Name = "/web",
         Pids = new PidsUsage { Current = 3 },
@@ -26,7 +26,7 @@ public sealed class StatsTests
     [Fact]
     public void The_table_is_dockers()
     {
-        var table = StatsRow.Listing(noTrunc: false).Render([new StatsReading("web", Reading), new StatsReading("gone", null)], null)
+        var table = StatsRow.Listing(noTrunc: false).Render([new StatsSample("web", Sample), new StatsSample("gone", null)], null)
             .Split('\n');
         Assert.Equal("CONTAINER ID   NAME      CPU %     MEM USAGE / LIMIT   MEM %     NET I/O     BLOCK I/O   PIDS", table[0]);
         Assert.Equal("aaaaaaaaaaaa   web       100.00%   4MiB / 8MiB         50.00%    2kB / 20B   10B / 20B   3", table[1]);
@@ -34,7 +34,7 @@ public sealed class StatsTests
     }
 
     [Fact]
-    public void A_first_reading_has_no_share() => Assert.Equal(0, StatsRow.Cpu(Reading with { PreCpu = new() }));
+    public void A_first_sample_has_no_cpu_percentage() => Assert.Equal(0, StatsRow.Cpu(Sample with { PreCpu = new() }));
 
     [Theory]
     [InlineData("always", "always", 0)]

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Unit.Cli.Compose;
 
 public sealed class InterpolationTests
 {
-    private static readonly Place At = new("f", 1, 1);
+    private static readonly SourceLocation At = new("f", 1, 1);
 
     private static string Expand(string text, Func<string, string?> variable, out ProblemList problems)
     {

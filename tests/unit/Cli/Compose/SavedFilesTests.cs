@@ -70,10 +70,10 @@ public sealed class SavedFilesTests
         StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_no_text_is_refused()
+    public void A_binary_file_is_refused()
     {
         Assert.Equal("stack.yml:1:6: a NUL character: this is not a text file", Problem([.. "name:"u8, 0, 1, 2, 3]));
-        Assert.Equal("stack.yml:1:1: the file is longer than 4 MiB", Problem(new byte[FileText.MostBytes + 1]));
+        Assert.Equal("stack.yml:1:1: the file is longer than 4 MiB", Problem(new byte[FileText.MaxBytes + 1]));
         Assert.StartsWith("stack.yml:2:3: the file is cut off or damaged",
             Problem([0xFF, 0xFE, .. Encoding.Unicode.GetBytes("a:\n  "), 0x62]), StringComparison.Ordinal);
     }
@@ -97,8 +97,8 @@ public sealed class SavedFilesTests
     [InlineData("services:\n  web:\n\timage: x\n", "stack.yml:3:1")]
     [InlineData("services:\n  web:\n  \timage: x\n", "stack.yml:3:3")]
     [InlineData("services:\n\tweb:\n\t\timage: x\n", "stack.yml:2:1")]
-    public void A_tab_is_named_with_its_place(string text, string place) =>
-        Assert.Equal($"{place}: the line is indented with a tab: YAML allows only spaces", Problem(Encoding.UTF8.GetBytes(text)));
+    public void A_tab_is_named_with_its_place(string text, string location) =>
+        Assert.Equal($"{location}: the line is indented with a tab: YAML allows only spaces", Problem(Encoding.UTF8.GetBytes(text)));
 
     [Fact]
     public void Letters_of_other_scripts_are_no_mistake_in_a_value()
@@ -118,9 +118,9 @@ public sealed class SavedFilesTests
         var result = Read(Encoding.UTF8.GetBytes($"services: {{web: {{image: x, env_file: my.env, labels: {{A: {value}}}}}}}"),
             path => path == "/stack/my.env" ? Encoding.UTF8.GetBytes($"# old\rA={value}\r") : null);
         Assert.Equal((value, value), (result.File!.Services[0].Environment["A"], result.File.Services[0].Labels["A"]));
-        string[] places = slip is null ? [] : [$"stack.yml: line 1, column {58 + value.IndexOfAny(['\u00A0', '“'])}",
+        string[] locations = slip is null ? [] : [$"stack.yml: line 1, column {58 + value.IndexOfAny(['\u00A0', '“'])}",
             $"my.env: line 2, column {3 + value.IndexOfAny(['\u00A0', '“'])}"];
-        Assert.Equal(places.Select(p => $"{p} holds {slip}, or put the value in quotes if you mean it"), result.Warnings);
+        Assert.Equal(locations.Select(p => $"{p} holds {slip}, or put the value in quotes if you mean it"), result.Warnings);
     }
 
     [Fact]

@@ -87,7 +87,7 @@ public sealed class StackLimitTests
         Problem($"name: {string.Concat(Enumerable.Repeat("${A:-", 21))}{new string('}', 21)}"));
 
     [Fact]
-    public void Circles_without_end_are_refused() => Assert.EndsWith(
+    public void Endless_cycles_are_refused() => Assert.EndsWith(
         "services wait for each other in more than 1000 circles",
         Problem($"x-all: &all [{Lines(50, i => $" s{i},")} ]\nservices:\n" + Lines(50, i => $"  s{i}: {{image: x, depends_on: *all}}")),
         StringComparison.Ordinal);

@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Unit.Cli.Lab;
 
 public sealed class LabStateTests
 {
-    private static readonly LabHolder Holder = new(new ProcessMark(int.MaxValue, 7), ["net:[1]"]);
+    private static readonly LabHolder Holder = new(new ProcessIdentity(int.MaxValue, 7), ["net:[1]"]);
 
     private static readonly LabState State = new()
     {
@@ -53,23 +53,23 @@ public sealed class LabStateTests
             Assert.Throws<CommandException>(() => State.Host("host3")).Message);
 
     [Fact]
-    public void A_row_tells_state_role_and_cuts()
+    public void A_row_shows_state_role_and_cuts()
     {
         var node = new Node
         {
             Id = new NodeId("n"), Status = new NodeStatus { State = NodeState.Down }, ManagerStatus = new ManagerStatus { Leader = true },
         };
         ImmutableArray<LabCut> cuts = [new("host1", "host2"), new("host2", null)];
-        Assert.Equal(new LabRow("host1", "10.0.0.11", "stopped", "leader", "down", "host2"), LabRow.Of(State.Hosts[0], cuts, node));
+        Assert.Equal(new LabRow("host1", "10.0.0.11", "stopped", "leader", "down", "host2"), LabRow.From(State.Hosts[0], cuts, node));
         Assert.Equal(new LabRow("host2", "10.0.0.12", "stopped", "worker", "down", "host1, all"),
-            LabRow.Of(State.Hosts[1], cuts, node with { ManagerStatus = null }));
-        Assert.Equal(new LabRow("host2", "10.0.0.12", "stopped", "", "", ""), LabRow.Of(State.Hosts[1], [], null));
+            LabRow.From(State.Hosts[1], cuts, node with { ManagerStatus = null }));
+        Assert.Equal(new LabRow("host2", "10.0.0.12", "stopped", "", "", ""), LabRow.From(State.Hosts[1], [], null));
         var own = State.Hosts[0] with
         {
-            Holder = new(ProcessMark.Of(Environment.ProcessId), []), Daemon = ProcessMark.Of(Environment.ProcessId),
+            Holder = new(ProcessIdentity.FromPid(Environment.ProcessId), []), Daemon = ProcessIdentity.FromPid(Environment.ProcessId),
         };
-        Assert.Equal("running", LabRow.Of(own, [], null).State);
-        Assert.Equal("no daemon", LabRow.Of(own with { Daemon = own.Daemon! with { StartTime = 1 } }, [], null).State);
+        Assert.Equal("running", LabRow.From(own, [], null).State);
+        Assert.Equal("no daemon", LabRow.From(own with { Daemon = own.Daemon! with { StartTime = 1 } }, [], null).State);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Unit.Cli.Lab;
 
 public sealed class LabUpPlanTests
 {
-    private static readonly LabPlace Place = new("/var/lib/orch-lab", "lab");
+    private static readonly LabPaths Paths = new("/var/lib/orch-lab", "lab");
 
     [Theory]
     [InlineData(1, null, 1)]
@@ -16,7 +16,7 @@ public sealed class LabUpPlanTests
     [InlineData(5, 2, 2)]
     public void The_first_hosts_are_managers(int hosts, int? managers, int expected)
     {
-        var state = LabUpPlan.Make(Place, new(hosts) { Managers = managers }, "boot");
+        var state = LabUpPlan.Make(Paths, new(hosts) { Managers = managers }, "boot");
         Assert.Equal(Enumerable.Range(1, hosts).Select(i => ($"host{i}", $"192.168.200.{10 + i}", i <= expected)),
             state.Hosts.Select(h => (h.Name, h.Address, h.Manager)));
         Assert.Equal("192.168.200.1", state.Gateway.ToString());
@@ -30,14 +30,14 @@ public sealed class LabUpPlanTests
     [InlineData("10.1.2.3/24", 3, true)]
     [InlineData("fd00::/64", 3, false)]
     [InlineData("10.0.0.0/4", 3, false)]
-    public void A_network_must_have_room_for_all_hosts(string subnet, int hosts, bool room)
+    public void A_network_must_have_addresses_for_all_hosts(string subnet, int hosts, bool fits)
     {
-        if (room)
+        if (fits)
             Assert.Equal(
-                hosts, LabUpPlan.Make(Place, new(hosts) { Subnet = subnet }, "boot").Hosts.Select(h => h.Address).Distinct().Count());
+                hosts, LabUpPlan.Make(Paths, new(hosts) { Subnet = subnet }, "boot").Hosts.Select(h => h.Address).Distinct().Count());
         else
             Assert.Contains("--subnet",
-                Assert.Throws<CommandException>(() => LabUpPlan.Make(Place, new(hosts) { Subnet = subnet }, "boot")).Message,
+                Assert.Throws<CommandException>(() => LabUpPlan.Make(Paths, new(hosts) { Subnet = subnet }, "boot")).Message,
                 StringComparison.Ordinal);
     }
 
@@ -58,12 +58,12 @@ public sealed class LabUpPlanTests
 
     [Fact]
     public void A_root_so_deep_that_no_socket_fits_is_refused() =>
-        Assert.Contains("too long", string.Join(' ', new LabPlace("/" + new string('d', 90), "lab").Check(3)), StringComparison.Ordinal);
+        Assert.Contains("too long", string.Join(' ', new LabPaths("/" + new string('d', 90), "lab").Check(3)), StringComparison.Ordinal);
 
     [Fact]
     public void Labs_of_one_name_in_two_roots_have_different_cgroups()
     {
-        Assert.NotEqual(Place.Cgroup, (Place with { Root = "/tmp/labs" }).Cgroup);
-        Assert.StartsWith("/orch-lab-lab-", Place.Cgroup, StringComparison.Ordinal);
+        Assert.NotEqual(Paths.Cgroup, (Paths with { Root = "/tmp/labs" }).Cgroup);
+        Assert.StartsWith("/orch-lab-lab-", Paths.Cgroup, StringComparison.Ordinal);
     }
 }

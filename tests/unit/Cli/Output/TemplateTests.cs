@@ -42,7 +42,7 @@ public sealed class TemplateTests
     [InlineData("{{/* note */}}x", "x")]
     [InlineData("{{split \"a:b\" \":\"}}", "[a b]")]
     [InlineData("{{.None}} {{.Deep.Missing}}", "<no value> <no value>")]
-    public void Templates_do_what_gos_do(string template, string expected) => Assert.Equal(expected, Template.Parse(template).Render(Data));
+    public void Templates_behave_as_in_Go(string template, string expected) => Assert.Equal(expected, Template.Parse(template).Render(Data));
 
     [Theory]
     [InlineData("{{.HostConfig.Memory}} {{.HostConfig.Binds}} {{.Config.Labels}} {{len .Mounts}}", "5 [] map[] 0")]
@@ -53,15 +53,15 @@ public sealed class TemplateTests
     [InlineData("{{.NetworkSettings.Networks.bridge.IPAddress}} {{.NetworkSettings.Networks.other}}", "10.0.0.2 <no value>")]
     [InlineData("{{json .State}}", "{\"Running\":true}")]
     [InlineData("{{.ID}} {{slice .ID 0 3}} {{slice .ID 4}}", "abcdef abc ef")]
-    public void What_the_type_has_and_the_answer_leaves_out_is_empty(string template, string expected) =>
-        Assert.Equal(expected, Template.Parse(template).Render(Typed.Of<ContainerInspect>(Container)));
+    public void A_field_that_the_response_leaves_out_is_empty(string template, string expected) =>
+        Assert.Equal(expected, Template.Parse(template).Render(TypedJson.From<ContainerInspect>(Container)));
 
     [Theory]
     [InlineData("{{.Stat.Running}}", "template: column 3: there is no field 'Stat', did you mean 'State'?")]
     [InlineData("{{.State.Runing}}", "template: column 9: there is no field 'Runing', did you mean 'Running'?")]
-    public void What_the_type_has_not_is_a_mistake(string template, string expected) =>
+    public void An_unknown_field_is_an_error(string template, string expected) =>
         Assert.Equal(expected,
-            Assert.Throws<TemplateException>(() => Template.Parse(template).Render(Typed.Of<ContainerInspect>(Container))).Message);
+            Assert.Throws<TemplateException>(() => Template.Parse(template).Render(TypedJson.From<ContainerInspect>(Container))).Message);
 
     private static readonly JsonElement Container = JsonDocument.Parse("""
         {"Id":"abcdef","State":{"Running":true},"HostConfig":{"Memory":5},"Config":{"Image":"web"},"NetworkSettings":{"Ports":{"80/tcp":[{"HostPort":"8080"}]},
@@ -80,7 +80,7 @@ public sealed class TemplateTests
     [InlineData("{{join .List}}", 3)]
     [InlineData("{{index .List 9}}", 3)]
     [InlineData("{{.Name | }}", 11)]
-    public void What_is_wrong_is_told_with_its_column(string template, int column)
+    public void An_error_is_reported_with_its_column(string template, int column)
     {
         var error = Assert.Throws<TemplateException>(() => Template.Parse(template).Render(Data));
         Assert.Equal(column, error.Column);

@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Unit.Daemon.Builds;
 /// <summary>A watched branch in a cluster of two managers, while the leader changes.</summary>
 public sealed class BuildWatchTests
 {
-    private readonly PlayedCluster cluster = new() { Rules = ApplyRules.Newest };
+    private readonly InMemoryCluster cluster = new() { Rules = ApplyRules.Newest };
     private readonly List<string> begun = [];
     private Task<string> head = Task.FromResult("c0ffee");
     private NodeId leader = Scene.NodeOf(1).Id;
@@ -27,7 +27,7 @@ public sealed class BuildWatchTests
         });
     }
 
-    private BuildWatch Watch => BuildWatch.Of(cluster.Current.Configs["c1"].Spec)!;
+    private BuildWatch Watch => BuildWatch.FromConfig(cluster.Current.Configs["c1"].Spec)!;
 
     [Fact]
     public async Task A_commit_is_built_once_although_another_manager_leads_before_the_build_ends()
@@ -43,7 +43,7 @@ public sealed class BuildWatchTests
     }
 
     [Fact]
-    public async Task The_leader_builds_anew_what_a_lost_manager_began()
+    public async Task The_leader_restarts_the_build_of_a_lost_manager()
     {
         var lost = TurnAsync(1);
         leader = Scene.NodeOf(2).Id;
@@ -82,7 +82,7 @@ public sealed class BuildWatchTests
     [Theory]
     [InlineData("shop", 1)]
     [InlineData("a b c", 3)]
-    public async Task A_build_that_hangs_leaves_room_for_two_more_with_other_tags(string tags, int builds)
+    public async Task A_build_that_hangs_allows_two_more_with_other_tags(string tags, int builds)
     {
         using var stop = new CancellationTokenSource();
         var loop = Loop(1);

@@ -21,15 +21,15 @@ public sealed class DaemonConditionTests
     public void Disk_pressure_clears_later_than_it_is_raised(long sizeInGiB, long[] freeInMiB, string expected)
     {
         string? message = null;
-        var seen = freeInMiB.Select(free => message = DiskPressurePlan.Judge("/d", (sizeInGiB * GiB, free << 20), (0, 0), message));
+        var seen = freeInMiB.Select(free => message = DiskPressurePlan.Evaluate("/d", (sizeInGiB * GiB, free << 20), (0, 0), message));
         Assert.Equal(expected, string.Concat(seen.Select(m => m is null ? '-' : '+')));
     }
 
     [Fact]
     public void A_disk_without_free_inodes_is_under_pressure()
     {
-        Assert.Null(DiskPressurePlan.Judge("/d", (GiB, GiB), (1000, 50), null));
-        Assert.Contains("out of inodes", DiskPressurePlan.Judge("/d", (GiB, GiB), (1000, 49), null), StringComparison.Ordinal);
+        Assert.Null(DiskPressurePlan.Evaluate("/d", (GiB, GiB), (1000, 50), null));
+        Assert.Contains("out of inodes", DiskPressurePlan.Evaluate("/d", (GiB, GiB), (1000, 49), null), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -38,11 +38,11 @@ public sealed class DaemonConditionTests
         var clock = new FakeTimeProvider();
         using var logs = new LoggedFaults(NullLoggerFactory.Instance, clock);
         var work = new LoopWork("agent", clock, logs.CreateLogger("test"));
-        work.Bear("making networks", new IOException("no memory"));
-        work.Bear("making networks", new IOException("no memory"));
+        work.ReportFailure("making networks", new IOException("no memory"));
+        work.ReportFailure("making networks", new IOException("no memory"));
         Assert.Empty(logs.Current(ConditionTypes.RepeatedFailure));
         clock.Advance(TimeSpan.FromMinutes(1));
-        work.Bear("making networks", new IOException("no memory"));
+        work.ReportFailure("making networks", new IOException("no memory"));
         var (subject, message) = Assert.Single(logs.Current(ConditionTypes.RepeatedFailure));
         Assert.Equal("agent: making networks", subject);
         Assert.EndsWith("no memory", message, StringComparison.Ordinal);

@@ -22,12 +22,12 @@ public sealed class HostFindingsTests
 
     [Fact]
     public void A_host_with_the_kernel_of_RHEL_9_on_which_every_trial_works_is_good() =>
-        Assert.All(HostFindings.Of(Good), f => Assert.Equal((FindingLevel.Good, null), (f.Level, f.Advice)));
+        Assert.All(HostFindings.From(Good), f => Assert.Equal((FindingLevel.Good, null), (f.Level, f.Advice)));
 
     [Fact]
     public void A_failed_trial_is_missing_if_it_stops_containers_and_shows_its_error_and_advice()
     {
-        var failed = HostFindings.Of(Good with { Trials = Good.Trials.ToImmutableSortedDictionary(t => t.Key, _ => (string?)"refused") })
+        var failed = HostFindings.From(Good with { Trials = Good.Trials.ToImmutableSortedDictionary(t => t.Key, _ => (string?)"refused") })
             .Where(f => f.Level != FindingLevel.Good).ToList();
         Assert.Equal(["bridge", "cgroups", "namespaces", "nftables", "overlayfs", "seccomp", "system calls", "veth"],
             Subjects(failed, FindingLevel.Missing));
@@ -38,12 +38,12 @@ public sealed class HostFindingsTests
     [Fact]
     public void An_old_kernel_no_cgroups_and_no_privilege_are_missing() => Assert.Equal(
         ["cgroups", "kernel", "privilege"],
-        Subjects(HostFindings.Of(Good with { Root = false, Kernel = new Version(5, 13), Controllers = [] }), FindingLevel.Missing));
+        Subjects(HostFindings.From(Good with { Root = false, Kernel = new Version(5, 13), Controllers = [] }), FindingLevel.Missing));
 
     [Fact]
-    public void What_limits_containers_is_no_failure()
+    public void A_missing_optional_feature_is_no_failure()
     {
-        var findings = HostFindings.Of(Good with
+        var findings = HostFindings.From(Good with
         {
             Capabilities = ulong.MaxValue & ~(1UL << 24),
             Controllers = ["cpu", "memory", "pids"],

@@ -18,12 +18,12 @@ public sealed class ClusterEndpointsTests
     [InlineData("4377", null, "0.0.0.0:4377", "192.0.2.7:4377")]
     [InlineData("[::1]:4377", "eth1", "[::1]:4377", "198.51.100.9:4377")]
     [InlineData("0.0.0.0:2377", "203.0.113.5:9999", "0.0.0.0:2377", "203.0.113.5:9999")]
-    public void Addresses_and_interfaces_name_the_cluster_port(string? listen, string? advertise, string bound, string told)
+    public void Addresses_and_interfaces_name_the_cluster_port(string? listen, string? advertise, string bound, string advertised)
     {
         var problems = new List<Problem>();
         var endpoints = ClusterEndpoints.Read(listen, advertise, Host, usual: null, problems);
         Assert.Empty(problems);
-        Assert.Equal((bound, told), (endpoints!.Listen.ToString(), endpoints.Advertised));
+        Assert.Equal((bound, advertised), (endpoints!.Listen.ToString(), endpoints.Advertised));
     }
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class ClusterEndpointsTests
     [InlineData(null, "2377", "AdvertiseAddr")]
     [InlineData("99999", null, "ListenAddr")]
     [InlineData("10.1", null, "ListenAddr")]
-    public void What_names_nothing_is_refused(string? listen, string? advertise, string field)
+    public void An_unknown_address_or_interface_is_refused(string? listen, string? advertise, string field)
     {
         var problems = new List<Problem>();
         Assert.Null(ClusterEndpoints.Read(listen, advertise, Host, usual: null, problems));

@@ -22,7 +22,7 @@ public sealed class JoinCallTests
     }
 
     [Fact]
-    public async Task An_address_where_nobody_answers_is_told_at_once()
+    public async Task An_unreachable_address_is_reported_at_once()
     {
         var refused = await Assert.ThrowsAsync<ApiException>(() => JoinAsync(Nobody(), Nobody()));
         Assert.Equal("no manager could be reached to admit this node: one: Connection refused; two: Connection refused", refused.Message);
@@ -30,16 +30,16 @@ public sealed class JoinCallTests
     }
 
     [Fact]
-    public async Task A_stranger_at_the_address_is_asked_once()
+    public async Task An_untrusted_server_at_the_address_is_asked_once()
     {
-        var stranger = new RpcException(
+        var untrusted = new RpcException(
             RpcStatus.Unavailable, "the server at this address is refused", new HttpRequestException("", new AuthenticationException()));
-        await Assert.ThrowsAsync<ApiException>(() => JoinAsync(stranger, Nobody()));
+        await Assert.ThrowsAsync<ApiException>(() => JoinAsync(untrusted, Nobody()));
         Assert.Equal(2, asked.Count);
     }
 
     [Fact]
-    public async Task Patience_ends()
+    public async Task Retries_end_at_the_timeout()
     {
         var refused = await Assert.ThrowsAsync<ApiException>(() => JoinAsync([.. Enumerable.Repeat(Lost("busy"), 1000)]));
         Assert.Equal((503, "no manager could be reached to admit this node: one: busy; two: busy"), (refused.Status, refused.Message));
@@ -55,14 +55,14 @@ public sealed class JoinCallTests
         Assert.Single(asked);
     }
 
-    /// <param name="answers">One for each call; null admits the node.</param>
-    private Task<JoinedNode> JoinAsync(params RpcException?[] answers)
+    /// <param name="responses">One for each call; null admits the node.</param>
+    private Task<JoinedNode> JoinAsync(params RpcException?[] responses)
     {
         var call = new JoinCall(
             address =>
             {
                 asked.Add(((DnsEndPoint)address).Host);
-                return answers[asked.Count - 1] is { } failure ? Task.FromException<JoinedNode>(failure) : Task.FromResult(Joined);
+                return responses[asked.Count - 1] is { } failure ? Task.FromException<JoinedNode>(failure) : Task.FromResult(Joined);
             },
             TimeSpan.FromSeconds(20), new HastyClock());
         return call.RunAsync(

@@ -32,6 +32,6 @@ public sealed class LeavePlanTests
         Assert.Contains("leaves 1 reachable managers out of 2, which is not a majority", Refusal("rrs"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_locked_manager_is_told_to_be_unlocked_first() =>
+    public void A_locked_manager_must_be_unlocked_first() =>
         Assert.Contains("Unlock it first", LeavePlan.Refusal(new NodeId("n0"), locked: true, view: null), StringComparison.Ordinal);
 }

@@ -41,24 +41,24 @@ public sealed class MemberIdentityTests : IDisposable
     }
 
     [Fact]
-    public void The_intent_to_begin_anew_ends_in_memory_even_if_it_cannot_be_written()
+    public void The_intent_to_force_a_new_cluster_ends_in_memory_even_if_it_cannot_be_written()
     {
-        var identity = new MemberIdentity(new NodeIdentityFile(root), First with { BeginsAnew = true });
+        var identity = new MemberIdentity(new NodeIdentityFile(root), First with { ForceNewCluster = true });
         File.WriteAllText(Path.Combine(root, "swarm"), "in the way of the directory");
-        Assert.ThrowsAny<IOException>(identity.HasBegunAnew);
-        Assert.False(identity.Current.BeginsAnew);
+        Assert.ThrowsAny<IOException>(identity.ClearForceNewCluster);
+        Assert.False(identity.Current.ForceNewCluster);
     }
 
     [Fact]
-    public void A_cluster_that_begins_anew_has_this_manager_alone_at_its_old_port()
+    public void A_forced_new_cluster_has_this_manager_alone_at_its_old_port()
     {
-        var anew = BeginAnewPlan.Make(First, new() { AdvertiseAddr = "192.0.2.9" }, []);
-        Assert.True(anew.BeginsAnew);
-        Assert.Equal(("192.0.2.9", "192.0.2.9:2377"), (anew.Address, anew.ClusterAddr));
-        Assert.Equal(new() { NodeId = new("n1"), Address = "192.0.2.9:2377", Member = 7 }, Assert.Single(anew.Managers));
-        Assert.Equal(First.ClusterAddr, BeginAnewPlan.Make(First, new(), []).ClusterAddr);
+        var forced = ForceNewClusterPlan.Make(First, new() { AdvertiseAddr = "192.0.2.9" }, []);
+        Assert.True(forced.ForceNewCluster);
+        Assert.Equal(("192.0.2.9", "192.0.2.9:2377"), (forced.Address, forced.ClusterAddr));
+        Assert.Equal(new() { NodeId = new("n1"), Address = "192.0.2.9:2377", Member = 7 }, Assert.Single(forced.Managers));
+        Assert.Equal(First.ClusterAddr, ForceNewClusterPlan.Make(First, new(), []).ClusterAddr);
         var refused = Assert.Throws<ApiException>(
-            () => BeginAnewPlan.Make(First, new() { ListenAddr = "0.0.0.0:99", AdvertiseAddr = "nowhere0" }, []));
+            () => ForceNewClusterPlan.Make(First, new() { ListenAddr = "0.0.0.0:99", AdvertiseAddr = "nowhere0" }, []));
         Assert.Equal(["AdvertiseAddr", "ListenAddr"], refused.Problems.Select(p => p.Where).Order(StringComparer.Ordinal));
     }
 }

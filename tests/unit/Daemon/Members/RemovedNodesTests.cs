@@ -29,7 +29,7 @@ public sealed class RemovedNodesTests
 
         string Next()
         {
-            (var message, sent) = AssignmentPlan.Plan(EndpointMap.Of(scene.State), new("node-2"), "s", sent, WithdrawalPlan.None);
+            (var message, sent) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", sent, DeregistrationPlan.None);
             removed.Apply(message!);
             return string.Join(' ', message!.RemovedNodes);
         }

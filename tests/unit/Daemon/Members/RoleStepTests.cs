@@ -5,19 +5,19 @@ namespace Orchestrator.Tests.Unit.Daemon.Members;
 
 public sealed class RoleStepTests
 {
-    private static readonly RoleTraces Worker = new()
+    private static readonly RoleChangeState Worker = new()
     {
         Identity = NodeRole.Worker, Certificate = NodeRole.Worker, ManagerRuns = false, Locked = false, HasJournal = false,
     };
 
-    private static readonly RoleTraces Manager = new()
+    private static readonly RoleChangeState Manager = new()
     {
         Identity = NodeRole.Manager, Certificate = NodeRole.Manager, ManagerRuns = true, Locked = false, HasJournal = true,
     };
 
-    private static RoleStep ToManager(RoleTraces now) => RoleStepPlan.Next(NodeRole.Manager, now);
+    private static RoleStep ToManager(RoleChangeState now) => RoleStepPlan.Next(NodeRole.Manager, now);
 
-    private static RoleStep ToWorker(RoleTraces now) => RoleStepPlan.Next(NodeRole.Worker, now);
+    private static RoleStep ToWorker(RoleChangeState now) => RoleStepPlan.Next(NodeRole.Worker, now);
 
     [Fact]
     public void A_node_in_its_role_does_nothing()
@@ -49,9 +49,9 @@ public sealed class RoleStepTests
     [Fact]
     public void A_manager_that_has_lost_its_database_is_started_again_unless_it_is_demoted()
     {
-        Assert.Equal(RoleStep.StartManager, ToManager(Manager with { Rests = true }));
-        Assert.Equal(RoleStep.StartManager, RoleStepPlan.Next(null, Manager with { ManagerRuns = false, Rests = true }));
-        Assert.Equal(RoleStep.Demote, ToWorker(Manager with { ManagerRuns = false, Rests = true }));
+        Assert.Equal(RoleStep.StartManager, ToManager(Manager with { Suspended = true }));
+        Assert.Equal(RoleStep.StartManager, RoleStepPlan.Next(null, Manager with { ManagerRuns = false, Suspended = true }));
+        Assert.Equal(RoleStep.Demote, ToWorker(Manager with { ManagerRuns = false, Suspended = true }));
     }
 
     [Fact]

@@ -58,8 +58,8 @@ public sealed class SettingsTests
         Assert.Equal(["/var/run/docker.sock"], options.SocketPaths);
         Assert.Equal(["disk=ssd", "rack=3"], options.Labels);
         Assert.Equal("10m", options.DefaultLog.Config["max-size"]);
-        Assert.Equal(6, options.Engine.Registries.MostDownloads);
-        Assert.Equal(5, options.Engine.Registries.MostUploads);
+        Assert.Equal(6, options.Engine.Registries.MaxDownloads);
+        Assert.Equal(5, options.Engine.Registries.MaxUploads);
         Assert.Equal(["https://mirror.example"], options.Engine.Registries.Mirrors);
         Assert.Equal(("http://proxy.example:3128", null, "localhost"), (options.HttpProxy, options.HttpsProxy, options.NoProxy));
         Assert.Equal(["daemon.json:6:3: exec-opts has no effect: orch manages cgroups by itself, without systemd"], loaded.Warnings);
@@ -173,7 +173,7 @@ public sealed class SettingsTests
     }
 
     [Fact]
-    public void A_reload_tells_live_settings_from_those_that_need_a_restart()
+    public void A_reload_separates_live_settings_from_those_that_need_a_restart()
     {
         var before = Load("""{"labels": ["a=1"], "log-driver": "json-file", "debug": true}""");
         var after = Load("""{"labels": ["a=2"], "log-driver": "none", "debug": true, "registry-mirrors": ["https://m.example"]}""");

@@ -28,7 +28,7 @@ public sealed class AllocationTests
         var old = scene.State.Networks.Values.Single(n => n.Ingress);
         var first = scene.Network("first");
         scene.Settle();
-        Assert.Equal([4097, 4098], new[] { old.Id, first }.Select(id => VxlanId.Of(scene.State.Networks[id]) ?? 0));
+        Assert.Equal([4097, 4098], new[] { old.Id, first }.Select(id => VxlanId.From(scene.State.Networks[id]) ?? 0));
         var without = scene.State with
         {
             Networks = scene.State.Networks.SetItem(old.Id, old with { Options = new Dictionary<string, string>() }),
@@ -170,8 +170,8 @@ public sealed class AllocationTests
     {
         var command = new CreateService(new("s"), Scene.On(Scene.Spec("web"), "bridge")) { At = scene.Now };
         Assert.Equal("network bridge not found",
-            Applying.Run(scene.State, scene.State.Index + 1, command with { Rules = 0 }).Outcome.Refusal?.Message);
-        Assert.Null(Applying.Run(scene.State, scene.State.Index + 1, command with { Rules = 7 }).Outcome.Refusal);
+            CommandApplier.Run(scene.State, scene.State.Index + 1, command with { Rules = 0 }).Outcome.Refusal?.Message);
+        Assert.Null(CommandApplier.Run(scene.State, scene.State.Index + 1, command with { Rules = 7 }).Outcome.Refusal);
     }
 
     [Fact]

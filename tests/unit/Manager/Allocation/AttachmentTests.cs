@@ -23,29 +23,29 @@ public sealed class AttachmentTests
     }
 
     [Fact]
-    public void They_and_tasks_have_addresses_of_one_pool_in_turn()
+    public void Attached_containers_and_tasks_have_addresses_of_one_pool_in_turn()
     {
-        Assert.Equal(["10.0.1.2", "10.0.1.3"], Tell(1, Container("a"), Container("b")));
+        Assert.Equal(["10.0.1.2", "10.0.1.3"], Report(1, Container("a"), Container("b")));
         scene.Create(Scene.On(Scene.Spec("web", 2), "net"));
         scene.Settle();
         Assert.Equal(["10.0.1.4/24", "10.0.1.5/24"], scene.Tasks.SelectMany(t => t.NetworksAttachments[0].Addresses).Order());
-        Assert.Equal(["10.0.1.3", "10.0.1.7"], Tell(1, Container("b"), Container("c")));
-        Assert.Equal(["10.0.1.8"], Tell(2, Container("d")));
+        Assert.Equal(["10.0.1.3", "10.0.1.7"], Report(1, Container("b"), Container("c")));
+        Assert.Equal(["10.0.1.8"], Report(2, Container("d")));
     }
 
     [Fact]
-    public void What_a_node_says_again_changes_nothing_and_a_new_name_no_address()
+    public void A_repeated_report_changes_nothing_and_a_new_name_keeps_the_address()
     {
-        Tell(1, Container("a"));
+        Report(1, Container("a"));
         Assert.Null(AttachedPlan.Change(scene.State, Word(1, Container("a"), Container("a", address: "10.0.1.2")), scene.Now));
-        Assert.Equal(["10.0.1.2"], Tell(1, Container("a") with { Name = "renamed" }));
+        Assert.Equal(["10.0.1.2"], Report(1, Container("a") with { Name = "renamed" }));
         Assert.Equal("renamed", scene.State.Attachments.Values.Single().Container.Name);
     }
 
     [Fact]
     public void A_wanted_address_is_given_before_others_are_chosen_and_a_taken_one_is_refused_by_its_holder()
     {
-        Assert.Equal(["10.0.1.3", "10.0.1.2"], Tell(1, Container("any"), Container("wants", address: "10.0.1.2")));
+        Assert.Equal(["10.0.1.3", "10.0.1.2"], Report(1, Container("any"), Container("wants", address: "10.0.1.2")));
         scene.Create(Scene.On(Scene.Spec("web"), "net"));
         scene.Settle();
         Assert.Equal(
@@ -56,9 +56,9 @@ public sealed class AttachmentTests
                 "address 10.0.1.1 of network net is in use by the network itself",
                 "address 10.9.9.9 is not in 10.0.1.0/24, the subnet of network net",
             ],
-            Tell(2, Container("w", address: "10.0.1.2"), Container("x", address: "10.0.1.4"), Container("v", address: "10.0.1.5"),
+            Report(2, Container("w", address: "10.0.1.2"), Container("x", address: "10.0.1.4"), Container("v", address: "10.0.1.5"),
                 Container("y", address: "10.0.1.1"), Container("z", address: "10.9.9.9")));
-        Assert.Equal(["10.0.1.6"], Tell(2, Container("w"))); // and a refused container may ask again
+        Assert.Equal(["10.0.1.6"], Report(2, Container("w"))); // and a refused container may ask again
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class AttachmentTests
                 "Could not attach to network ingress: it carries the cluster's published ports, and only tasks can use it",
                 "network gone not found",
             ],
-            Tell(1, Container("a", closed), Container("b", ingress), Container("c", new("gone"))));
+            Report(1, Container("a", closed), Container("b", ingress), Container("c", new("gone"))));
         Assert.Contains("not manually attachable", AttachedPlan.Find(scene.State, default, "closed").Problem, StringComparison.Ordinal);
         Assert.Equal(net, AttachedPlan.Find(scene.State, default, "net").Network?.Id);
         Assert.Null(AttachedPlan.Find(scene.State, default, "nope").Network);
@@ -83,8 +83,8 @@ public sealed class AttachmentTests
     [Fact]
     public void Other_nodes_know_where_they_are_and_by_which_names_while_their_node_answers()
     {
-        Tell(1, Container("a"));
-        Tell(3, Container("b"));
+        Report(1, Container("a"));
+        Report(3, Container("b"));
         var (message, _) = Assignments(3);
         Assert.Equal([new RemoteEndpoint(net, "10.0.1.2", "192.0.2.1")], message!.Overlay!.Endpoints);
         Assert.Equal([net], message.Networks!.Select(n => n.Id));
@@ -101,7 +101,7 @@ public sealed class AttachmentTests
     [Fact]
     public void A_network_with_one_is_not_removed_until_it_or_its_node_is_gone()
     {
-        Tell(2, Container("a"));
+        Report(2, Container("a"));
         Assert.Equal("network net is in use by container a on node host-2", Remove()!.Message);
         scene.Do(new SetNodeState(new("node-2"), NodeState.Down, "silent") { At = scene.Now });
         Assert.NotNull(Remove());
@@ -113,7 +113,7 @@ public sealed class AttachmentTests
     [Fact]
     public void A_node_that_leaves_takes_them_along()
     {
-        Tell(2, Container("a"));
+        Report(2, Container("a"));
         scene.Do(new LeaveNode(new("node-2")) { At = scene.Now });
         Assert.Empty(scene.State.Attachments);
     }
@@ -121,7 +121,7 @@ public sealed class AttachmentTests
     [Fact]
     public async Task They_survive_a_snapshot()
     {
-        Tell(1, Container("a"), Container("refused", address: "10.9.9.9"));
+        Report(1, Container("a"), Container("refused", address: "10.9.9.9"));
         scene.Do(AttachedPlan.Change(scene.State, Word(2, Container("waits")), scene.Now)!);
         using var stream = new MemoryStream([.. StateSnapshot.Lines(scene.State).SelectMany(l => l)]);
         var restored = await StateSnapshot.ReadAsync(stream, TestContext.Current.CancellationToken);
@@ -133,7 +133,7 @@ public sealed class AttachmentTests
     private Refusal? Remove() => scene.Do(new RemoveNetwork(net) { At = scene.Now }).Outcome.Refusal;
 
     private (Assignments? Message, SentState Sent) Assignments(int node) =>
-        AssignmentPlan.Plan(EndpointMap.Of(scene.State), new($"node-{node}"), "s", SentState.Nothing, WithdrawalPlan.None);
+        AssignmentPlan.Plan(EndpointMap.Build(scene.State), new($"node-{node}"), "s", SentState.Nothing, DeregistrationPlan.None);
 
     private AttachedContainer Container(string name, NetworkId? network = null, string address = "") =>
         new() { ContainerId = $"id-{name}", Name = name, NetworkId = network ?? net, Aliases = [name, "alias"], Address = address };
@@ -142,11 +142,11 @@ public sealed class AttachmentTests
         new() { NodeId = new($"node-{node}"), SessionId = "s", Containers = all };
 
     /// <summary>Reports a node's attached containers; returns their addresses, or why they have none.</summary>
-    private IEnumerable<string> Tell(int node, params AttachedContainer[] all)
+    private IEnumerable<string> Report(int node, params AttachedContainer[] all)
     {
         if (AttachedPlan.Change(scene.State, Word(node, all), scene.Now) is { } change)
             scene.Do(change);
         scene.Settle();
-        return AttachedPlan.Answer(scene.State, Word(node, all))!.Select(a => a.Problem ?? a.Address);
+        return AttachedPlan.Addresses(scene.State, Word(node, all))!.Select(a => a.Problem ?? a.Address);
     }
 }

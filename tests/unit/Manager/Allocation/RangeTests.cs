@@ -57,7 +57,7 @@ public sealed class RangeTests
     }
 
     [Fact]
-    public void What_the_former_release_chose_grows_and_what_it_was_asked_for_does_not()
+    public void A_subnet_that_the_former_release_chose_grows_and_a_requested_one_does_not()
     {
         foreach (var (name, subnet) in new[] { ("chosen", "10.0.7.0/24"), ("asked", "10.8.0.0/16"), ("outside", "192.168.7.0/24") })
         {
@@ -181,8 +181,8 @@ public sealed class RangeTests
         Assert.Equal(
             "network ingress (10.0.0.0/24) cannot be used on this node, because it overlaps a route to 10.0.0.0/16: scale its services to 0 and back, and it gets another subnet; "
             + "network front (10.0.1.0/24) cannot be used on this node, because it overlaps a route to 10.0.0.0/16: scale its services to 0 and back, and it gets another subnet",
-            HostRanges.Tell(scene.State, node));
-        Assert.Null(HostRanges.Tell(scene.State, scene.State.Nodes[new("node-1")]));
+            HostRanges.DescribeConflicts(scene.State, node));
+        Assert.Null(HostRanges.DescribeConflicts(scene.State, scene.State.Nodes[new("node-1")]));
 
         scene.Update(id, s => s with { Mode = new() { Replicated = new() { Replicas = 0 } } });
         scene.Settle();
@@ -192,7 +192,7 @@ public sealed class RangeTests
         scene.Settle();
         Assert.Equal(["10.1.0.0/24"], Subnets(front));
         Assert.StartsWith("10.1.0.", scene.State.Services[id].Endpoint.VirtualIps.Single().Addr, StringComparison.Ordinal);
-        Assert.DoesNotContain("front", HostRanges.Tell(scene.State, node), StringComparison.Ordinal);
+        Assert.DoesNotContain("front", HostRanges.DescribeConflicts(scene.State, node), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class RangeTests
             var held = story.Tasks.Where(t => !Orchestrator.Manager.State.Apply.TaskSteps.IsGone(t)).SelectMany(t => t.NetworksAttachments)
                 .Select(a => a.Addresses[0])
                 .Concat(services.SelectMany(s => story.State.Services[s].Endpoint.VirtualIps).Select(v => v.Addr)).ToList();
-            return ranges.Select((r, i) => ranges.Skip(i + 1).All(other => !other.Overlaps(r))).All(apart => apart)
+            return ranges.Select((r, i) => ranges.Skip(i + 1).All(other => !other.Overlaps(r))).All(disjoint => disjoint)
                 && held.Distinct().Count() == held.Count && story.Tasks.All(t => t.Status.State != TaskState.New);
         }));
 

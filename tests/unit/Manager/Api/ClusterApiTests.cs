@@ -64,7 +64,7 @@ public sealed class ClusterApiTests : ShopScene
     internal async Task A_refusal_becomes_its_status_with_every_problem(RefusalKind kind, int status)
     {
         var node = Node();
-        node.Answer = new Outcome(9, new Refusal(kind, [new Problem("Name", "taken"), new Problem("", "full")]));
+        node.NextOutcome = new Outcome(9, new Refusal(kind, [new Problem("Name", "taken"), new Problem("", "full")]));
         var call = await node.SendAsync("POST", "/services/create", """{"Name":"x"}""");
         Assert.Equal(status, call.Status);
         Assert.Equal("Name: taken; full", call.Json.GetProperty("message").GetString());
@@ -300,18 +300,18 @@ public sealed class ClusterApiTests : ShopScene
     }
 
     [Fact]
-    public void Changes_are_told_as_events()
+    public void Changes_are_reported_as_events()
     {
-        static EventMessage? Of(ChangeKind kind, object? before, object? after) =>
-            ClusterEvents.Of(new StateChange(ClusterState.Empty, kind, before, after));
-        Assert.Equal("create", Of(ChangeKind.Created, null, Web)!.Action);
+        static EventMessage? EventFor(ChangeKind kind, object? before, object? after) =>
+            ClusterEvents.FromChange(new StateChange(ClusterState.Empty, kind, before, after));
+        Assert.Equal("create", EventFor(ChangeKind.Created, null, Web)!.Action);
         var scaled = Web with { Spec = Web.Spec with { Mode = new ServiceMode { Replicated = new ReplicatedMode { Replicas = 5 } } } };
-        var update = Of(ChangeKind.Updated, Web, scaled)!;
+        var update = EventFor(ChangeKind.Updated, Web, scaled)!;
         Assert.Equal(("update", "3", "5", "swarm"),
             (update.Action, update.Actor.Attributes["replicas.old"], update.Actor.Attributes["replicas.new"], update.Scope));
-        Assert.Equal("remove", Of(ChangeKind.Updated, Web, Web with { PendingDelete = true })!.Action);
-        Assert.Null(Of(ChangeKind.Removed, Web with { PendingDelete = true }, null)); // reported already
-        Assert.Null(Of(ChangeKind.Updated, Web, Web with { UpdatedAt = DateTimeOffset.UnixEpoch }));
-        Assert.Null(Of(ChangeKind.Created, null, Cluster.Task("t", Web, 1)));
+        Assert.Equal("remove", EventFor(ChangeKind.Updated, Web, Web with { PendingDelete = true })!.Action);
+        Assert.Null(EventFor(ChangeKind.Removed, Web with { PendingDelete = true }, null)); // reported already
+        Assert.Null(EventFor(ChangeKind.Updated, Web, Web with { UpdatedAt = DateTimeOffset.UnixEpoch }));
+        Assert.Null(EventFor(ChangeKind.Created, null, Cluster.Task("t", Web, 1)));
     }
 }

@@ -21,7 +21,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     /// <summary>The names of images with their digest, by the name without it.</summary>
     internal Dictionary<string, string?> Digests { get; } = [];
-    internal Outcome Answer { get; set; } = new(7);
+    internal Outcome NextOutcome { get; set; } = new(7);
     internal bool IsManager { get; set; } = true;
 
     /// <summary>Whether every call to the cluster fails with an error that nobody expects.</summary>
@@ -31,7 +31,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     public RunningManager? Manager => IsManager ? new(new NodeId("self"), this, this) { Managers = this } : null;
 
-    public string Obstacle => ClusterDoor.NoManager;
+    public string NoManagerReason => ClusterAccess.NoManager;
 
     public ManagersView View { get; set; } = new(new NodeId("self"), new NodeId("self"), []);
 
@@ -69,7 +69,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     public Task<Outcome> ProposeAsync(Command command, CancellationToken stop)
     {
         Proposed.Add(command);
-        return IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(Answer);
+        return IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(NextOutcome);
     }
 
     public Task<ClusterState> FreshAsync(CancellationToken stop) =>
@@ -93,7 +93,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     public Task<IReadOnlyList<Network>> ListAsync(CancellationToken stop) => Task.FromResult<IReadOnlyList<Network>>(HostNetworks);
 
-    public Task<IReadOnlyList<Network>> ListStandingAsync(CancellationToken stop) => Task.FromResult<IReadOnlyList<Network>>([]);
+    public Task<IReadOnlyList<Network>> ListExistingAsync(CancellationToken stop) => Task.FromResult<IReadOnlyList<Network>>([]);
 
     public Task<IReadOnlyDictionary<string, NetworkContainer>> ContainersAsync(NetworkId id, CancellationToken stop) =>
         Task.FromResult<IReadOnlyDictionary<string, NetworkContainer>>(new Dictionary<string, NetworkContainer>());

@@ -19,7 +19,7 @@ public sealed class LogFollowerTests
     [Fact]
     public async Task A_node_that_is_silent_for_a_while_is_named_once_and_its_lines_go_on_where_they_ended()
     {
-        var logs = new Script(
+        var logs = new ScriptedLogs(
             new(null, [At(1, "one"), At(2, "two"), At(2, "two, too")], new NodeSilentException("node host3 is not available")),
             new(2, [At(2, "two")], new NodeSilentException("node host3 is not available")),
             new(2, [], new NodeSilentException("node host3 is not available")),
@@ -32,7 +32,7 @@ public sealed class LogFollowerTests
     [Fact]
     public async Task A_log_that_is_not_kept_is_named_and_not_asked_for_again()
     {
-        var logs = new Script(new Act(null, [], new InvalidOperationException("the log driver none keeps nothing")));
+        var logs = new ScriptedLogs(new ScriptedRead(null, [], new InvalidOperationException("the log driver none keeps nothing")));
         Assert.Equal([Warning("the log driver none keeps nothing")], await ReadAsync(logs, lines: 1));
         Assert.Equal(1, logs.Asked);
     }
@@ -45,7 +45,7 @@ public sealed class LogFollowerTests
         node.Logs[new("new")] = [At(1, "first"), At(2, "second")];
         var asked = new List<(TaskId, int?)>();
         node.BeforeRead = () => node.Current = Cluster.State([service]);
-        var logs = new Listening(node, asked);
+        var logs = new RecordingLogs(node, asked);
         var follower = new LogFollower(
             node, logs, _ => true, new() { Follow = true, Tail = 1 }, new(new HastyClock(), NullLogger.Instance));
         await node.Changes.Writer.WriteAsync(new(node.Current, ChangeKind.Created, null, Cluster.Task("new", service, 1)));
@@ -85,9 +85,9 @@ public sealed class LogFollowerTests
     /// <param name="Since">The second from which it reads; null: from the beginning.</param>
     /// <param name="Records">The records that it gets.</param>
     /// <param name="End">The error that ends it; null: it stays open without output.</param>
-    private sealed record Act(int? Since, LogRecord[] Records, Exception? End);
+    private sealed record ScriptedRead(int? Since, LogRecord[] Records, Exception? End);
 
-    private sealed class Script(params Act[] acts) : ITaskLogs
+    private sealed class ScriptedLogs(params ScriptedRead[] acts) : ITaskLogs
     {
         internal int Asked { get; private set; }
 
@@ -105,7 +105,7 @@ public sealed class LogFollowerTests
     }
 
     /// <summary>Records from where each log is read.</summary>
-    private sealed class Listening(ITaskLogs logs, List<(TaskId, int?)> asked) : ITaskLogs
+    private sealed class RecordingLogs(ITaskLogs logs, List<(TaskId, int?)> asked) : ITaskLogs
     {
         public IAsyncEnumerable<LogRecord> ReadAsync(ServiceTask task, LogQuery query, CancellationToken stop)
         {

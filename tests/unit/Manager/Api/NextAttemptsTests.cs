@@ -37,7 +37,7 @@ public sealed class NextAttemptsTests
     [InlineData(TaskState.Failed, RestartCondition.None, "the restart condition is none")]
     [InlineData(TaskState.Complete, RestartCondition.None, null)]
     [InlineData(TaskState.Complete, RestartCondition.OnFailure, null)]
-    public void What_has_done_its_work_needs_no_other_attempt(TaskState end, RestartCondition condition, string? why) =>
+    public void A_completed_task_needs_no_other_attempt(TaskState end, RestartCondition condition, string? why) =>
         Assert.Equal((null, why), End(end, new() { Condition = condition }));
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class NextAttemptsTests
         scene.Settle();
         var until = scene.Now.AddMinutes(4);
         var waits = scene.Tasks[0] with { Status = new() { State = TaskState.Preparing, NextAttempt = until } };
-        Assert.Equal(until, new NextAttempts(scene.State).Of(waits).Status.NextAttempt);
+        Assert.Equal(until, new NextAttempts(scene.State).Annotate(waits).Status.NextAttempt);
     }
 
     private (DateTimeOffset? Next, string? GivenUp) End(TaskState end, RestartPolicy? policy)
@@ -65,7 +65,7 @@ public sealed class NextAttemptsTests
 
     private (DateTimeOffset? Next, string? GivenUp) Shown(ServiceTask task)
     {
-        var status = new NextAttempts(scene.State).Of(task).Status;
+        var status = new NextAttempts(scene.State).Annotate(task).Status;
         return (status.NextAttempt, status.GivenUp);
     }
 }

@@ -21,7 +21,7 @@ public sealed class PayloadApiTests
     [InlineData("/secrets/db")]
     [InlineData("/secrets/aab")]
     [InlineData("/orch/stacks/shop")]
-    public async Task No_answer_holds_a_secrets_bytes(string path)
+    public async Task No_response_holds_a_secrets_bytes(string path)
     {
         var call = await node.SendAsync("GET", path);
         Assert.Equal(200, call.Status);
@@ -66,7 +66,7 @@ public sealed class PayloadApiTests
     [Fact]
     public void Events_name_the_secret_and_nothing_more()
     {
-        var message = ClusterEvents.Of(new StateChange(ClusterState.Empty, ChangeKind.Created, null, Secret("x", "s")))!;
+        var message = ClusterEvents.FromChange(new StateChange(ClusterState.Empty, ChangeKind.Created, null, Secret("x", "s")))!;
         Assert.Equal(("secret", "create", "x"), (message.Type, message.Action, message.Actor.Id));
         Assert.Equal(["name"], message.Actor.Attributes.Keys);
     }

@@ -11,7 +11,7 @@ public sealed class StackApiTests : ShopScene
         const string Stack = """{"Services":[{"Name":"a_x","Labels":{"com.docker.stack.namespace":"a"},"TaskTemplate":{"ContainerSpec":{"Image":"i"}}}],"Configs":[{"Name":"a_c","Data":"b3Blbg==","Labels":{"com.docker.stack.namespace":"a"}}]}""";
         var deployed = new FakeNode { Current = Cluster.State() };
         Assert.Equal(200, (await deployed.SendAsync("PUT", "/orch/stacks/a", Stack)).Status);
-        deployed.Current = Orchestrator.Manager.State.Apply.Applying.Run(
+        deployed.Current = Orchestrator.Manager.State.Apply.CommandApplier.Run(
             deployed.Current, deployed.Current.Index + 1, Assert.Single(deployed.Proposed)).State;
         var again = await deployed.SendAsync("PUT", "/orch/stacks/a", Stack);
         Assert.Equal(["unchanged", "unchanged"],
@@ -25,7 +25,7 @@ public sealed class StackApiTests : ShopScene
     public async Task A_stack_is_one_command_with_an_id_for_each_object()
     {
         var node = Node();
-        node.Answer = new Outcome(7, null, new StackReply { Changes = [new StackChange("service", "a_x", "id", StackAction.Created)] });
+        node.NextOutcome = new Outcome(7, null, new StackReply { Changes = [new StackChange("service", "a_x", "id", StackAction.Created)] });
         var call = await node.SendAsync(
             "PUT", "/orch/stacks/a", """{"Networks":[{"Name":"a_default"}],"Services":[{"Name":"a_x"},{"Name":"a_y"}],"Prune":true}""");
         Assert.Equal(200, call.Status);
@@ -47,7 +47,7 @@ public sealed class StackApiTests : ShopScene
             "POST", "/networks/create", """{"Name":"a_n","Driver":"overlay","Options":{"com.docker.network.driver.mtu":"1500"}}""");
         Assert.Equal(Warning, created.Json.GetProperty("Warning").GetString());
 
-        node.Current = Orchestrator.Manager.State.Apply.Applying.Run(node.Current, node.Current.Index + 1, node.Proposed[0]).State;
+        node.Current = Orchestrator.Manager.State.Apply.CommandApplier.Run(node.Current, node.Current.Index + 1, node.Proposed[0]).State;
         node.Proposed.Clear();
         await node.SendAsync("PUT", "/orch/stacks/a", Stack(1500));
         Assert.Empty(node.Proposed); // it changes nothing

@@ -15,13 +15,13 @@ public sealed class StackPreviewTests
     {
         var node = new FakeNode { Current = Cluster.State() };
         await node.SendAsync("PUT", "/orch/stacks/a", Stack("i"));
-        node.Current = Applying.Run(node.Current, node.Current.Index + 1, Assert.Single(node.Proposed)).State;
+        node.Current = CommandApplier.Run(node.Current, node.Current.Index + 1, Assert.Single(node.Proposed)).State;
         node.Proposed.Clear();
         return node;
     }
 
     [Fact]
-    public async Task A_preview_tells_what_a_deploy_would_change_and_changes_nothing()
+    public async Task A_preview_shows_what_a_deploy_would_change_and_changes_nothing()
     {
         var node = await DeployedAsync();
         var preview = (await node.SendAsync("POST", "/orch/stacks/a/preview", Stack("j"))).Json;
@@ -45,7 +45,7 @@ public sealed class StackPreviewTests
         var node = await DeployedAsync();
         var wrong = Stack("i", """,{"Name":"a_y","TaskTemplate":{"ContainerSpec":{"Image":"i"},"Networks":[{"Target":"gone"}]}}""");
         await node.SendAsync("PUT", "/orch/stacks/a", wrong);
-        var refusal = Applying.Run(node.Current, node.Current.Index + 1, Assert.Single(node.Proposed)).Outcome.Refusal;
+        var refusal = CommandApplier.Run(node.Current, node.Current.Index + 1, Assert.Single(node.Proposed)).Outcome.Refusal;
 
         var preview = await node.SendAsync("POST", "/orch/stacks/a/preview", wrong);
 

@@ -9,18 +9,18 @@ public sealed class TaskContainersTests
 {
     private static readonly ServiceTask[] Tasks =
     [
-        Of('a', "web", 1, new string('1', 64), TaskState.Shutdown, TaskState.Shutdown, 1),
-        Of('b', "web", 1, "abcd" + new string('2', 60), TaskState.Running, TaskState.Running, 2),
-        Of('c', "web", 2, "abcd" + new string('3', 60), TaskState.Running, TaskState.Running, 3),
-        Of('d', "db", 1, "", TaskState.Running, TaskState.Pending, 4) with
+        NewTask('a', "web", 1, new string('1', 64), TaskState.Shutdown, TaskState.Shutdown, 1),
+        NewTask('b', "web", 1, "abcd" + new string('2', 60), TaskState.Running, TaskState.Running, 2),
+        NewTask('c', "web", 2, "abcd" + new string('3', 60), TaskState.Running, TaskState.Running, 3),
+        NewTask('d', "db", 1, "", TaskState.Running, TaskState.Pending, 4) with
         {
             Status = new() { State = TaskState.Pending, Err = "no suitable node (2 nodes not available)" },
         },
-        Of('e', "up", 1, new string('5', 64), TaskState.Running, TaskState.Running, 5),
-        Of('f', "up", 1, new string('6', 64), TaskState.Running, TaskState.Running, 6),
-        Of('g', "all", 0, new string('7', 64), TaskState.Running, TaskState.Running, 7),
-        Of('h', "web", 3, new string('8', 64), TaskState.Shutdown, TaskState.Failed, 8),
-        Of('i', "web", 3, new string('9', 64), TaskState.Shutdown, TaskState.Failed, 9),
+        NewTask('e', "up", 1, new string('5', 64), TaskState.Running, TaskState.Running, 5),
+        NewTask('f', "up", 1, new string('6', 64), TaskState.Running, TaskState.Running, 6),
+        NewTask('g', "all", 0, new string('7', 64), TaskState.Running, TaskState.Running, 7),
+        NewTask('h', "web", 3, new string('8', 64), TaskState.Shutdown, TaskState.Failed, 8),
+        NewTask('i', "web", 3, new string('9', 64), TaskState.Shutdown, TaskState.Failed, 9),
     ];
 
     private static readonly ClusterState State = ClusterState.Empty with
@@ -30,7 +30,7 @@ public sealed class TaskContainersTests
 
     private static string Id(char letter) => new(letter, 25);
 
-    private static ServiceTask Of(char id, string service, int slot, string container, TaskState wanted, TaskState state, int second) =>
+    private static ServiceTask NewTask(char id, string service, int slot, string container, TaskState wanted, TaskState state, int second) =>
         new()
     {
         Id = new(Id(id)), Spec = new(), ServiceName = service, Slot = slot, NodeId = new("node"), DesiredState = wanted,
@@ -73,7 +73,7 @@ public sealed class TaskContainersTests
     [InlineData("")]
     [InlineData("busybox:latest")]
     [InlineData("zzzzzz")]
-    public void What_names_no_container_is_nothing(string reference) => Assert.Null(Find(reference));
+    public void An_unknown_name_finds_no_container(string reference) => Assert.Null(Find(reference));
 
     [Fact]
     public void A_bare_task_id_is_the_tasks_own_where_objects_are_looked_for()
@@ -92,7 +92,7 @@ public sealed class TaskContainersTests
         "up.1 is ambiguous, several of its tasks are running: use up.1.eeeeeeeeeeeeeeeeeeeeeeeee or up.1.fffffffffffffffffffffffff")]
     [InlineData(
         "db.1", 409, "task db.1.ddddddddddddddddddddddddd has no container: it is pending (no suitable node (2 nodes not available))")]
-    public void What_cannot_be_decided_is_refused_with_a_sentence(string reference, int status, string sentence)
+    public void An_ambiguous_name_is_refused_with_a_message(string reference, int status, string sentence)
     {
         var refused = Assert.Throws<ApiException>(() => Find(reference));
         Assert.Equal((status, sentence), (refused.Status, refused.Message));
@@ -108,7 +108,7 @@ public sealed class TaskContainersTests
     [InlineData(".1", false)]
     [InlineData("redis:7.2", false)]
     [InlineData("", false)]
-    public void Some_names_only_tasks_have(string reference, bool looks) => Assert.Equal(looks, TaskContainers.LooksLikeTask(reference));
+    public void Some_names_only_tasks_have(string reference, bool expected) => Assert.Equal(expected, TaskContainers.HasTaskNameForm(reference));
 
     [Theory]
     [InlineData("web.1", true)]
@@ -117,6 +117,6 @@ public sealed class TaskContainersTests
     [InlineData("busybox", false)]
     [InlineData("abc", false)]
     [InlineData("busybox:latest", false)]
-    public void Words_are_not_worth_waiting_for_news_of_tasks(string reference, bool may) =>
+    public void Plain_words_do_not_wait_for_task_updates(string reference, bool may) =>
         Assert.Equal(may, TaskContainers.MayName(reference));
 }

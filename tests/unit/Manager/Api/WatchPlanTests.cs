@@ -18,10 +18,10 @@ public sealed class WatchPlanTests
     [Fact]
     public void The_first_line_holds_everything_that_matches()
     {
-        var news = Between(null, Cluster.State([Web, Other], [First, Second, Cluster.Task("t3", Other, 1)]));
-        Assert.Equal(["web"], news!.Services.Select(s => s.Spec.Name));
-        Assert.Equal(["t1", "t2"], news.Tasks.Select(t => t.Id.Value).Order());
-        Assert.Equal(1u, news.Services[0].ServiceStatus!.RunningTasks);
+        var changes = Between(null, Cluster.State([Web, Other], [First, Second, Cluster.Task("t3", Other, 1)]));
+        Assert.Equal(["web"], changes!.Services.Select(s => s.Spec.Name));
+        Assert.Equal(["t1", "t2"], changes.Tasks.Select(t => t.Id.Value).Order());
+        Assert.Equal(1u, changes.Services[0].ServiceStatus!.RunningTasks);
         Assert.NotNull(Between(null, Cluster.State())); // an empty one says that there is nothing
     }
 
@@ -30,14 +30,14 @@ public sealed class WatchPlanTests
     {
         var before = Cluster.State([Web], [First, Second]);
         var running = First with { Status = First.Status with { State = TaskState.Running } };
-        var news = Between(before, Cluster.State([Web], [running, Second]));
-        Assert.Equal(["t1"], news!.Tasks.Select(t => t.Id.Value));
-        Assert.Equal(2u, Assert.Single(news.Services).ServiceStatus!.RunningTasks);
-        Assert.Empty(news.Gone);
+        var changes = Between(before, Cluster.State([Web], [running, Second]));
+        Assert.Equal(["t1"], changes!.Tasks.Select(t => t.Id.Value));
+        Assert.Equal(2u, Assert.Single(changes.Services).ServiceStatus!.RunningTasks);
+        Assert.Empty(changes.Gone);
     }
 
     [Fact]
-    public void What_was_removed_or_matches_no_longer_is_gone_and_nothing_new_is_no_line()
+    public void A_removed_or_no_longer_matching_object_is_gone_and_no_change_sends_no_line()
     {
         var before = Cluster.State([Web, Other], [First, Second]);
         Assert.Equal(["t2"], Between(before, Cluster.State([Web, Other], [First]))!.Gone);
@@ -51,12 +51,12 @@ public sealed class WatchPlanTests
         var before = Cluster.State([Web], [failed]);
         Assert.NotNull(Assert.Single(Between(null, before)!.Tasks).Status.NextAttempt);
         var next = Cluster.Task("t9", Web, 1, TaskState.Preparing) with { CreatedAt = DateTimeOffset.UnixEpoch };
-        var news = Between(before, Cluster.State([Web], [failed, next]));
-        Assert.Null(Assert.Single(news!.Tasks, t => t.Id == failed.Id).Status.NextAttempt);
+        var changes = Between(before, Cluster.State([Web], [failed, next]));
+        Assert.Null(Assert.Single(changes!.Tasks, t => t.Id == failed.Id).Status.NextAttempt);
     }
 
     [Fact]
-    public void A_manager_is_sent_again_when_only_the_others_sight_of_it_has_changed()
+    public void A_manager_is_sent_again_when_only_its_gossip_status_has_changed()
     {
         var node = new Node { Id = new("m"), Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = "10.0.0.1:2377" } };
         var state = ClusterState.Empty with { Nodes = ClusterState.Empty.Nodes.Add(node.Id, node) };
@@ -64,12 +64,12 @@ public sealed class WatchPlanTests
             state, new(null, null, ApiFilters.None), new("self"),
             new(new("self"), new("self"), [new(new(1), node.Id, Votes: true, reachable)]));
         Assert.Null(WatchPlan.Between(Seen(true), Seen(true)));
-        var news = WatchPlan.Between(Seen(true), Seen(false));
-        Assert.Equal(Reachability.Unreachable, Assert.Single(news!.Nodes).ManagerStatus!.Reachability);
+        var changes = WatchPlan.Between(Seen(true), Seen(false));
+        Assert.Equal(Reachability.Unreachable, Assert.Single(changes!.Nodes).ManagerStatus!.Reachability);
     }
 
     [Fact]
-    public void A_brief_answer_leaves_out_what_a_task_was_made_from()
+    public void A_brief_response_leaves_out_a_task_s_spec()
     {
         var all = ApiFilters.None;
         var state = Cluster.State([Web], [First]);

@@ -15,7 +15,7 @@ namespace Orchestrator.Tests.Unit.Manager.Certificates;
 public sealed class SecurityTests
 {
     private static readonly DateTimeOffset Now = new(2031, 3, 1, 12, 0, 0, TimeSpan.Zero);
-    private readonly PlayedCluster cluster = new();
+    private readonly InMemoryCluster cluster = new();
     private readonly CertificateService service;
 
     public SecurityTests()
@@ -83,7 +83,7 @@ public sealed class SecurityTests
     }
 
     [Fact]
-    public async Task A_renewal_gives_the_role_in_force_and_nothing_to_who_was_removed()
+    public async Task A_renewal_gives_the_role_in_force_and_nothing_to_a_removed_node()
     {
         var joined = await IssueAsync(Security.Token(NodeRole.Worker).Reveal());
         var peer = new PeerIdentity(joined.NodeId, NodeRole.Worker, "cluster");
@@ -100,7 +100,7 @@ public sealed class SecurityTests
         cluster.Do(new SetManager(node.Id, null) { At = Now });
         cluster.Do(new RemoveNode(node.Id, Force: true) { At = Now });
         var refused = await Assert.ThrowsAsync<RpcException>(() => service.RenewAsync(new() { Csr = request.Der }, peer, Stop));
-        Assert.Equal((RpcStatus.PermissionDenied, PeerGate.Removed(node.Id)), (refused.Status, refused.Detail));
+        Assert.Equal((RpcStatus.PermissionDenied, RevocationCheck.Removed(node.Id)), (refused.Status, refused.Detail));
     }
 
     [Fact]
@@ -108,21 +108,21 @@ public sealed class SecurityTests
     {
         var joined = await IssueAsync(Security.Token(NodeRole.Manager).Reveal());
         var before = new PeerIdentity(joined.NodeId, NodeRole.Manager, "cluster") { Issued = Now };
-        Assert.Null(PeerGate.Refuse(cluster.Current, before, RpcAccess.Manager));
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Manager));
 
         var node = cluster.Current.Nodes[joined.NodeId];
         cluster.Do(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Role = NodeRole.Worker }) { At = Now });
         cluster.Do(new SetManager(node.Id, null) { At = Now.AddMinutes(1) });
-        Assert.Contains("it was demoted", PeerGate.Refuse(cluster.Current, before, RpcAccess.Manager), StringComparison.Ordinal);
-        Assert.Null(PeerGate.Refuse(cluster.Current, before, RpcAccess.Member));
-        Assert.Null(PeerGate.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Manager)); // promoted again
+        Assert.Contains("it was demoted", RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Manager), StringComparison.Ordinal);
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Member));
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Manager)); // promoted again
 
         cluster.Do(new RemoveNode(node.Id, Force: true) { At = Now.AddMinutes(3) });
         Assert.Equal(
-            PeerGate.Removed(node.Id), PeerGate.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Member));
+            RevocationCheck.Removed(node.Id), RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Member));
 
         // One that this manager has not heard of yet may be its next leader.
-        Assert.Null(PeerGate.Refuse(cluster.Current, before with { NodeId = new("unheard") }, RpcAccess.Manager));
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { NodeId = new("unheard") }, RpcAccess.Manager));
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class SecurityTests
         var identity = NodeCredentials.Take(renewed.CertificatePem, renewed.RootsPem, request.Key, Now).Self;
 
         Assert.Equal(NodeRole.Manager, identity.Role);
-        Assert.Null(PeerGate.Refuse(cluster.Current, identity, RpcAccess.Manager));
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, identity, RpcAccess.Manager));
     }
 
     [Fact]
@@ -193,12 +193,12 @@ public sealed class SecurityTests
         Assert.Null(Ask(Security.RootPem, null)); // a client that sends back what it read
 
         cluster.Do(Ask(own.CertificatePem, own.KeyPem)!);
-        Assert.Equal(CertificateIssuer.Of(own.Root), CertificateIssuer.Of(Security.Authority().Root));
-        Assert.Single(RotationPlan.Of(cluster.Current)!.Waiting);
+        Assert.Equal(CertificateIssuer.From(own.Root), CertificateIssuer.From(Security.Authority().Root));
+        Assert.Single(RotationPlan.Build(cluster.Current)!.Waiting);
     }
 
     [Fact]
-    public void What_an_update_can_not_have_is_refused_with_a_sentence()
+    public void An_impossible_update_is_refused_with_a_message()
     {
         var spec = new SwarmSpec
         {

@@ -9,7 +9,7 @@ public sealed class AssignmentTests
 {
     private static readonly NodeId Node = new("node-1");
     private readonly Scene scene = new();
-    private SentState told = SentState.Nothing;
+    private SentState sent = SentState.Nothing;
 
     [Fact]
     public void The_first_message_is_the_whole_set()
@@ -138,15 +138,15 @@ public sealed class AssignmentTests
     }
 
     [Fact]
-    public void What_all_nodes_have_in_common_is_made_anew_only_when_nodes_or_tasks_changed()
+    public void The_shared_endpoint_map_is_rebuilt_only_when_nodes_or_tasks_changed()
     {
-        var before = EndpointMap.Of(scene.State);
+        var before = EndpointMap.Build(scene.State);
         scene.Do(new CreateSecret(scene.Ids.Next(), new() { Name = "s", Data = [1] }) { At = scene.Now });
-        var after = EndpointMap.Of(scene.State, before);
+        var after = EndpointMap.Build(scene.State, before);
         Assert.Same(before.Endpoints, after.Endpoints);
         Assert.Equal(scene.State.Index, after.State.Index);
         scene.Create(Scene.Spec("web"));
-        Assert.NotSame(before.Endpoints, EndpointMap.Of(scene.State, after).Endpoints);
+        Assert.NotSame(before.Endpoints, EndpointMap.Build(scene.State, after).Endpoints);
     }
 
     [Fact]
@@ -181,7 +181,7 @@ public sealed class AssignmentTests
     }
 
     [Fact]
-    public void A_node_is_told_of_the_managers_and_its_role_once_and_when_they_change()
+    public void A_node_is_sent_the_managers_and_its_role_once_and_when_they_change()
     {
         scene.Do(new JoinNode(Scene.NodeOf(2) with { ManagerStatus = new() { Addr = "192.0.2.2:2377" } }) { At = scene.Now });
         var first = Next()!;
@@ -220,7 +220,7 @@ public sealed class AssignmentTests
 
     private Assignments? Next()
     {
-        (var message, told) = AssignmentPlan.Plan(EndpointMap.Of(scene.State), Node, "s", told, WithdrawalPlan.None);
+        (var message, sent) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", sent, DeregistrationPlan.None);
         return message;
     }
 }

@@ -84,11 +84,11 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public void A_heartbeat_tells_no_conditions_from_unchanged_ones()
+    public void A_heartbeat_distinguishes_no_conditions_from_unchanged_ones()
     {
-        var beat = new HeartbeatRequest { NodeId = Node.Id, SessionId = "s" };
-        Assert.Null(ModelJson.Read<HeartbeatRequest>(ModelJson.Write(beat)).Conditions);
-        Assert.Empty(ModelJson.Read<HeartbeatRequest>(ModelJson.Write(beat with { Conditions = [] })).Conditions!);
+        var heartbeat = new HeartbeatRequest { NodeId = Node.Id, SessionId = "s" };
+        Assert.Null(ModelJson.Read<HeartbeatRequest>(ModelJson.Write(heartbeat)).Conditions);
+        Assert.Empty(ModelJson.Read<HeartbeatRequest>(ModelJson.Write(heartbeat with { Conditions = [] })).Conditions!);
     }
 
     [Fact]

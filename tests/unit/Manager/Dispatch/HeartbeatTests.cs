@@ -36,13 +36,13 @@ public sealed class HeartbeatTests
     public void A_manager_that_stood_still_blames_nobody()
     {
         heartbeats.Heard(new("a"), Second, Second);
-        heartbeats.Excuse(Second * 60);
+        heartbeats.Extend(Second * 60);
         Assert.Empty(heartbeats.TakeLate(Second * 63));
         Assert.Equal([new NodeId("a")], heartbeats.TakeLate(Second * 64));
     }
 
     [Fact]
-    public void A_node_that_was_heard_is_not_expected_anew()
+    public void A_node_that_was_heard_is_not_expected_again()
     {
         heartbeats.Heard(new("a"), Second, Second);
         heartbeats.Expect(new("a"), Second * 100);

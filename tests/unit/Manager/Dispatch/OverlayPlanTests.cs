@@ -37,7 +37,7 @@ public sealed class OverlayPlanTests
     }
 
     [Fact]
-    public void Of_other_networks_it_knows_only_what_stands_behind_a_published_port()
+    public void Of_other_networks_a_node_knows_only_the_backends_of_published_ports()
     {
         scene.Network("front");
         scene.Create(Scene.On(Scene.Spec("inner", 3), "front"));
@@ -90,7 +90,7 @@ public sealed class OverlayPlanTests
         alone.Do(new RegisterNode(new("node-1"), new(), "192.0.2.1:2377") { At = alone.Now });
         alone.Network("front");
         alone.Settle();
-        var table = OverlayPlan.Part(OverlayPlan.Whole(alone.State), new("node-1"), [.. alone.State.Networks.Values]);
+        var table = OverlayPlan.Part(OverlayPlan.BuildAll(alone.State), new("node-1"), [.. alone.State.Networks.Values]);
         Assert.Empty(table.Peers);
         Assert.Equal(alone.State.Networks.Count, table.Networks.Select(n => n.Vxlan).Distinct().Count());
     }
@@ -117,8 +117,8 @@ public sealed class OverlayPlanTests
                 At = scene.Now,
             });
 
-    private OverlayTable Plan(int node, params NetworkId[] standing) =>
-        OverlayPlan.Part(OverlayPlan.Whole(scene.State), new($"node-{node}"), [.. standing.Select(n => scene.State.Networks[n])]);
+    private OverlayTable Plan(int node, params NetworkId[] existing) =>
+        OverlayPlan.Part(OverlayPlan.BuildAll(scene.State), new($"node-{node}"), [.. existing.Select(n => scene.State.Networks[n])]);
 
     private IEnumerable<RemoteEndpoint> Elsewhere(int node) => scene.State.Tasks.Values.Where(t => t.NodeId != new NodeId($"node-{node}"))
         .Select(t => new RemoteEndpoint(

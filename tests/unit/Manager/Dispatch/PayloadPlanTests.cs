@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 public sealed class PayloadPlanTests
 {
     private readonly Scene scene = new();
-    private SentState told = SentState.Nothing;
+    private SentState sentState = SentState.Nothing;
 
     [Fact]
     public void A_node_gets_the_secrets_of_its_own_tasks_once_and_forgets_them_with_the_last()
@@ -23,7 +23,7 @@ public sealed class PayloadPlanTests
         Assert.Equal(("s", false), (sent.Name, sent.Template));
         Assert.Equal("data of s"u8, sent.Data);
         Assert.Empty(
-            AssignmentPlan.Plan(EndpointMap.Of(scene.State), new("node-2"), "s", SentState.Nothing, WithdrawalPlan.None).Message!.Secrets);
+            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None).Message!.Secrets);
         scene.Obey();
         Assert.Null(Next());
         scene.Do(new RemoveService(service) { At = scene.Now });
@@ -40,7 +40,7 @@ public sealed class PayloadPlanTests
         scene.Create(PayloadTests.Using(Scene.Spec("web"), ("", "s", "s")));
         scene.Settle();
         Assert.Single(Next()!.Secrets);
-        told = SentState.Nothing;
+        sentState = SentState.Nothing;
         var message = Next()!;
         Assert.True(message.Complete);
         Assert.Single(message.Secrets);
@@ -63,11 +63,11 @@ public sealed class PayloadPlanTests
         Assert.Empty(messages[0].Tasks);
         Assert.Single(messages[1].Tasks);
         Assert.Equal(40, messages.SelectMany(m => m.Secrets).Select(s => s.Id).Distinct().Count());
-        Assert.All(messages, m => Assert.InRange(m.Secrets.Sum(s => s.Data.Length), 0, PayloadPlan.MostBytes));
+        Assert.All(messages, m => Assert.InRange(m.Secrets.Sum(s => s.Data.Length), 0, PayloadPlan.MaxBytes));
     }
 
     [Fact]
-    public void Credentials_for_a_registry_go_where_the_services_tasks_are_and_come_anew_when_they_change()
+    public void Credentials_for_a_registry_go_where_the_services_tasks_are_and_are_resent_when_they_change()
     {
         var ann = new RegistryAuth { Username = "ann", Password = "old", ServerAddress = RegistryNames.Hub };
         var service = new ServiceId(scene.Ids.Next());
@@ -77,7 +77,7 @@ public sealed class PayloadPlanTests
         var sent = Assert.Single(Next()!.Logins);
         Assert.Equal((service, ann), (sent.ServiceId, sent.Credentials));
         Assert.Empty(
-            AssignmentPlan.Plan(EndpointMap.Of(scene.State), new("node-2"), "s", SentState.Nothing, WithdrawalPlan.None).Message!.Logins);
+            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None).Message!.Logins);
 
         Update(ann);
         Assert.Empty(Next()?.Logins ?? []);
@@ -107,7 +107,7 @@ public sealed class PayloadPlanTests
 
     private Assignments? Next()
     {
-        (var message, told) = AssignmentPlan.Plan(EndpointMap.Of(scene.State), new("node-1"), "s", told, WithdrawalPlan.None);
+        (var message, sentState) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-1"), "s", sentState, DeregistrationPlan.None);
         return message;
     }
 }

@@ -36,7 +36,7 @@ public sealed class SessionTableTests : IDisposable
     }
 
     [Fact]
-    public void A_node_has_one_session_and_a_stranger_none()
+    public void A_node_has_one_session_and_an_unknown_node_none()
     {
         sessions.Begin(term.Token);
         using var older = Open();
@@ -61,15 +61,15 @@ public sealed class SessionTableTests : IDisposable
     }
 
     [Fact]
-    public void What_a_node_offers_is_handed_out_once()
+    public void A_node_s_description_is_handed_out_once()
     {
         sessions.Begin(term.Token);
         using var session = Open();
-        Assert.Empty(sessions.TakeOffers());
+        Assert.Empty(sessions.TakeChangedDescriptions());
         sessions.Heard(new() { NodeId = Node.Id, SessionId = session.Id, Description = new() { Hostname = "renamed" } }, sessions.Period);
-        Assert.Same(session, Assert.Single(sessions.TakeOffers()));
+        Assert.Same(session, Assert.Single(sessions.TakeChangedDescriptions()));
         Assert.Equal("renamed", session.Request.Description.Hostname);
-        Assert.Empty(sessions.TakeOffers());
+        Assert.Empty(sessions.TakeChangedDescriptions());
     }
 
     private static (RpcStatus Status, string Detail) Refusal(Func<object> call)

@@ -36,7 +36,7 @@ public sealed class DependencyTests
         var web = scene.Create(Needing("web", "db"));
         scene.Settle();
         scene.Report(TaskOf(web), TaskState.Ready);
-        Say(scene.Tasks.First(t => t.ServiceName == "db"), TaskState.Starting, "health check: no answer");
+        Report(scene.Tasks.First(t => t.ServiceName == "db"), TaskState.Starting, "health check: no answer");
         scene.Settle();
         Assert.Equal("waits for db to be healthy (db.1 is starting: health check: no answer)", TaskOf(web).Status.Err);
     }
@@ -51,7 +51,7 @@ public sealed class DependencyTests
         scene.Report(db, TaskState.Starting);
         scene.Settle();
         Assert.Equal(TaskState.Ready, TaskOf(web).DesiredState);
-        Say(db, TaskState.Starting, null, new TaskContainerStatus { ContainerId = "c", Pid = 7 });
+        Report(db, TaskState.Starting, null, new TaskContainerStatus { ContainerId = "c", Pid = 7 });
         scene.Settle();
         Assert.Equal(TaskState.Running, TaskOf(web).DesiredState);
     }
@@ -87,7 +87,7 @@ public sealed class DependencyTests
     }
 
     [Fact]
-    public void What_has_to_be_there_and_is_not_is_refused_and_what_may_be_missing_is_not()
+    public void A_missing_required_dependency_is_refused_and_an_optional_one_is_not()
     {
         Assert.Equal("service web depends on db, which does not exist", scene.Refused(Needing("web", "db"))!.Problems.Single().Message);
         Assert.Null(scene.Refused(Needing("web", "db", optional: true)));
@@ -148,7 +148,7 @@ public sealed class DependencyTests
     }
 
     [Fact]
-    public void A_circle_is_refused_with_its_path()
+    public void A_cycle_is_refused_with_its_path()
     {
         scene.Create(Scene.Spec("a"));
         scene.Create(Needing("b", "a"));
@@ -159,13 +159,13 @@ public sealed class DependencyTests
     }
 
     [Fact]
-    public void A_circle_is_found_wherever_it_is_and_only_then()
+    public void A_cycle_is_found_wherever_it_is_and_only_then()
     {
-        static Dictionary<string, IReadOnlyList<string>> Needs(params (string Name, string[] Of)[] all) =>
-            all.ToDictionary(a => a.Name, IReadOnlyList<string> (a) => a.Of);
-        Assert.Null(DependencyCircle.Find(Needs(("a", ["b", "c"]), ("b", ["d"]), ("c", ["d"]))));
-        Assert.Equal(["b", "c", "b"], DependencyCircle.Find(Needs(("a", ["b"]), ("b", ["c"]), ("c", ["b"]))));
-        Assert.Equal(["x", "x"], DependencyCircle.Find(Needs(("x", ["x"]))));
+        static Dictionary<string, IReadOnlyList<string>> Needs(params (string Name, string[] Targets)[] all) =>
+            all.ToDictionary(a => a.Name, IReadOnlyList<string> (a) => a.Targets);
+        Assert.Null(DependencyCycle.Find(Needs(("a", ["b", "c"]), ("b", ["d"]), ("c", ["d"]))));
+        Assert.Equal(["b", "c", "b"], DependencyCycle.Find(Needs(("a", ["b"]), ("b", ["c"]), ("c", ["b"]))));
+        Assert.Equal(["x", "x"], DependencyCycle.Find(Needs(("x", ["x"]))));
     }
 
     [Fact]
@@ -174,25 +174,25 @@ public sealed class DependencyTests
         const int Length = 200_000; // recursion overflows the stack here, which ends every manager at this entry and again at each start
         var chain = Enumerable.Range(0, Length)
             .ToDictionary(i => $"s{i}", IReadOnlyList<string> (i) => i + 1 < Length ? [$"s{i + 1}"] : []);
-        Assert.Null(DependencyCircle.Find(chain));
+        Assert.Null(DependencyCycle.Find(chain));
         chain[$"s{Length - 1}"] = ["s0"];
-        Assert.Equal(Length + 1, DependencyCircle.Find(chain)!.Count);
+        Assert.Equal(Length + 1, DependencyCycle.Find(chain)!.Count);
     }
 
     /// <summary>Managers of release 0.1.0 apply the same entries, and walked the names by recursion.</summary>
     [Fact]
-    public void The_circle_found_is_the_one_that_a_recursive_walk_finds()
+    public void The_cycle_found_is_the_one_that_a_recursive_walk_finds()
     {
-        var dice = new Dice(7);
+        var random = new SeededRandom(7);
         for (var run = 0; run < 2000; run++)
         {
-            var names = Enumerable.Range(0, 1 + dice.Below(7)).Select(i => $"n{i}").ToArray();
+            var names = Enumerable.Range(0, 1 + random.Below(7)).Select(i => $"n{i}").ToArray();
             var needs = names.ToDictionary(
-                n => n, IReadOnlyList<string> (_) => [.. names.Where(_ => dice.Below(names.Length * 2) == 0),
-                    .. dice.Below(5) == 0 ? ["unknown"] : Array.Empty<string>()]);
+                n => n, IReadOnlyList<string> (_) => [.. names.Where(_ => random.Below(names.Length * 2) == 0),
+                    .. random.Below(5) == 0 ? ["unknown"] : Array.Empty<string>()]);
             var free = new HashSet<string>();
             var found = names.Select(name => new List<string>()).Zip(names).FirstOrDefault(p => Walk(p.Second, p.First)).First;
-            Assert.Equal(found?.Skip(found.IndexOf(found[^1])), DependencyCircle.Find(needs));
+            Assert.Equal(found?.Skip(found.IndexOf(found[^1])), DependencyCycle.Find(needs));
 
             bool Walk(string name, List<string> path)
             {
@@ -243,7 +243,7 @@ public sealed class DependencyTests
     }
 
     [Fact]
-    public void Who_restarts_with_another_is_replaced_when_the_other_was_updated()
+    public void A_dependant_with_restart_is_replaced_when_its_dependency_was_updated()
     {
         var db = scene.Create(Scene.Spec("db"));
         var web = scene.Create(Needing("web", "db", restart: true));
@@ -307,7 +307,7 @@ public sealed class DependencyTests
         scene.Settle();
     }
 
-    private void Say(ServiceTask task, TaskState state, string? error, TaskContainerStatus? container = null) => scene.Do(new ReportTasks(
+    private void Report(ServiceTask task, TaskState state, string? error, TaskContainerStatus? container = null) => scene.Do(new ReportTasks(
         [new(scene.State.Tasks[task.Id].NodeId,
             [new()
             {

@@ -11,23 +11,23 @@ public sealed class DrainTests
     private readonly Scene scene = new(2);
 
     [Fact]
-    public void A_drained_task_goes_when_the_one_that_relieves_it_runs()
+    public void A_drained_task_stops_when_its_replacement_runs()
     {
         var old = Run();
         Set(Two, NodeAvailability.Drain);
-        var relief = Relief(old);
-        Assert.Equal((One, TaskState.Running), (relief.NodeId, relief.DesiredState));
+        var replacement = ReplacementFor(old);
+        Assert.Equal((One, TaskState.Running), (replacement.NodeId, replacement.DesiredState));
         Assert.Equal(TaskState.Running, Now(old).DesiredState);
-        scene.Report(relief, TaskState.Starting);
+        scene.Report(replacement, TaskState.Starting);
         scene.Settle();
         Assert.Equal(TaskState.Running, Now(old).DesiredState);
-        scene.Report(relief, TaskState.Running);
+        scene.Report(replacement, TaskState.Running);
         scene.Settle();
-        Assert.Equal((TaskState.Shutdown, TaskState.Running), (Now(old).DesiredState, Now(relief).DesiredState));
+        Assert.Equal((TaskState.Shutdown, TaskState.Running), (Now(old).DesiredState, Now(replacement).DesiredState));
     }
 
     [Fact]
-    public void What_does_not_serve_yet_goes_at_once()
+    public void A_task_that_does_not_serve_yet_stops_at_once()
     {
         scene.Create(Scene.Spec("web", 2));
         scene.Settle();
@@ -38,11 +38,11 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public void A_task_that_no_node_takes_serves_half_a_minute_longer_and_its_relief_says_why()
+    public void A_task_that_no_node_takes_serves_half_a_minute_longer_and_its_replacement_says_why()
     {
         var old = Run("node.hostname==host-2");
         Set(Two, NodeAvailability.Drain);
-        Assert.StartsWith("no suitable node (", Relief(old).Status.Err, StringComparison.Ordinal);
+        Assert.StartsWith("no suitable node (", ReplacementFor(old).Status.Err, StringComparison.Ordinal);
         scene.Advance(29.9);
         scene.Settle();
         Assert.Equal(TaskState.Running, Now(old).DesiredState);
@@ -62,14 +62,14 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public void A_relief_that_keeps_failing_is_waited_for_five_minutes_in_all()
+    public void A_replacement_that_keeps_failing_is_waited_for_five_minutes_in_all()
     {
         var old = Run();
         Set(Two, NodeAvailability.Drain);
         for (var seconds = 0; seconds < 299; seconds += 13)
         {
             foreach (var task in scene.Tasks.Where(
-                t => t.Relief is not null && t.Status.State is >= TaskState.Assigned and < TaskState.Running
+                t => t.Replaces is not null && t.Status.State is >= TaskState.Assigned and < TaskState.Running
                     && t.DesiredState == TaskState.Running))
                 scene.Report(task, TaskState.Failed);
             scene.Settle();
@@ -88,18 +88,18 @@ public sealed class DrainTests
     {
         var old = Run();
         Set(Two, NodeAvailability.Drain);
-        var relief = Relief(old);
+        var replacement = ReplacementFor(old);
         Set(Two, NodeAvailability.Active);
-        Assert.Equal((TaskState.Running, TaskState.Shutdown), (Now(old).DesiredState, Now(relief).DesiredState));
+        Assert.Equal((TaskState.Running, TaskState.Shutdown), (Now(old).DesiredState, Now(replacement).DesiredState));
         Assert.Equal(2, scene.Tasks.Count(t => t.DesiredState <= TaskState.Running));
     }
 
     [Fact]
-    public void A_relief_that_fails_after_the_drain_was_taken_back_has_no_follower()
+    public void A_replacement_that_fails_after_the_drain_was_taken_back_has_no_follower()
     {
         var old = Run();
         Set(Two, NodeAvailability.Drain);
-        scene.Report(Relief(old), TaskState.Failed);
+        scene.Report(ReplacementFor(old), TaskState.Failed);
         var node = scene.State.Nodes[Two];
         scene.Do(new UpdateNode(node.Id, node.Version.Index, node.Spec) { At = scene.Now });
         Set(Two, NodeAvailability.Active);
@@ -121,17 +121,17 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public void A_relief_whose_node_is_lost_is_followed_at_once()
+    public void A_replacement_whose_node_is_lost_is_followed_at_once()
     {
         scene.Do(new JoinNode(Scene.NodeOf(3)) { At = scene.Now });
         var old = Run();
         Set(Two, NodeAvailability.Drain);
-        var relief = Relief(old);
-        scene.Do(new SetNodeState(relief.NodeId, NodeState.Down, "gone") { At = scene.Now });
+        var replacement = ReplacementFor(old);
+        scene.Do(new SetNodeState(replacement.NodeId, NodeState.Down, "gone") { At = scene.Now });
         scene.Settle();
-        var next = Relief(old);
-        Assert.NotEqual(relief.Id, next.Id);
-        Assert.Equal(relief.Relief!.Until, next.Relief!.Until);
+        var next = ReplacementFor(old);
+        Assert.NotEqual(replacement.Id, next.Id);
+        Assert.Equal(replacement.Replaces!.Until, next.Replaces!.Until);
         scene.Report(next, TaskState.Running);
         scene.Settle();
         Assert.Equal(TaskState.Shutdown, Now(old).DesiredState);
@@ -303,8 +303,8 @@ public sealed class DrainTests
         scene.Settle();
     }
 
-    private ServiceTask Relief(ServiceTask old) =>
-        scene.Tasks.Single(t => t.Relief?.TaskId == old.Id && t.DesiredState <= TaskState.Running);
+    private ServiceTask ReplacementFor(ServiceTask old) =>
+        scene.Tasks.Single(t => t.Replaces?.TaskId == old.Id && t.DesiredState <= TaskState.Running);
 
     private ServiceTask Now(ServiceTask task) => scene.State.Tasks[task.Id];
 

@@ -32,7 +32,7 @@ public sealed class JobTests
     }
 
     [Fact]
-    public void What_failed_is_tried_again_and_what_completed_is_not_whatever_the_policy_says()
+    public void A_failed_task_is_retried_and_a_completed_one_is_not_whatever_the_policy_says()
     {
         scene.Create(Job(total: 1, atOnce: 1));
         Run();
@@ -60,7 +60,7 @@ public sealed class JobTests
     }
 
     [Fact]
-    public void A_job_that_is_changed_or_forced_runs_anew_when_its_former_run_is_gone()
+    public void A_job_that_is_changed_or_forced_runs_again_when_its_former_run_is_gone()
     {
         var id = scene.Create(Job(total: 2, atOnce: 2));
         Run();
@@ -129,7 +129,7 @@ public sealed class JobTests
     }
 
     [Fact]
-    public void Who_waits_for_a_job_starts_when_all_of_it_has_completed()
+    public void A_dependant_of_a_job_starts_when_the_whole_job_has_completed()
     {
         scene.Create(Job(total: 2, atOnce: 1));
         scene.Create(
@@ -147,7 +147,7 @@ public sealed class JobTests
         scene.Create(Job(total: 2, atOnce: 2));
         Run();
         Assert.Equal([0, 1], scene.Tasks.Select(t => TaskApi.Shown(scene.State, t).Slot));
-        Assert.Equal(["1", "2"], scene.Tasks.Select(t => TaskPlace.Of(TaskApi.Shown(scene.State, t))));
+        Assert.Equal(["1", "2"], scene.Tasks.Select(t => TaskSlotKey.From(TaskApi.Shown(scene.State, t))));
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class LostNodeTests
     }
 
     [Fact]
-    public void A_global_task_of_a_node_that_was_removed_is_not_mourned()
+    public void A_global_task_of_a_node_that_was_removed_is_not_replaced()
     {
         scene.Create(Scene.Spec("agent") with { Mode = new() { Global = new() } });
         Lose();

@@ -78,7 +78,7 @@ public sealed class RejectionTests
     [InlineData("stop-first", "pause", RestartCondition.Any, UpdateState.Paused, 11, 13)]
     [InlineData("start-first", "rollback", RestartCondition.Any, UpdateState.RollbackCompleted, 1, 1)]
     public void An_update_that_fails_tries_no_oftener_than_the_policy_says(
-        string order, string onFailure, RestartCondition condition, UpdateState state, int least, int most)
+        string order, string onFailure, RestartCondition condition, UpdateState state, int min, int max)
     {
         var good = Scene.Spec("web") with { UpdateConfig = new() { Order = order, FailureAction = onFailure } };
         var id = scene.Create(good with { TaskTemplate = good.TaskTemplate with { RestartPolicy = new() { Condition = condition } } });
@@ -88,7 +88,7 @@ public sealed class RejectionTests
         Assert.NotEmpty(rejected);
         Assert.Equal(state, scene.State.Services[id].UpdateStatus!.State);
         Pass(60);
-        Assert.InRange(rejected.Count, least, most);
+        Assert.InRange(rejected.Count, min, max);
         Assert.Equal(
             order == "start-first", scene.Tasks.Any(t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running }));
     }
@@ -96,7 +96,7 @@ public sealed class RejectionTests
     [Theory]
     [InlineData(2)]
     [InlineData(7)] // more than a slot's history is long
-    public void A_drained_nodes_task_whose_relief_is_rejected_for_good_leaves_when_patience_ends(int attempts)
+    public void A_drained_nodes_task_whose_replacement_is_rejected_for_good_leaves_at_the_timeout(int attempts)
     {
         var spec = Scene.Spec("web");
         scene.Create(spec with { TaskTemplate = spec.TaskTemplate with { RestartPolicy = new() { MaxAttempts = (ulong)attempts } } });

@@ -15,7 +15,7 @@ public sealed class SilentNodeTests
     {
         Run(Scene.Spec("web", 2));
         var before = Ids();
-        Silence();
+        MissHeartbeats();
         scene.Advance(26);
         scene.Settle();
         Assert.Equal(before, Ids());
@@ -28,7 +28,7 @@ public sealed class SilentNodeTests
     public void After_thirty_seconds_of_silence_the_tasks_run_elsewhere()
     {
         Run(Scene.Spec("web", 2));
-        Silence();
+        MissHeartbeats();
         scene.Advance(28);
         scene.Settle();
         scene.Obey(One);
@@ -48,7 +48,7 @@ public sealed class SilentNodeTests
                 {
                     At = scene.Now, Rules = ApplyRules.Newest,
                 }).Outcome.Refusal);
-        Silence();
+        MissHeartbeats();
         scene.Advance(3);
         scene.Settle();
         Assert.Equal(2, scene.Tasks.Count(t => t.NodeId == One));
@@ -68,7 +68,7 @@ public sealed class SilentNodeTests
     {
         Run(Constrained("node.hostname==host-2"));
         var before = Ids();
-        Silence();
+        MissHeartbeats();
         scene.Advance(3600);
         scene.Settle();
         Assert.Equal(before, Ids());
@@ -77,12 +77,12 @@ public sealed class SilentNodeTests
     }
 
     [Fact]
-    public void A_task_that_finds_no_room_elsewhere_runs_on_when_its_node_is_back()
+    public void A_task_that_finds_no_capacity_elsewhere_runs_on_when_its_node_is_back()
     {
         var big = new ResourceRequirements { Reservations = new() { MemoryBytes = 700L << 20 } };
         Run(Scene.Spec("web", 2) with { TaskTemplate = Scene.Spec("web").TaskTemplate with { Resources = big } });
         var before = Ids();
-        Silence();
+        MissHeartbeats();
         scene.Advance(60);
         scene.Settle();
         Assert.Contains(
@@ -93,29 +93,29 @@ public sealed class SilentNodeTests
     }
 
     [Fact]
-    public void A_relief_that_fails_for_good_is_not_followed_by_another_and_the_old_task_stays()
+    public void A_replacement_that_fails_for_good_is_not_followed_by_another_and_the_old_task_stays()
     {
         var policy = new RestartPolicy { Condition = RestartCondition.OnFailure, MaxAttempts = 1, Delay = TimeSpan.Zero };
         Run(Scene.Spec("web", 2) with { TaskTemplate = Scene.Spec("web").TaskTemplate with { RestartPolicy = policy } });
         var old = scene.Tasks.Single(t => t.NodeId == Two).Id;
-        Silence();
+        MissHeartbeats();
         for (var i = 0; i < 10; i++)
         {
             scene.Advance(60);
             scene.Settle();
-            foreach (var relief in scene.Tasks.Where(t => t.Relief?.TaskId == old && !t.Status.State.IsTerminal()))
-                scene.Report(relief, TaskState.Failed);
+            foreach (var replacement in scene.Tasks.Where(t => t.Replaces?.TaskId == old && !t.Status.State.IsTerminal()))
+                scene.Report(replacement, TaskState.Failed);
         }
 
-        Assert.InRange(scene.Tasks.Count(t => t.Relief?.TaskId == old), 2, 3);
+        Assert.InRange(scene.Tasks.Count(t => t.Replaces?.TaskId == old), 2, 3);
         Assert.Equal(TaskState.Running, scene.State.Tasks[old].DesiredState);
     }
 
     [Fact]
-    public void A_job_task_whose_relief_has_completed_is_not_run_again()
+    public void A_job_task_whose_replacement_has_completed_is_not_run_again()
     {
         Run(Scene.Spec("sum") with { Mode = new() { ReplicatedJob = new() { MaxConcurrent = 2, TotalCompletions = 2 } } });
-        Silence();
+        MissHeartbeats();
         scene.Advance(60);
         scene.Settle();
         foreach (var task in scene.Tasks.Where(t => t.NodeId == One))
@@ -130,7 +130,7 @@ public sealed class SilentNodeTests
     public void A_new_version_does_not_start_beside_the_old_task_on_a_node_that_comes_back()
     {
         var id = Run(Constrained("node.hostname==host-2"));
-        Silence();
+        MissHeartbeats();
         scene.Update(id, s => Scene.WithImage(s, "web:2"));
         scene.Settle();
         Return();
@@ -156,7 +156,7 @@ public sealed class SilentNodeTests
     private List<TaskId> Ids() => [.. scene.Tasks.Select(t => t.Id)];
 
     /// <summary>Three seconds after its last heartbeat the node is down.</summary>
-    private void Silence()
+    private void MissHeartbeats()
     {
         var heard = scene.Now;
         scene.Advance(3);

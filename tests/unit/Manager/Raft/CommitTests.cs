@@ -35,9 +35,9 @@ public sealed class CommitTests
     {
         var core = new RaftCore(new() { Self = new(1), Voters = [new(1)] }, new(), () => 0);
         core.CampaignNow();
-        var standing = core.TakeReady();
-        core.Persisted(standing.Ticket);
-        core.Step(standing.AfterPersist.Single());
+        var campaigning = core.TakeReady();
+        core.Persisted(campaigning.Ticket);
+        core.Step(campaigning.AfterPersist.Single());
         var leading = core.TakeReady();
         Assert.Equal((0ul, 0), (core.Log.Commit, leading.Committed.Count));
         core.Persisted(leading.Ticket);

@@ -20,7 +20,7 @@ public sealed class MembershipPlanTests
     public void The_next_step(
         string voters, string learners, string add, string remove, string caughtUp, string nextVoters, string nextLearners, string refused)
     {
-        var now = Membership.Of(Peers(voters)) with { Learners = [.. Peers(learners)] };
+        var now = Membership.FromVoters(Peers(voters)) with { Learners = [.. Peers(learners)] };
         var step = MembershipPlan.Next(now, Peers(add), Peers(remove), Peers(caughtUp).Contains);
         Assert.Equal(Peers(nextVoters), step.Voters);
         Assert.Equal(Peers(nextLearners), step.Learners);

@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Unit.Manager.Raft;
 public sealed class MessageRulesTests
 {
     private static readonly Entry[] Good = [new(6, 2, EntryKind.Command, default),
-        new(7, 3, EntryKind.Membership, Membership.Of([new(1)]).Encode())];
+        new(7, 3, EntryKind.Membership, Membership.FromVoters([new(1)]).Encode())];
 
     public static TheoryData<string, bool> Messages => new()
     {
@@ -16,7 +16,7 @@ public sealed class MessageRulesTests
 
     [Theory]
     [MemberData(nameof(Messages))]
-    internal void What_would_break_the_core_is_refused_with_its_reason(string what, bool broken)
+    internal void A_message_that_would_break_the_core_is_refused_with_its_reason(string what, bool broken)
     {
         var append = new Message { Kind = MessageKind.Append, Term = 3, LogIndex = 5, LogTerm = 2, Entries = Good };
         var reply = new Message { Kind = MessageKind.AppendReply, Term = 3, LogIndex = 7 };
@@ -32,7 +32,7 @@ public sealed class MessageRulesTests
             "holds all" => (reply, true),
             _ => (append, false),
         };
-        var reason = MessageRules.Broken(message, term: 3, leads, last: 7);
+        var reason = MessageRules.Violation(message, term: 3, leads, last: 7);
         Assert.Equal(broken, reason is not null);
     }
 }

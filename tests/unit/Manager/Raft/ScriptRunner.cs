@@ -62,9 +62,9 @@ internal sealed class ScriptRunner
                 break;
             case "read":
                 if (cores[n].AskRead() is { } read)
-                    Say($"{n} asks for read {read}");
+                    Record($"{n} asks for read {read}");
                 else
-                    Say($"{n} knows nobody to ask");
+                    Record($"{n} knows nobody to ask");
                 Carry(n);
                 break;
             case "forget":
@@ -78,7 +78,7 @@ internal sealed class ScriptRunner
             case "members":
                 var lists = words[2].Split(" learners ");
                 if (cores[n].ProposeMembership(Peers(lists[0]), lists.Length > 1 ? Peers(lists[1]) : []) is null)
-                    Say($"{n} refuses the change");
+                    Record($"{n} refuses the change");
                 Carry(n);
                 break;
             case "campaign":
@@ -95,7 +95,7 @@ internal sealed class ScriptRunner
                 break;
             case "propose":
                 if (cores[n].Propose(Encoding.UTF8.GetBytes(words[2])) is null)
-                    Say($"{n} refuses the proposal");
+                    Record($"{n} refuses the proposal");
                 Carry(n);
                 break;
             case "persist":
@@ -106,7 +106,7 @@ internal sealed class ScriptRunner
                 break;
             case "drop":
                 var to = ulong.Parse(words[2], CultureInfo.InvariantCulture);
-                Say($"{wire.RemoveAll(m => m.From.Value == n && m.To.Value == to)} lost");
+                Record($"{wire.RemoveAll(m => m.From.Value == n && m.To.Value == to)} lost");
                 break;
             case "settle":
                 Settle();
@@ -126,7 +126,7 @@ internal sealed class ScriptRunner
                 {
                     var members = core.Membership.Outgoing.IsEmpty && core.Membership.Learners.IsEmpty
                         && core.Membership.Voters.Length == cores.Count ? "" : $" members {Members(core.Membership)}";
-                    Say($"{core.Self} {core.Role} term {core.Term} leader {core.Leader} log {core.Log.First}..{core.Log.Last} commit {core.Log.Commit}{members}");
+                    Record($"{core.Self} {core.Role} term {core.Term} leader {core.Leader} log {core.Log.First}..{core.Log.Last} commit {core.Log.Commit}{members}");
                 }
 
                 break;
@@ -145,24 +145,24 @@ internal sealed class ScriptRunner
         while (core.HasReady)
         {
             var ready = core.TakeReady();
-            foreach (var (piece, reply) in ready.Staged)
+            foreach (var (chunk, reply) in ready.Staged)
             {
-                Say($"{n} stages {piece.SnapshotData.Length} bytes from {piece.Offset} on of snapshot {piece.Snapshot!.Index}");
+                Record($"{n} stages {chunk.SnapshotData.Length} bytes from {chunk.Offset} on of snapshot {chunk.Snapshot!.Index}");
                 if (reply is not null)
                     Post([reply]);
             }
 
             if (ready.Ticket != 0)
-                Say($"{n} writes term {ready.HardState!.Value.Term} vote {ready.HardState.Value.Vote}{(ready.Install is null ? "" : $" snapshot {ready.Install.Index}")}{List(ready.Entries)}");
+                Record($"{n} writes term {ready.HardState!.Value.Term} vote {ready.HardState.Value.Vote}{(ready.Install is null ? "" : $" snapshot {ready.Install.Index}")}{List(ready.Entries)}");
             Post([.. ready.Messages.Select(Fill)]);
             if (ready.Ticket != 0 || core.IsWriting)
                 disks[n].Writes.Enqueue((core.LastTicket, ready));
             else
                 Post(ready.AfterPersist);
             if (ready.Committed.Count > 0)
-                Say($"{n} applies{List(ready.Committed)}");
+                Record($"{n} applies{List(ready.Committed)}");
             foreach (var (through, index) in ready.Reads)
-                Say(index is null
+                Record(index is null
                     ? $"{n} gives up reads through {through}"
                     : $"{n} may answer reads through {through} when it has applied {index}");
         }
@@ -174,12 +174,12 @@ internal sealed class ScriptRunner
     {
         if (m.Snapshot is not { } meta)
             return m;
-        var whole = Encoding.UTF8.GetBytes($"the state at {meta.Index}");
-        var piece = whole.AsMemory((int)m.Offset, Math.Min(options.PieceBytes, whole.Length - (int)m.Offset));
-        var last = m.Offset + piece.Length == whole.Length;
+        var data = Encoding.UTF8.GetBytes($"the state at {meta.Index}");
+        var chunk = data.AsMemory((int)m.Offset, Math.Min(options.ChunkBytes, data.Length - (int)m.Offset));
+        var last = m.Offset + chunk.Length == data.Length;
         return m with
         {
-            Length = whole.Length, SnapshotData = piece, Digest = last ? SHA256.HashData(whole) : default(ReadOnlyMemory<byte>),
+            Length = data.Length, SnapshotData = chunk, Digest = last ? SHA256.HashData(data) : default(ReadOnlyMemory<byte>),
         };
     }
 
@@ -225,7 +225,7 @@ internal sealed class ScriptRunner
             var log = m.Kind is MessageKind.Heartbeat or MessageKind.HeartbeatReply or MessageKind.PreVoteReply or MessageKind.VoteReply
                 or MessageKind.TimeoutNow or MessageKind.ReadIndex
                 ? "" : $" at {m.LogIndex}{(m.LogTerm > 0 ? $"/{m.LogTerm}" : "")}";
-            Say($"{m.From}->{m.To} {m.Kind} term {m.Term}{log}{(m.Reject ? " REJECT" : "")}"
+            Record($"{m.From}->{m.To} {m.Kind} term {m.Term}{log}{(m.Reject ? " REJECT" : "")}"
                 + $"{(m.Hint > 0 ? $" hint {m.Hint}/{m.HintTerm}" : "")}{(m.Commit > 0 ? $" commit {m.Commit}" : "")}"
                 + $"{(m.Context > 0 ? $" read {m.Context}" : "")}{(m.Silent.IsEmpty ? "" : $" silent {string.Join(',', m.Silent)}")}"
                 + $"{(m.Kind == MessageKind.SnapshotReply ? $" holds {m.Offset} of {m.Length}" : "")}"
@@ -233,7 +233,7 @@ internal sealed class ScriptRunner
         }
     }
 
-    private void Say(string what) => transcript.Append("> ").Append(what).Append('\n');
+    private void Record(string what) => transcript.Append("> ").Append(what).Append('\n');
 
     private static RaftOptions Options(string text)
     {
@@ -243,8 +243,8 @@ internal sealed class ScriptRunner
         {
             MaxInflight = values.Remove("inflight", out var inflight) ? inflight : defaults.MaxInflight,
             MaxAppendBytes = values.Remove("append", out var append) ? append : defaults.MaxAppendBytes,
-            PieceBytes = values.Remove("piece", out var piece) ? piece : defaults.PieceBytes,
-            MaxPieces = values.Remove("pieces", out var pieces) ? pieces : defaults.MaxPieces,
+            ChunkBytes = values.Remove("piece", out var chunk) ? chunk : defaults.ChunkBytes,
+            MaxChunks = values.Remove("pieces", out var chunks) ? chunks : defaults.MaxChunks,
             ElectionTicks = values.Count == 0
                 ? defaults.ElectionTicks
                 : throw new FormatException($"the script names an option {values.Keys.First()}"),

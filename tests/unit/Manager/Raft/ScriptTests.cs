@@ -13,10 +13,10 @@ public sealed class ScriptTests
     {
         var path = Path.Combine(Folder, name + ".txt");
         var written = File.ReadAllText(path);
-        var played = ScriptRunner.Play(written);
+        var actual = ScriptRunner.Play(written);
         if (Environment.GetEnvironmentVariable("WRITE_GOLDEN") == "1")
-            File.WriteAllText(path, played);
+            File.WriteAllText(path, actual);
         else
-            Assert.Equal(written, played);
+            Assert.Equal(written, actual);
     }
 }

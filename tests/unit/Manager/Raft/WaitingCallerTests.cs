@@ -48,11 +48,11 @@ public sealed class WaitingCallerTests
     public async Task A_read_waits_until_its_read_point_is_applied()
     {
         var (first, second, third) = (Read(1), Read(2), Read(3));
-        callers.AnswerReads([new(2, 10)], applied: 9);
+        callers.CompleteReads([new(2, 10)], applied: 9);
         Assert.False(first.IsCompleted || second.IsCompleted);
-        callers.AnswerReads([], applied: 10);
+        callers.CompleteReads([], applied: 10);
         Assert.Equal((10ul, 10ul), (await first, await second));
-        callers.AnswerReads([new(3, null)], applied: 10);
+        callers.CompleteReads([new(3, null)], applied: 10);
         await Assert.ThrowsAsync<ProposalDroppedException>(() => third);
     }
 }

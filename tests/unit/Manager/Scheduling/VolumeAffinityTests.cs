@@ -101,7 +101,7 @@ public sealed class VolumeAffinityTests
     [Theory]
     [InlineData("stop-first")]
     [InlineData("start-first")]
-    public void A_node_with_room_for_one_task_keeps_the_slot(string order)
+    public void A_node_with_capacity_for_one_task_keeps_the_slot(string order)
     {
         Begin(spec => Template(spec, t => t with { Resources = new() { Reservations = new() { MemoryBytes = 700 << 20 } } }) with
         {
@@ -134,7 +134,7 @@ public sealed class VolumeAffinityTests
         Wait(0);
         Wait(29);
         Assert.Equal(TaskState.Pending, Live.Status.State);
-        Assert.Equal(lost, ControlTurn.Plan(scene.State, scene.Now, scene.Ids, rooms: [ControlTurn.Rooms[^1]]).WakeAt);
+        Assert.Equal(lost, ControlTurn.Plan(scene.State, scene.Now, scene.Ids, reconcilers: [ControlTurn.Reconcilers[^1]]).WakeAt);
         Wait(1);
         Assert.Equal(Other, Live.NodeId);
     }

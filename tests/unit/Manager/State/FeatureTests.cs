@@ -42,7 +42,7 @@ public sealed class FeatureTests
     }
 
     [Fact]
-    public void What_older_releases_passed_over_in_a_stack_is_passed_over_with_a_warning()
+    public void A_stack_setting_that_older_releases_ignored_is_ignored_with_a_warning()
     {
         var spec = Having(new() { ShmSize = 1 << 20, PidMode = "host", Privileged = true });
         var warnings = new List<string>();
@@ -69,8 +69,8 @@ public sealed class FeatureTests
         scene.Settle();
         Assert.Equal("no suitable node (an older release on 1 node, which lacks a feature that the service needs)",
             scene.Tasks.Single(t => t.Status.State == TaskState.Pending).Status.Err);
-        var whole = EndpointPlan.Whole(scene.State);
-        int Ports(string node) => EndpointPlan.Part(whole, 1, scene.State.Nodes[new(node)], new HashSet<NetworkId>()).Ports.Count;
+        var table = EndpointPlan.BuildAll(scene.State);
+        int Ports(string node) => EndpointPlan.Part(table, 1, scene.State.Nodes[new(node)], new HashSet<NetworkId>()).Ports.Count;
         Assert.Equal((1, 0), (Ports("node-1"), Ports("node-2")));
     }
 

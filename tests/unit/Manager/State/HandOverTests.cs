@@ -13,10 +13,10 @@ public sealed class HandOverTests
 
     [Theory]
     [InlineData(null, null, "b")]
-    [InlineData(SightState.Leaving, null, "c")]
-    [InlineData(SightState.Unreachable, SightState.Reachable, "c")]
-    [InlineData(SightState.Leaving, SightState.Leaving, "b")] // for want of a better one
-    public async Task Somebody_who_stays_and_is_heard_leads_next(SightState? b, SightState? c, string next)
+    [InlineData(MemberState.Leaving, null, "c")]
+    [InlineData(MemberState.Unreachable, MemberState.Reachable, "c")]
+    [InlineData(MemberState.Leaving, MemberState.Leaving, "b")] // for want of a better one
+    public async Task A_reachable_manager_that_stays_leads_next(MemberState? b, MemberState? c, string next)
     {
         var cluster = new Cluster(1);
         for (var i = 0; i < Nodes.Length; i++)
@@ -35,15 +35,15 @@ public sealed class HandOverTests
         var raft = new Raft();
         var managers = new RaftManagers(Nodes[0], new(1), cluster, raft)
         {
-            Sights = () => [.. new[] { (Nodes[1], b), (Nodes[2], c) }.Where(s => s.Item2 is not null)
-                .Select(s => new ManagerSight(s.Item1, s.Item2!.Value, default, ""))],
+            Statuses = () => [.. new[] { (Nodes[1], b), (Nodes[2], c) }.Where(s => s.Item2 is not null)
+                .Select(s => new MemberStatus(s.Item1, s.Item2!.Value, default, ""))],
         };
         await managers.HandOverAsync(TestContext.Current.CancellationToken);
         Assert.Equal(next, Nodes[(int)raft.Next!.Value.Value - 1].Value);
     }
 
     /// <summary>The fourth manager is silent to the consensus.</summary>
-    private sealed class Raft() : Doubles.PlayedRaft(TimeProvider.System)
+    private sealed class Raft() : Doubles.StubRaft(TimeProvider.System)
     {
         internal PeerId? Next { get; private set; }
 

@@ -38,7 +38,7 @@ public sealed class NodeCommandTests
         scene.Do(new SetManager(id, "b:1") { At = scene.Now });
         Assert.Equal(new ManagerStatus { Addr = "b:1" }, scene.State.Nodes[id].ManagerStatus);
 
-        scene.Do(new BeginAnew(id, "c:1", 9) { At = scene.Now });
+        scene.Do(new ForceNewCluster(id, "c:1", 9) { At = scene.Now });
         Assert.Equal(new ManagerStatus { Addr = "c:1", Member = 9 }, scene.State.Nodes[id].ManagerStatus);
 
         void Spec(NodeRole role)

@@ -107,8 +107,8 @@ public sealed class PayloadTests
     [InlineData("-a", "invalid name '-a'")]
     [InlineData("a.", "invalid name 'a.'")]
     [InlineData("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", "invalid name")]
-    public void A_wrong_name_is_told(string name, string told) =>
-        Assert.StartsWith(told, Preflight.Check(scene.State, new CreateSecret("x", Spec(name)) { At = scene.Now })!.Problems[0].Message,
+    public void A_wrong_name_is_reported(string name, string expected) =>
+        Assert.StartsWith(expected, Preflight.Check(scene.State, new CreateSecret("x", Spec(name)) { At = scene.Now })!.Problems[0].Message,
             StringComparison.Ordinal);
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class PayloadTests
     }
 
     [Fact]
-    public void Every_problem_of_a_services_references_is_told()
+    public void Every_problem_of_a_services_references_is_reported()
     {
         var spec = Using(Scene.Spec("web"), ("", "a", "x"), ("", "b", "x"), ("", "", "y"), ("", "c", ""), ("", "d", "../etc/passwd"));
         spec = spec with

@@ -23,7 +23,7 @@ public sealed class RegistryCommandTests
         Put("app", "shared", "shared");
         Put("app", "index", ["1"], manifests: ["layered", "shared"]);
         Put("app", "signature", [], subject: "index");
-        Assert.Null(Do(new RemoveManifest("app", "1", Whole: true) { At = scene.Now }));
+        Assert.Null(Do(new RemoveManifest("app", "1", Cascade: true) { At = scene.Now }));
         Assert.Equal([Digest("shared")], scene.State.Repositories["app"].Manifests.Keys);
         Assert.Null(Do(new RemoveManifest("app", Digest("shared")) { At = scene.Now }));
         Assert.Empty(scene.State.Repositories);
@@ -106,12 +106,12 @@ public sealed class RegistryCommandTests
     [Fact]
     public void Nodes_get_the_table_again_only_if_it_has_changed()
     {
-        var first = EndpointMap.Of(scene.State);
+        var first = EndpointMap.Build(scene.State);
         Put("app", "a", "1");
         scene.Create(Scene.Spec("web"));
-        Assert.Same(first.Registry, EndpointMap.Of(scene.State, first).Registry);
+        Assert.Same(first.Registry, EndpointMap.Build(scene.State, first).Registry);
         Assert.Null(Do(new SetRegistry(new() { Copies = 3 }) { At = scene.Now }));
-        Assert.Equal(3, EndpointMap.Of(scene.State, first).Registry!.Spec!.Copies);
+        Assert.Equal(3, EndpointMap.Build(scene.State, first).Registry!.Spec!.Copies);
     }
 
     [Fact]
@@ -119,11 +119,11 @@ public sealed class RegistryCommandTests
     {
         foreach (var name in new[] { "a", "b", "c" })
             Put(name, "x", "1");
-        var page = NamesPlan.Of(scene.State, new() { Most = 2 });
+        var page = NamesPlan.Page(scene.State, new() { Limit = 2 });
         Assert.Equal((true, "a b"), (page.More, string.Join(' ', page.Names)));
-        page = NamesPlan.Of(scene.State, new() { Most = 2, After = "b" });
+        page = NamesPlan.Page(scene.State, new() { Limit = 2, After = "b" });
         Assert.Equal((false, "c"), (page.More, string.Join(' ', page.Names)));
-        Assert.False(NamesPlan.Of(scene.State, new() { Repository = "none" }).Found);
+        Assert.False(NamesPlan.Page(scene.State, new() { Repository = "none" }).Found);
     }
 
     private Refusal? Do(Command command) => scene.Do(command with { Rules = ApplyRules.Newest }).Outcome.Refusal;

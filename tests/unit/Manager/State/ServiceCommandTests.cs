@@ -33,7 +33,7 @@ public sealed class ServiceCommandTests
     [Theory]
     [InlineData(7, null)]
     [InlineData(0, RefusalKind.OutOfSequence)]
-    public void What_the_cluster_writes_about_a_service_does_not_outdate_what_a_client_has_read(int rules, RefusalKind? refused)
+    public void The_cluster_s_own_writes_to_a_service_do_not_outdate_a_client_s_version(int rules, RefusalKind? refused)
     {
         var id = scene.Create(Scene.Spec("web"));
         var read = scene.State.Services[id];
@@ -99,9 +99,9 @@ public sealed class ServiceCommandTests
     [Fact]
     public void Request_ids_are_forgotten_when_there_are_too_many()
     {
-        for (var i = 0; i < RequestMemory.Capacity + 10; i++)
+        for (var i = 0; i < IdempotencyCache.Capacity + 10; i++)
             scene.Do(new RemoveService(new("nobody")) { At = scene.Now, RequestId = $"r{i}" });
-        Assert.Equal(RequestMemory.Capacity, scene.State.Requests.Outcomes.Count);
+        Assert.Equal(IdempotencyCache.Capacity, scene.State.Requests.Outcomes.Count);
         Assert.False(scene.State.Requests.Outcomes.ContainsKey("r9"));
         Assert.True(scene.State.Requests.Outcomes.ContainsKey("r10"));
     }
@@ -233,7 +233,7 @@ public sealed class ServiceCommandTests
     [Fact]
     public void Nothing_works_before_the_cluster_is_made()
     {
-        var applied = Orchestrator.Manager.State.Apply.Applying.Run(
+        var applied = Orchestrator.Manager.State.Apply.CommandApplier.Run(
             ClusterState.Empty, 1, new CreateService(new("a"), Scene.Spec("web")) { At = scene.Now });
         Assert.Contains("swarm init", applied.Outcome.Refusal!.Message);
     }

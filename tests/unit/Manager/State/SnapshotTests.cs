@@ -30,7 +30,7 @@ public sealed class SnapshotTests
         var other = Restore(scene.State);
         var command = new CreateService(new("late"), Scene.Spec("late")) { At = scene.Now };
         scene.Do(command);
-        var replayed = Orchestrator.Manager.State.Apply.Applying.Run(other, other.Index + 1, Replay(command)).State;
+        var replayed = Orchestrator.Manager.State.Apply.CommandApplier.Run(other, other.Index + 1, Replay(command)).State;
         Assert.Equal(StateSnapshot.Digest(scene.State), StateSnapshot.Digest(replayed));
     }
 
@@ -79,8 +79,8 @@ public sealed class SnapshotTests
         scene.Create(Scene.Spec("web", 3));
         var decision = Orchestrator.Manager.Leadership.ControlTurn.Plan(scene.State, scene.Now, scene.Ids);
         var turn = new Turn(decision.Commands) { At = scene.Now };
-        var direct = Orchestrator.Manager.State.Apply.Applying.Run(scene.State, 99, turn).State;
-        var replayed = Orchestrator.Manager.State.Apply.Applying.Run(scene.State, 99, Replay(turn)).State;
+        var direct = Orchestrator.Manager.State.Apply.CommandApplier.Run(scene.State, 99, turn).State;
+        var replayed = Orchestrator.Manager.State.Apply.CommandApplier.Run(scene.State, 99, Replay(turn)).State;
         Assert.Equal(StateSnapshot.Digest(direct), StateSnapshot.Digest(replayed));
     }
 

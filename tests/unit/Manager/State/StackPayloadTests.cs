@@ -62,7 +62,7 @@ public sealed class StackPayloadTests
     }
 
     [Fact]
-    public void What_is_not_the_stacks_own_is_not_taken_over_and_what_is_not_there_is_told()
+    public void Foreign_objects_are_not_taken_over_and_missing_ones_are_reported()
     {
         scene.Do(new CreateSecret("id", PayloadTests.Spec("s_key")) { At = scene.Now });
         Assert.Contains("secret s_key exists and is not part of stack s", Deploy(Stack("one")).Refusal!.Message, StringComparison.Ordinal);

@@ -40,7 +40,7 @@ public sealed class StackTests
     }
 
     [Fact]
-    public void One_bad_service_keeps_the_whole_stack_out_and_every_problem_is_told()
+    public void One_bad_service_keeps_the_whole_stack_out_and_every_problem_is_reported()
     {
         scene.Create(Scene.Publishing(Scene.Spec("other"), new PortConfig { TargetPort = 80, PublishedPort = 8080 }));
         var before = scene.State.Services;

@@ -25,9 +25,9 @@ public sealed class TaskFailuresTests
                 {
                     At = scene.Now,
                 }));
-        Assert.Equal(1, failures.Of(id));
+        Assert.Equal(1, failures.CountFor(id));
         failures.Follow(new(scene.State, ChangeKind.Removed, scene.State.Services[id], null));
-        Assert.Equal(0, failures.Of(id));
+        Assert.Equal(0, failures.CountFor(id));
 
         void Follow(Applied applied)
         {

@@ -16,20 +16,20 @@ public sealed class TotalApplyTests
     public void A_command_that_throws_is_refused_and_leaves_the_state_as_it_was()
     {
         var command = new CreateService(new("web"), Scene.Spec("web")) { At = scene.Now, RequestId = "once" };
-        var applied = Applying.Run(scene.State, 9, command, HalfThenThrow);
+        var applied = CommandApplier.Run(scene.State, 9, command, HalfThenThrow);
         Assert.Equal((9UL, true), (applied.Outcome.Index, applied.Outcome.Refusal!.IsFault));
         Assert.IsType<NullReferenceException>(applied.Fault);
         Assert.Equal(StateSnapshot.Digest(scene.State with { Index = 9 }),
             StateSnapshot.Digest(applied.State with { Requests = scene.State.Requests }));
         // A second copy on its way does not do what was said to be undone.
-        Assert.Equal(applied.Outcome, Applying.Run(applied.State, 10, command).Outcome);
+        Assert.Equal(applied.Outcome, CommandApplier.Run(applied.State, 10, command).Outcome);
         Assert.DoesNotContain("machine", applied.Outcome.Refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Exhausted_memory_is_no_outcome_because_other_managers_have_another() =>
         Assert.Throws<OutOfMemoryException>(
-            () => Applying.Run(scene.State, 9, new CreateService(new("web"), Scene.Spec("web")) { At = scene.Now },
+            () => CommandApplier.Run(scene.State, 9, new CreateService(new("web"), Scene.Spec("web")) { At = scene.Now },
                 (_, _) => throw new OutOfMemoryException()));
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class TotalApplyTests
     [InlineData("\u0001................{\"kind\":\"service-create\"}")]
     public void An_entry_that_cannot_be_read_has_no_effect(string entry)
     {
-        var log = new ToldLog<Cluster>();
+        var log = new RecordingLogger<Cluster>();
         var cluster = new Cluster(1, log);
         cluster.Apply(7, Encoding.UTF8.GetBytes(entry));
         Assert.Equal(7UL, cluster.Current.Index);
@@ -54,30 +54,30 @@ public sealed class TotalApplyTests
     [InlineData("\u0002................{}")]
     [InlineData("\u0001................{\"kind\":\"service-juggle\",\"At\":\"2026-01-01T00:00:00Z\",\"Rules\":1000}")]
     [InlineData("\u0001................{\"kind\":\"services-delete\",\"At\":\"2026-01-01T00:00:00Z\",\"Ids\":[],\"Rules\":1000}")]
-    public void An_entry_of_a_newer_release_stops_the_manager_with_a_sentence(string entry)
+    public void An_entry_of_a_newer_release_stops_the_manager_with_a_message(string entry)
     {
         var failure = Assert.Throws<NewerEntryException>(() => new Cluster(1).Apply(7, Encoding.UTF8.GetBytes(entry)));
         Assert.Contains("install the newer release", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_mended_release_gives_an_entry_the_outcome_that_its_rules_had()
+    public void A_fixed_release_gives_an_entry_the_outcome_that_its_rules_had()
     {
-        var (old, mended) = (scene.State, scene.State);
+        var (old, patched) = (scene.State, scene.State);
         for (var index = 2UL; index < 40; index++)
         {
             var command = new CreateService(new($"s{index}"), Scene.Spec($"s{index}")) { At = scene.Now, Rules = index < 20 ? 0 : 7 };
-            old = Applying.Run(old, index, command,
-                (draft, c) => Is(c, index) && c.Rules == 0 ? throw new NullReferenceException() : Applying.Step(draft, c)).State;
-            mended = Applying.Run(
-                mended, index, command,
+            old = CommandApplier.Run(old, index, command,
+                (draft, c) => Is(c, index) && c.Rules == 0 ? throw new NullReferenceException() : CommandApplier.Step(draft, c)).State;
+            patched = CommandApplier.Run(
+                patched, index, command,
                 (draft, c) => c.Rules == 0 && Is(c, index)
                     ? throw new InvalidOperationException("the former fault")
-                    : Applying.Step(draft, c)).State;
-            Assert.Equal(StateSnapshot.Digest(old), StateSnapshot.Digest(mended));
+                    : CommandApplier.Step(draft, c)).State;
+            Assert.Equal(StateSnapshot.Digest(old), StateSnapshot.Digest(patched));
         }
 
-        Assert.Equal(32, mended.Services.Count);
+        Assert.Equal(32, patched.Services.Count);
 
         static bool Is(Command command, ulong index) => command is CreateService && index % 3 == 0;
     }
@@ -133,10 +133,10 @@ public sealed class TotalApplyTests
             var state = scene.State;
             for (var turn = 0; turn < 25; turn++)
             {
-                var command = (Command)new RecordMaker(new Dice((seed * 1000) + (ulong)turn), (Fill)((seed + (ulong)turn) % 3))
+                var command = (Command)new RecordGenerator(new SeededRandom((seed * 1000) + (ulong)turn), (Fill)((seed + (ulong)turn) % 3))
                     .Make(typeof(Command)) with { Rules = 0, RequestId = null };
-                var direct = Applying.Run(state, state.Index + 1, command);
-                var read = Applying.Run(state, state.Index + 1, EntryCodec.ReadCommand(EntryCodec.Write(default, command)));
+                var direct = CommandApplier.Run(state, state.Index + 1, command);
+                var read = CommandApplier.Run(state, state.Index + 1, EntryCodec.ReadCommand(EntryCodec.Write(default, command)));
                 Assert.Equal(direct.Outcome.Refusal?.Message, read.Outcome.Refusal?.Message);
                 Assert.Equal(StateSnapshot.Digest(direct.State), StateSnapshot.Digest(read.State));
                 tried++;
@@ -160,7 +160,7 @@ public sealed class TotalApplyTests
 
     private static StackReply? HalfThenThrow(Draft draft, Command command)
     {
-        Applying.Step(draft, command);
+        CommandApplier.Step(draft, command);
         throw new NullReferenceException("words of this machine");
     }
 }

@@ -25,7 +25,7 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public async Task A_watcher_that_falls_behind_is_told_once_and_then_follows_again()
+    public async Task A_watcher_that_falls_behind_is_notified_once_and_then_follows_again()
     {
         var broadcast = new ChangeBroadcast();
         var newest = new ClusterState { Index = 7 };
@@ -52,7 +52,7 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public async Task Who_waits_sleeps_through_what_he_does_not_look_at()
+    public async Task A_waiter_sleeps_through_changes_that_it_does_not_watch()
     {
         var stop = TestContext.Current.CancellationToken;
         var broadcast = new ChangeBroadcast();
@@ -82,7 +82,7 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public async Task Who_waits_is_told_of_a_restored_state_and_goes_when_cancelled()
+    public async Task A_waiter_is_notified_of_a_restored_state_and_ends_when_cancelled()
     {
         var broadcast = new ChangeBroadcast();
         var current = ClusterState.Empty;

@@ -8,7 +8,7 @@ public sealed class HostingTests
     [Fact]
     public void Backoff_doubles_up_to_the_ceiling_and_jitter_takes_up_to_half()
     {
-        var backoff = new Backoff { First = TimeSpan.FromSeconds(1), Most = TimeSpan.FromSeconds(10) };
+        var backoff = new Backoff { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(10) };
         Assert.Equal([0, 1, 2, 4, 8, 10, 10], new[] { 0, 1, 2, 3, 4, 5, 100_000 }.Select(a => backoff.Delay(a, 0).TotalSeconds));
         Assert.InRange(backoff.Delay(3, 0.999).TotalSeconds, 2, 2.01);
         Assert.Throws<ArgumentOutOfRangeException>(() => backoff.Delay(1, 1));
@@ -17,11 +17,11 @@ public sealed class HostingTests
     [Fact]
     public async Task A_full_mailbox_does_what_its_policy_says()
     {
-        var oldest = Filled(WhenFull.DropOldest, 3);
+        var oldest = Filled(OverflowPolicy.DropOldest, 3);
         Assert.Equal((1L, 1), (oldest.Dropped, First(oldest)));
-        var newest = Filled(WhenFull.DropNewest, 3);
+        var newest = Filled(OverflowPolicy.DropNewest, 3);
         Assert.Equal((1L, 0), (newest.Dropped, First(newest)));
-        var wait = Filled(WhenFull.Wait, 2);
+        var wait = Filled(OverflowPolicy.Wait, 2);
         Assert.False(wait.TrySend(2));
         var sending = wait.SendAsync(2, default);
         Assert.False(sending.IsCompleted);
@@ -49,25 +49,25 @@ public sealed class HostingTests
                 third.SetResult();
                 await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
             },
-            WhenLoopFails.Restart);
+            LoopFailurePolicy.Restart);
         await third.Task.WaitAsync(TimeSpan.FromMinutes(2));
         Assert.False(supervisor.Failed.IsCompleted);
-        supervisor.Start("owner", _ => throw new InvalidOperationException("broken invariant"), WhenLoopFails.FailHost);
+        supervisor.Start("owner", _ => throw new InvalidOperationException("broken invariant"), LoopFailurePolicy.FailHost);
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => supervisor.Failed.WaitAsync(TimeSpan.FromMinutes(2)));
         Assert.Equal("broken invariant", failure.Message);
         await supervisor.StopAsync();
-        Assert.Throws<ObjectDisposedException>(() => supervisor.Start("late", _ => Task.CompletedTask, WhenLoopFails.Restart));
+        Assert.Throws<ObjectDisposedException>(() => supervisor.Start("late", _ => Task.CompletedTask, LoopFailurePolicy.Restart));
     }
 
     [Fact]
     public async Task Exhausted_memory_fails_the_host_whatever_loop_meets_it()
     {
         await using var supervisor = new LoopSupervisor(TimeProvider.System, NullLogger.Instance, () => 0);
-        supervisor.Start("carrier", _ => throw new OutOfMemoryException(), WhenLoopFails.Restart);
+        supervisor.Start("carrier", _ => throw new OutOfMemoryException(), LoopFailurePolicy.Restart);
         await Assert.ThrowsAsync<OutOfMemoryException>(() => supervisor.Failed.WaitAsync(TimeSpan.FromSeconds(30)));
     }
 
-    private static Mailbox<int> Filled(WhenFull policy, int messages)
+    private static Mailbox<int> Filled(OverflowPolicy policy, int messages)
     {
         var mailbox = new Mailbox<int>(2, policy);
         for (var i = 0; i < messages; i++)

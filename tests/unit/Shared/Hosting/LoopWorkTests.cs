@@ -6,19 +6,19 @@ namespace Orchestrator.Tests.Unit.Shared.Hosting;
 
 public sealed class LoopWorkTests
 {
-    private readonly ToldLog<LoopWork> log = new();
+    private readonly RecordingLogger<LoopWork> log = new();
     private readonly FakeTimeProvider clock = new();
 
     [Fact]
-    public async Task A_failed_piece_reports_its_reason_and_the_next_piece_runs()
+    public async Task A_failed_operation_reports_its_reason_and_the_next_operation_runs()
     {
         var work = new LoopWork("carrier", clock, log);
-        Exception? told = null;
+        Exception? reported = null;
         var done = false;
-        Assert.False(work.Try("first", () => throw new NotSupportedException("no"), failure => told = failure));
+        Assert.False(work.Try("first", () => throw new NotSupportedException("no"), failure => reported = failure));
         Assert.True(await work.TryAsync("second", () => Task.FromResult(done = true), default));
         Assert.True(done);
-        Assert.Equal("no", told?.Message);
+        Assert.Equal("no", reported?.Message);
         Assert.Equal(1, work.Failures);
         Assert.Equal("carrier: first failed; other work goes on: no", Assert.Single(log.Lines));
     }
@@ -60,7 +60,7 @@ public sealed class LoopWorkTests
     {
         var work = new LoopWork("carrier", TimeProvider.System, log)
         {
-            Rests = new() { First = TimeSpan.FromMilliseconds(1), Most = TimeSpan.FromMilliseconds(2) },
+            RetryBackoff = new() { First = TimeSpan.FromMilliseconds(1), Max = TimeSpan.FromMilliseconds(2) },
         };
         var left = 5;
         await work.UntilDoneAsync("mending", () => left-- > 0 ? throw new IOException("not yet") : Task.CompletedTask, default);
@@ -68,30 +68,30 @@ public sealed class LoopWorkTests
     }
 
     [Fact]
-    public void A_turn_with_a_failure_is_followed_by_a_rest_though_its_other_pieces_succeed()
+    public void A_round_with_a_failure_is_followed_by_a_delay_though_its_other_operations_succeed()
     {
         var work = new LoopWork("carrier", clock, log);
-        Assert.True(work.RestAsync(default).IsCompleted);
+        Assert.True(work.BackOffAsync(default).IsCompleted);
         work.Try("a", () => throw new IOException("no"));
         work.Try("b", () => { });
-        Assert.False(work.RestAsync(default).IsCompleted);
+        Assert.False(work.BackOffAsync(default).IsCompleted);
         work.Try("b", () => { });
-        Assert.True(work.RestAsync(default).IsCompleted);
+        Assert.True(work.BackOffAsync(default).IsCompleted);
     }
 
     [Fact]
     public async Task A_loop_outlives_every_failure_and_ends_with_its_stop()
     {
-        var work = new LoopWork("carrier", TimeProvider.System, log) { Rests = new() { First = TimeSpan.FromMilliseconds(1), Most = TimeSpan.FromMilliseconds(2) } };
+        var work = new LoopWork("carrier", TimeProvider.System, log) { RetryBackoff = new() { First = TimeSpan.FromMilliseconds(1), Max = TimeSpan.FromMilliseconds(2) } };
         using var stop = new CancellationTokenSource();
-        var turns = 0;
+        var rounds = 0;
         await work.ForeverAsync("carrying", () =>
         {
-            if (++turns == 5)
+            if (++rounds == 5)
                 stop.Cancel();
             throw new ObjectDisposedException("socket");
         }, stop.Token);
-        Assert.Equal((5, 4L), (turns, work.Failures));
+        Assert.Equal((5, 4L), (rounds, work.Failures));
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed class LoopWorkTests
     [InlineData("-00:00:03", "00:00:00")]
     public void Every_time_that_users_write_fits_a_timer(string wanted, string held)
     {
-        var time = TimeSpan.Parse(wanted, System.Globalization.CultureInfo.InvariantCulture).Held();
+        var time = TimeSpan.Parse(wanted, System.Globalization.CultureInfo.InvariantCulture).Clamp();
         using var timer = new CancellationTokenSource(time);
         Assert.Equal(TimeSpan.Parse(held, System.Globalization.CultureInfo.InvariantCulture), time);
     }

@@ -27,10 +27,10 @@ internal sealed record ApiCall(int Status, IHeaderDictionary Headers, byte[] Byt
         http.Request.Body = new MemoryStream(Encoding.UTF8.GetBytes(body ?? ""));
         http.Request.ContentLength = http.Request.Body.Length;
         http.RequestAborted = stop;
-        var answer = new MemoryStream();
-        http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(answer));
+        var response = new MemoryStream();
+        http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(response));
         await router.DispatchAsync(http);
         await http.Response.BodyWriter.FlushAsync(CancellationToken.None);
-        return new(http.Response.StatusCode, http.Response.Headers, answer.ToArray());
+        return new(http.Response.StatusCode, http.Response.Headers, response.ToArray());
     }
 }

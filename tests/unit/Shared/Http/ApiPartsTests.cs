@@ -123,7 +123,7 @@ public sealed class ApiPartsTests
              "TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":[{"Type":"npipe","ClusterOptions":{"x":1}}]}},
              "Labels":{"anything":"goes"}}
             """);
-        var found = UnknownMembers.Find(body.RootElement, ModelJson.Of<ServiceSpec>()).Select(p => p.Where);
+        var found = UnknownMembers.Find(body.RootElement, ModelJson.TypeInfo<ServiceSpec>()).Select(p => p.Where);
         Assert.Equal(["Shiny", "TaskTemplate.ContainerSpec.Mounts[0].ClusterOptions"], found);
     }
 
@@ -134,7 +134,7 @@ public sealed class ApiPartsTests
             {"Image":"i","Shiny":"x","OnBuild":[],"HostConfig":{"SomethingNew":-1,"Links":["a:b"],"Isolation":"default","Runtime":"orch","CpuCount":2,"DeviceRequests":[{"Count":1}]}}
             """);
         var found = UnknownMembers.FindLacking(
-            body.RootElement, ModelJson.Of<ContainerCreateRequest>(), "HostConfig.Isolation=\"default\"", "HostConfig.CpuCount");
+            body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>(), "HostConfig.Isolation=\"default\"", "HostConfig.CpuCount");
         Assert.Equal(
             [new("HostConfig.DeviceRequests", "orch has no GPU support: give the device files in Devices (docker run --device)")], found);
     }
@@ -145,8 +145,8 @@ public sealed class ApiPartsTests
         using var body = JsonDocument.Parse("""
             {"env":["A=1",null],"Cmd":[null],"Labels":{"a":null},"ExposedPorts":{"80/tcp":null},"HostConfig":{"Mounts":[null],"PortBindings":{"80/tcp":null},"Memory":null}}
             """);
-        var type = ModelJson.Of<ContainerCreateRequest>();
-        var read = NullItems.Fill(body.RootElement, type).Deserialize(type)!;
+        var type = ModelJson.TypeInfo<ContainerCreateRequest>();
+        var read = NullItemNormalizer.Fill(body.RootElement, type).Deserialize(type)!;
         Assert.Equal(["A=1", ""], read.Env);
         Assert.Equal([""], read.Cmd);
         Assert.Equal(("", "", 0), (read.Labels["a"], read.HostConfig!.Mounts[0].Target, read.HostConfig.PortBindings["80/tcp"].Count));
@@ -185,5 +185,5 @@ public sealed class ApiPartsTests
     [InlineData("""{"scope":["swarm"]}""", false)]
     [InlineData("""{"type":["container"],"event":["die"]}""", false)]
     public void Events_are_chosen_by_every_filter(string filters, bool wanted) =>
-        Assert.Equal(wanted, new EventFilter(ApiFilters.Parse(filters, EventFilter.Known)).Wants(Start));
+        Assert.Equal(wanted, new EventFilter(ApiFilters.Parse(filters, EventFilter.Known)).Matches(Start));
 }

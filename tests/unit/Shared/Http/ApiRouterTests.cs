@@ -46,7 +46,7 @@ public sealed class ApiRouterTests
     }
 
     [Fact]
-    public async Task Every_answer_carries_the_engines_headers_errors_too()
+    public async Task Every_response_carries_the_engines_headers_errors_too()
     {
         foreach (var path in new[] { "/things", "/nothing" })
         {
@@ -92,7 +92,7 @@ public sealed class ApiRouterTests
     }
 
     [Fact]
-    public async Task A_rooms_own_exception_is_translated()
+    public async Task A_modules_own_exception_is_translated()
     {
         var router = ApiCall.Router();
         router.MapFault(e => e is TimeoutException ? new ApiException(418, "too slow") : null);
@@ -166,7 +166,7 @@ public sealed class ApiRouterTests
     {
         var router = ApiCall.Router();
         router.Map("POST", "/spec", async request => await request.ReplyAsync(await request.BodyAsync<NodeSpec>()));
-        var answer = await ApiCall.SendAsync(router, "POST", "/spec", body);
-        Assert.Equal((400, sentence), (answer.Status, answer.Json.GetProperty("message").GetString()));
+        var response = await ApiCall.SendAsync(router, "POST", "/spec", body);
+        Assert.Equal((400, sentence), (response.Status, response.Json.GetProperty("message").GetString()));
     }
 }

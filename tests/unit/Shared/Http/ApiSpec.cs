@@ -52,7 +52,7 @@ internal static class ApiSpec
             r => int.Parse(r.Key.ToString()), r => (YamlMappingNode)r.Value);
         var body = call.Children.TryGetValue("parameters", out var parameters)
             ? ((YamlSequenceNode)parameters).OfType<YamlMappingNode>()
-                .FirstOrDefault(p => p.Children.TryGetValue("in", out var place) && place.ToString() == "body")
+                .FirstOrDefault(p => p.Children.TryGetValue("in", out var location) && location.ToString() == "body")
             : null;
         return new(
             method, path, [.. responses.Keys.Order()],
@@ -73,8 +73,8 @@ internal static class ApiSpec
 }
 
 /// <param name="Body">The schema of the request's body.</param>
-/// <param name="Answer">The schema of the successful response.</param>
-internal sealed record SpecRoute(string Method, string Path, IReadOnlyList<int> Statuses, YamlMappingNode? Body, YamlMappingNode? Answer)
+/// <param name="Response">The schema of the successful response.</param>
+internal sealed record SpecRoute(string Method, string Path, IReadOnlyList<int> Statuses, YamlMappingNode? Body, YamlMappingNode? Response)
 {
     public override string ToString() => $"{Method} {Path}";
 }

@@ -14,14 +14,14 @@ public sealed class DetachKeysTests
     [InlineData("ctrl-@,DEL", "q\0\u007f", "q", true)]
     [InlineData("ctrl-[,ctrl-_", "\u001b\u001b\u001f", "\u001b", true)]
     [InlineData(null, "\u0011\u0010", "\u0011", false)]
-    public void What_is_not_the_sequence_goes_through_wherever_the_pieces_are_cut(string? keys, string typed, string through, bool left)
+    public void Other_input_passes_through_wherever_the_chunks_are_cut(string? keys, string typed, string through, bool left)
     {
         var bytes = Encoding.ASCII.GetBytes(typed);
-        for (var piece = 1; piece <= bytes.Length; piece++)
+        for (var chunkSize = 1; chunkSize <= bytes.Length; chunkSize++)
         {
             var detach = DetachKeys.Parse(keys).Keys!;
             var got = new ArrayBufferWriter<byte>();
-            var pressed = bytes.Chunk(piece).TakeWhile(c => !detach.Take(c, got)).Count() < bytes.Chunk(piece).Count();
+            var pressed = bytes.Chunk(chunkSize).TakeWhile(c => !detach.Take(c, got)).Count() < bytes.Chunk(chunkSize).Count();
             Assert.Equal((through, left), (Encoding.ASCII.GetString(got.WrittenSpan), pressed));
         }
     }
@@ -32,7 +32,7 @@ public sealed class DetachKeysTests
     [InlineData("a,,b")]
     [InlineData("ab")]
     [InlineData("é")]
-    public void What_is_no_key_is_named(string keys)
+    public void An_invalid_key_is_named(string keys)
     {
         var (parsed, error) = DetachKeys.Parse(keys);
         Assert.Null(parsed);

@@ -54,8 +54,8 @@ public sealed class HijackTests : IAsyncLifetime
             while (true)
             {
                 var read = await client.Input.ReadAsync(client.Stopping);
-                foreach (var piece in read.Buffer)
-                    await client.Output.WriteAsync(Encoding.ASCII.GetBytes(Encoding.ASCII.GetString(piece.Span).ToUpperInvariant()), None);
+                foreach (var segment in read.Buffer)
+                    await client.Output.WriteAsync(Encoding.ASCII.GetBytes(Encoding.ASCII.GetString(segment.Span).ToUpperInvariant()), None);
                 client.Input.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted)
                     break;
@@ -109,9 +109,9 @@ public sealed class HijackTests : IAsyncLifetime
         foreach (var word in (string[])["one", "two"])
         {
             await client.SendAsync(Encoding.ASCII.GetBytes(word), type, endOfMessage: true, None);
-            var answer = await client.ReceiveAsync(buffer, None);
+            var response = await client.ReceiveAsync(buffer, None);
             Assert.Equal((WebSocketMessageType.Binary, word.ToUpperInvariant()),
-                (answer.MessageType, Encoding.ASCII.GetString(buffer, 0, answer.Count)));
+                (response.MessageType, Encoding.ASCII.GetString(buffer, 0, response.Count)));
         }
 
         await client.SendAsync("bye"u8.ToArray(), type, endOfMessage: true, None);
@@ -124,17 +124,17 @@ public sealed class HijackTests : IAsyncLifetime
     public async Task A_call_that_is_no_web_socket_handshake_is_refused()
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, "GET /socket HTTP/1.1\r\nHost: x\r\n\r\n");
-        Assert.Contains("needs a WebSocket handshake", await HearAsync(socket, "Key"), StringComparison.Ordinal);
+        await SendTextAsync(socket, "GET /socket HTTP/1.1\r\nHost: x\r\n\r\n");
+        Assert.Contains("needs a WebSocket handshake", await ReceiveTextAsync(socket, "Key"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_body_that_was_left_to_who_takes_the_connection_does_not_cut_the_answer_off()
+    public async Task A_body_left_to_the_hijacking_handler_does_not_cut_the_response_off()
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, "POST /raw HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbody");
+        await SendTextAsync(socket, "POST /raw HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbody");
         await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, None); // the response waits in pipes by now
-        Assert.EndsWith("<body>", await HearAsync(socket, "<body>"), StringComparison.Ordinal);
+        Assert.EndsWith("<body>", await ReceiveTextAsync(socket, "<body>"), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -143,12 +143,12 @@ public sealed class HijackTests : IAsyncLifetime
     public async Task A_json_body_past_the_limit_is_refused_with_the_limit_while_the_client_still_sends(string head)
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, "POST /spec HTTP/1.1\r\nHost: x\r\n" + head);
+        await SendTextAsync(socket, "POST /spec HTTP/1.1\r\nHost: x\r\n" + head);
         var sending = SendOnAsync(socket);
-        var answer = await HearAsync(socket, "call takes\"}");
-        Assert.StartsWith("HTTP/1.1 413 ", answer, StringComparison.Ordinal);
+        var response = await ReceiveTextAsync(socket, "call takes\"}");
+        Assert.StartsWith("HTTP/1.1 413 ", response, StringComparison.Ordinal);
         Assert.Contains(
-            """{"message":"the request's body is larger than 8 MB, the most that this call takes"}""", answer, StringComparison.Ordinal);
+            """{"message":"the request's body is larger than 8 MB, the most that this call takes"}""", response, StringComparison.Ordinal);
         // Until the server closes the connection.
         await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
@@ -161,12 +161,12 @@ public sealed class HijackTests : IAsyncLifetime
         {
             silent.Add(await DialAsync());
             using var broken = await DialAsync();
-            await SayAsync(broken, "POST /spec HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{");
+            await SendTextAsync(broken, "POST /spec HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{");
         }
 
         using var socket = await DialAsync();
-        await SayAsync(socket, "GET /plain HTTP/1.1\r\nHost: x\r\n\r\n");
-        Assert.Contains("plain", await HearAsync(socket, "}"), StringComparison.Ordinal);
+        await SendTextAsync(socket, "GET /plain HTTP/1.1\r\nHost: x\r\n\r\n");
+        Assert.Contains("plain", await ReceiveTextAsync(socket, "}"), StringComparison.Ordinal);
         silent.ForEach(one => one.Dispose());
     }
 
@@ -176,9 +176,9 @@ public sealed class HijackTests : IAsyncLifetime
         for (var i = 0; i < 100; i++)
         {
             using var socket = await DialAsync();
-            await SayAsync(socket, Post("/curt", "{}", upgrade: true));
+            await SendTextAsync(socket, Post("/curt", "{}", upgrade: true));
             var sending = SendOnAsync(socket);
-            Assert.EndsWith("\r\n\r\n<end>", await HearAsync(socket, "never"), StringComparison.Ordinal);
+            Assert.EndsWith("\r\n\r\n<end>", await ReceiveTextAsync(socket, "never"), StringComparison.Ordinal);
             await sending;
         }
     }
@@ -204,9 +204,9 @@ public sealed class HijackTests : IAsyncLifetime
         return socket;
     }
 
-    private static Task SayAsync(Socket socket, string text) => socket.SendAsync(Encoding.ASCII.GetBytes(text), None).AsTask();
+    private static Task SendTextAsync(Socket socket, string text) => socket.SendAsync(Encoding.ASCII.GetBytes(text), None).AsTask();
 
-    private static async Task<string> HearAsync(Socket socket, string until)
+    private static async Task<string> ReceiveTextAsync(Socket socket, string until)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2), TimeProvider.System);
         var heard = "";
@@ -231,29 +231,29 @@ public sealed class HijackTests : IAsyncLifetime
     public async Task The_end_of_the_clients_input_leaves_the_answer_to_come(string body)
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, Post("/taken", body, upgrade: true));
-        var head = await HearAsync(socket, "\r\n\r\n");
+        await SendTextAsync(socket, Post("/taken", body, upgrade: true));
+        var head = await ReceiveTextAsync(socket, "\r\n\r\n");
         Assert.StartsWith(
             "HTTP/1.1 101 UPGRADED\r\nContent-Type: application/vnd.docker.multiplexed-stream\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n", head, StringComparison.Ordinal);
-        await SayAsync(socket, "hello");
-        Assert.Equal("HELLO", await HearAsync(socket, "HELLO"));
-        await SayAsync(socket, " world");
+        await SendTextAsync(socket, "hello");
+        Assert.Equal("HELLO", await ReceiveTextAsync(socket, "HELLO"));
+        await SendTextAsync(socket, " world");
         socket.Shutdown(SocketShutdown.Send);
-        Assert.Equal(" WORLD<end>", await HearAsync(socket, "never"));
+        Assert.Equal(" WORLD<end>", await ReceiveTextAsync(socket, "never"));
     }
 
     [Fact]
     public async Task Calls_before_it_on_the_connection_and_refusals_are_answered_as_ever()
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, "GET /plain HTTP/1.1\r\nHost: x\r\n\r\n");
-        Assert.Contains("200 OK", await HearAsync(socket, "\"plain\"}"), StringComparison.Ordinal);
-        await SayAsync(socket, Post("/v1.50/refused", "{}", upgrade: true));
-        Assert.Contains("409 Conflict", await HearAsync(socket, "not now"), StringComparison.Ordinal);
-        await SayAsync(socket, Post("/taken", """{"Tty":""", upgrade: true));
-        Assert.Contains("400 Bad Request", await HearAsync(socket, "not valid JSON"), StringComparison.Ordinal);
-        await SayAsync(socket, Post("/v1.41/taken", "{}", upgrade: true) + "sent along");
-        var head = await HearAsync(socket, "SENT ALONG");
+        await SendTextAsync(socket, "GET /plain HTTP/1.1\r\nHost: x\r\n\r\n");
+        Assert.Contains("200 OK", await ReceiveTextAsync(socket, "\"plain\"}"), StringComparison.Ordinal);
+        await SendTextAsync(socket, Post("/v1.50/refused", "{}", upgrade: true));
+        Assert.Contains("409 Conflict", await ReceiveTextAsync(socket, "not now"), StringComparison.Ordinal);
+        await SendTextAsync(socket, Post("/taken", """{"Tty":""", upgrade: true));
+        Assert.Contains("400 Bad Request", await ReceiveTextAsync(socket, "not valid JSON"), StringComparison.Ordinal);
+        await SendTextAsync(socket, Post("/v1.41/taken", "{}", upgrade: true) + "sent along");
+        var head = await ReceiveTextAsync(socket, "SENT ALONG");
         Assert.Contains("Content-Type: application/vnd.docker.raw-stream\r\n", head, StringComparison.Ordinal);
         Assert.EndsWith("\r\n\r\nSENT ALONG", head, StringComparison.Ordinal);
     }
@@ -262,27 +262,27 @@ public sealed class HijackTests : IAsyncLifetime
     public async Task A_client_that_asks_for_no_upgrade_gets_200_and_the_bytes()
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, Post("/taken", "{}", upgrade: false) + "abc");
-        var answer = await HearAsync(socket, "ABC");
-        Assert.StartsWith("HTTP/1.1 200 OK\r\nContent-Type: application/vnd.docker.raw-stream\r\n", answer, StringComparison.Ordinal);
+        await SendTextAsync(socket, Post("/taken", "{}", upgrade: false) + "abc");
+        var response = await ReceiveTextAsync(socket, "ABC");
+        Assert.StartsWith("HTTP/1.1 200 OK\r\nContent-Type: application/vnd.docker.raw-stream\r\n", response, StringComparison.Ordinal);
         socket.Shutdown(SocketShutdown.Send);
-        Assert.Equal("<end>", await HearAsync(socket, "never"));
+        Assert.Equal("<end>", await ReceiveTextAsync(socket, "never"));
     }
 
     [Fact]
-    public async Task A_server_that_stops_tells_who_took_a_connection()
+    public async Task A_server_that_stops_notifies_handlers_of_hijacked_connections()
     {
         using var socket = await DialAsync();
-        await SayAsync(socket, Post("/taken", "{}", upgrade: true));
-        await HearAsync(socket, "\r\n\r\n");
+        await SendTextAsync(socket, Post("/taken", "{}", upgrade: true));
+        await ReceiveTextAsync(socket, "\r\n\r\n");
         socket.Shutdown(SocketShutdown.Send); // from here on only the server's own word can end it early
-        await HearAsync(socket, "<end>");
+        await ReceiveTextAsync(socket, "<end>");
         using var waiting = await DialAsync();
-        await SayAsync(waiting, Post("/taken", "{}", upgrade: true));
-        await HearAsync(waiting, "\r\n\r\n");
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2), TimeProvider.System);
-        await host.StopAsync(patience.Token);
+        await SendTextAsync(waiting, Post("/taken", "{}", upgrade: true));
+        await ReceiveTextAsync(waiting, "\r\n\r\n");
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2), TimeProvider.System);
+        await host.StopAsync(timeout.Token);
         await cut.Task.WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System, None);
-        Assert.False(patience.IsCancellationRequested);
+        Assert.False(timeout.IsCancellationRequested);
     }
 }

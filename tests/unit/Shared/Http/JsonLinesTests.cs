@@ -9,9 +9,9 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 public sealed class JsonLinesTests
 {
     [Fact]
-    public async Task A_message_and_its_line_end_are_sent_in_one_piece()
+    public async Task A_message_and_its_line_end_are_sent_in_one_write()
     {
-        await using var client = new Pieces();
+        await using var client = new RecordingStream();
         var http = new DefaultHttpContext();
         http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(client));
         var lines = await JsonLines.StartAsync(http, ApiVersion.Newest);
@@ -20,7 +20,7 @@ public sealed class JsonLinesTests
         Assert.Equal(["{\"message\":\"a\"}\r\n", "{\"message\":\"b\"}\r\n"], client.Written);
     }
 
-    private sealed class Pieces : MemoryStream
+    private sealed class RecordingStream : MemoryStream
     {
         internal List<string> Written { get; } = [];
 

@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 /// <summary>Compares the members of every response and every body with the Engine API's own description.</summary>
 public sealed class SpecMembersTests
 {
-    private static readonly Dictionary<string, Type> Answers = new()
+    private static readonly Dictionary<string, Type> Responses = new()
     {
         ["GET /containers/json"] = typeof(IReadOnlyList<ContainerSummary>),
         ["POST /containers/create"] = typeof(ContainerCreateReply),
@@ -109,25 +109,25 @@ public sealed class SpecMembersTests
     ];
 
     [Fact]
-    public void Every_answer_has_the_documented_members_with_their_types()
+    public void Every_response_has_the_documented_members_with_their_types()
     {
         var problems = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var route in ApiSpec.Routes.Where(r => r.Answer is not null && Answers.ContainsKey(r.ToString())))
-            Compare(ApiSpec.Read(route.Answer!), Answers[route.ToString()], "", problems, []);
+        foreach (var route in ApiSpec.Routes.Where(r => r.Response is not null && Responses.ContainsKey(r.ToString())))
+            Compare(ApiSpec.Read(route.Response!), Responses[route.ToString()], "", problems, []);
         Assert.Equal("", string.Join('\n', problems));
     }
 
     [Fact]
-    public void Every_documented_answer_is_compared()
+    public void Every_documented_response_is_compared()
     {
-        string[] apart =
+        string[] excluded =
         [
             // No JSON.
             "GET /containers/{id}/logs", "GET /services/{id}/logs", "GET /tasks/{id}/logs", "GET /images/{name}/get", "GET /images/get",
             "GET /_ping", "HEAD /_ping",
             "POST /secrets/create", "POST /configs/create", // documented as Id, but Docker answers ID, and its clients read that
         ];
-        Assert.Empty(ApiSpec.Routes.Where(r => r.Answer is not null).Select(r => r.ToString()).Except(Answers.Keys).Except(apart));
+        Assert.Empty(ApiSpec.Routes.Where(r => r.Response is not null).Select(r => r.ToString()).Except(Responses.Keys).Except(excluded));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class SpecMembersTests
         {
             if (type.Properties.FirstOrDefault(p => p.Name == name) is { } known)
                 Missing(ApiSpec.Read(member), type.Options.GetTypeInfo(known.PropertyType), $"{path}.{name}", problems, seen);
-            else if (!MemberRules.Of(type.Type, ApiVersion.Newest).Named.ContainsKey(name))
+            else if (!MemberRules.For(type.Type, ApiVersion.Newest).Named.ContainsKey(name))
                 problems.Add($"{type.Type.Name}.{name}");
         }
     }
@@ -167,7 +167,7 @@ public sealed class SpecMembersTests
             return; // documented as an object, but Docker writes docker.volumedriver/1.0
         if (schema.Name is not null && !seen.Add((schema.Name, type)))
             return;
-        var contract = AnswerJson.Contract(type, ApiVersion.Newest);
+        var contract = ResponseJson.Contract(type, ApiVersion.Newest);
         if (!Fits(schema, contract))
         {
             problems.Add($"{path} is documented as {schema.Type}, not {type.Name}");
@@ -178,22 +178,22 @@ public sealed class SpecMembersTests
             Compare(ApiSpec.Read(item), element, $"{path}[]", problems, seen);
         if (contract.Kind != JsonTypeInfoKind.Object)
             return;
-        var rules = MemberRules.Of(type, ApiVersion.Newest).Named;
+        var rules = MemberRules.For(type, ApiVersion.Newest).Named;
         foreach (var (name, member) in schema.Members)
         {
-            var place = $"{type.Name}.{name}";
-            if (NeverShown.Contains(place) || (rules.TryGetValue(name, out var shown) && shown is null))
+            var memberPath = $"{type.Name}.{name}";
+            if (NeverShown.Contains(memberPath) || (rules.TryGetValue(name, out var shown) && shown is null))
                 continue;
             if (contract.Properties.FirstOrDefault(p => p.Name == name) is not { } known)
-                problems.Add($"{place} is missing");
-            else if (known.CustomConverter is AnswerJson.ConstantConverter)
-                CompareConstant(ApiSpec.Read(member), JsonDocument.Parse((string)known.Get!(contract)!).RootElement, place, problems);
+                problems.Add($"{memberPath} is missing");
+            else if (known.CustomConverter is ResponseJson.ConstantConverter)
+                CompareConstant(ApiSpec.Read(member), JsonDocument.Parse((string)known.Get!(contract)!).RootElement, memberPath, problems);
             else
-                Compare(ApiSpec.Read(member), known.PropertyType, place, problems, seen);
+                Compare(ApiSpec.Read(member), known.PropertyType, memberPath, problems, seen);
         }
     }
 
-    private static void CompareConstant(SpecSchema schema, JsonElement value, string place, SortedSet<string> problems)
+    private static void CompareConstant(SpecSchema schema, JsonElement value, string memberPath, SortedSet<string> problems)
     {
         var right = value.ValueKind switch
         {
@@ -205,7 +205,7 @@ public sealed class SpecMembersTests
             _ => schema.Type == "object",
         };
         if (!right)
-            problems.Add($"{place} is documented as {schema.Type}, not {value}");
+            problems.Add($"{memberPath} is documented as {schema.Type}, not {value}");
     }
 
     private static bool Fits(SpecSchema schema, JsonTypeInfo contract)

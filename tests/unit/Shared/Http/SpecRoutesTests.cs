@@ -56,7 +56,7 @@ public sealed class SpecRoutesTests
         node.HostNetworks.Add(new() { Id = new("b1"), Name = "bridge", Scope = "local", Driver = "bridge" });
         node.Logs[new("x1")] = [];
         if (refusal is { } kind)
-            node.Answer = new(7, new(kind, [new("", "refused")]));
+            node.NextOutcome = new(7, new(kind, [new("", "refused")]));
         return node;
     }
 
@@ -65,7 +65,7 @@ public sealed class SpecRoutesTests
     {
         var router = ApiCall.Router();
         // No part of the host is there: a handler that is reached fails on it, which is enough to know that it was reached.
-        EngineApi.Map(router, new EngineParts
+        EngineApi.Map(router, new EngineDependencies
         {
             Containers = null!, Images = null!, Volumes = null!, Networks = null!, Plugins = null!, Events = null!, BuildRunner = null!,
             Builds = null!, Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",

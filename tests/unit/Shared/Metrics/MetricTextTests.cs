@@ -20,15 +20,15 @@ public sealed class MetricTextTests
         build_info{version="1",os="linux"} 1
 
         """,
-        MetricText.Of(new MetricList()
+        MetricText.Format(new MetricList()
             .Gauge("up", "Whether it \\ runs\nnow", 1)
             .Counters("calls_total", "Calls", "code", [("2\"0\\0\n", 0.5), ("b", 1e20)])
-            .Facts("build_info", "Facts", ("version", "1"), ("os", "linux"))));
+            .Info("build_info", "Facts", ("version", "1"), ("os", "linux"))));
 
     [Fact]
     public void A_histogram_counts_each_duration_in_every_range_that_contains_it()
     {
-        var durations = new Durations([0.1, 1]);
+        var durations = new Histogram([0.1, 1]);
         foreach (var milliseconds in new[] { 100, 101, 1000, 2000 })
             durations.Add(TimeSpan.FromMilliseconds(milliseconds));
         Assert.Equal(
@@ -42,21 +42,21 @@ public sealed class MetricTextTests
             x_seconds_count 4
 
             """,
-            MetricText.Of(new MetricList().Histogram("x_seconds", "X", durations)));
+            MetricText.Format(new MetricList().Histogram("x_seconds", "X", durations)));
     }
 
     [Fact]
     public async Task Work_that_fails_is_not_measured()
     {
         var time = new FakeTimeProvider();
-        var actions = new Actions(time, "start", "stop");
+        var actions = new ActionHistograms(time, "start", "stop");
         await actions.MeasureAsync("start", () =>
         {
             time.Advance(TimeSpan.FromSeconds(3));
             return Task.FromResult(true);
         });
         await Assert.ThrowsAsync<IOException>(() => actions.MeasureAsync<bool>("stop", () => throw new IOException()));
-        var text = MetricText.Of(new MetricList().Histograms("a_seconds", "A", "action", actions));
+        var text = MetricText.Format(new MetricList().Histograms("a_seconds", "A", "action", actions));
         Assert.Contains("a_seconds_sum{action=\"start\"} 3\n", text, StringComparison.Ordinal);
         Assert.Contains("a_seconds_count{action=\"stop\"} 0\n", text, StringComparison.Ordinal);
     }

@@ -46,7 +46,7 @@ public sealed class ImageReferenceTests
     [InlineData("../etc", "is not an image name")]
     [InlineData("app\n", "is not an image name")]
     [InlineData("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "cannot specify 64-byte hexadecimal strings")]
-    public void What_is_no_name_is_refused_with_the_reason(string text, string reason)
+    public void An_invalid_name_is_refused_with_the_reason(string text, string reason)
     {
         Assert.False(ImageReference.TryParse(text, out var reference, out var problem));
         Assert.Null(reference);

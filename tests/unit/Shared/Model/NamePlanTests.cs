@@ -8,7 +8,7 @@ public sealed class NamePlanTests
     public void A_name_gets_a_number_when_the_plain_one_stays_taken()
     {
         var asked = new List<string>();
-        Assert.Equal("brave_alto1", NamePlan.Free(() => 0, name =>
+        Assert.Equal("brave_alto1", NamePlan.Generate(() => 0, name =>
         {
             asked.Add(name);
             return name != "brave_alto";

@@ -41,7 +41,7 @@ public sealed class ServiceSpecValidationTests
     }
 
     [Fact]
-    public void Every_problem_is_told_at_once_with_its_path()
+    public void Every_problem_is_reported_at_once_with_its_path()
     {
         var spec = new ServiceSpec
         {
@@ -101,7 +101,7 @@ public sealed class ServiceSpecValidationTests
         {
             Image = "a", Mounts = [new() { Type = "tmpfs", Target = "/t", TmpfsOptions = new() { Options = [["huge", "some"]] } }],
         }, "the tmpfs at '/t': "
-            + TmpfsWords.Problem("huge=some") },
+            + TmpfsValidation.Problem("huge=some") },
         { new() { Image = "a", Env = ["A={{.Foo}}"] }, "the template 'A={{.Foo}}' has an unknown placeholder '.Foo'" },
         { new()
         {

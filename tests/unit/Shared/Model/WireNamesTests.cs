@@ -29,7 +29,7 @@ public sealed class WireNamesTests
     [InlineData("""{"State":"rollback_started","Message":"update waits for db"}""")]
     [InlineData("{}")]
     public void A_stored_update_status_is_written_as_it_was_read(string json) =>
-        Assert.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize(json, ModelJson.Of<UpdateStatus>()), ModelJson.Options));
+        Assert.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize(json, ModelJson.TypeInfo<UpdateStatus>()), ModelJson.Options));
 
     private static void AssertNames<T>(string expected, Func<T, string> toName) where T : struct, Enum
     {

@@ -28,7 +28,7 @@ public sealed class ManagerSearchTests
         using var dispatcher = Search(
             [], new ManagerPeer { Address = Old, NodeId = new("former") }, new ManagerPeer { Address = Other, NodeId = new("other") });
         Assert.Equal("leader", await SessionAsync(dispatcher)); // with the other one, while the link to the former is kept
-        dispatcher.Learn([new() { Address = Old, NodeId = new("new") }]);
+        dispatcher.SetManagers([new() { Address = Old, NodeId = new("new") }]);
         Assert.Equal("leader", await SessionAsync(dispatcher));
         Assert.Equal([$"former at {Old}", $"other at {Other}", $"new at {Old}"], dialled.Distinct());
     }
@@ -48,10 +48,10 @@ public sealed class ManagerSearchTests
                         Trailers = RpcMetadata.Empty.With(DispatcherRpc.LeaderTrailer, leader),
                     }
                 : null;
-            return new(new Played(refusal), null);
+            return new(new StubDispatcher(refusal), null);
         },
         Jitter = () => 0,
-        Patience = TimeSpan.FromSeconds(5),
+        Timeout = TimeSpan.FromSeconds(5),
     });
 
     private static async Task<string> SessionAsync(ClusterDispatcher dispatcher)
@@ -62,7 +62,7 @@ public sealed class ManagerSearchTests
         return "";
     }
 
-    private sealed class Played(RpcException? refusal) : IDispatcher
+    private sealed class StubDispatcher(RpcException? refusal) : IDispatcher
     {
         public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
         {

@@ -20,7 +20,7 @@ public sealed class CertificateTests
         Assert.Equal($"O=cluster, OU={unit}, CN=node1", node.Certificate.Subject);
         var identity = cluster.Judge(node).Identity!;
         Assert.Equal((new NodeId("node1"), role, "cluster"), (identity.NodeId, identity.Role, identity.ClusterId));
-        Assert.Equal(CertificateIssuer.Of(cluster.Authority.Root), identity.Issuer);
+        Assert.Equal(CertificateIssuer.From(cluster.Authority.Root), identity.Issuer);
         Assert.Equal(Start.AddDays(90), identity.Expires);
     }
 
@@ -66,14 +66,14 @@ public sealed class CertificateTests
             node.Certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(own), Start.AddHours(-1), Start.AddDays(1),
             new byte[] { 0x41, 2, 3, 4, 5, 6, 7, 8 });
 
-        var verdict = CertificateTrust.Judge(forged, [node.Certificate], [cluster.Authority.Root], "cluster", Start);
+        var verdict = CertificateTrust.Verify(forged, [node.Certificate], [cluster.Authority.Root], "cluster", Start);
 
         Assert.Null(verdict.Identity);
         Assert.Contains("forged", verdict.Refusal, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_forged_CA_of_the_same_name_is_told_apart_by_its_key()
+    public void A_forged_CA_of_the_same_name_is_distinguished_by_its_key()
     {
         var forger = new TestCluster();
 
@@ -98,7 +98,7 @@ public sealed class CertificateTests
     [Fact]
     public void An_expired_certificate_and_one_from_the_future_are_refused_with_the_time()
     {
-        var node = cluster.Node("node1", NodeRole.Worker, life: TimeSpan.FromHours(2));
+        var node = cluster.Node("node1", NodeRole.Worker, lifetime: TimeSpan.FromHours(2));
 
         Assert.NotNull(cluster.Judge(node, Start.AddMinutes(119)).Identity);
         Assert.StartsWith("the certificate of node node1 expired at 2031-03-01 14:00:00Z",
@@ -114,12 +114,12 @@ public sealed class CertificateTests
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = cluster.Authority.IssueFor("operator", key, [], Start, TimeSpan.FromDays(1));
 
-        Assert.Contains("is not a node's", CertificateTrust.Judge(certificate, [], [cluster.Authority.Root], "cluster", Start).Refusal,
+        Assert.Contains("is not a node's", CertificateTrust.Verify(certificate, [], [cluster.Authority.Root], "cluster", Start).Refusal,
             StringComparison.Ordinal);
     }
 
     [Fact]
-    public void During_a_rotation_old_and_new_certificates_are_accepted_by_who_trusts_either_root()
+    public void During_a_rotation_old_and_new_certificates_are_accepted_by_a_node_that_trusts_either_root()
     {
         var next = CertificateAuthority.Create(Start);
         var cross = cluster.Authority.CrossSign(next.Root, Start).ExportCertificatePem() + "\n";
@@ -128,18 +128,18 @@ public sealed class CertificateTests
         var renewed = new TestCluster { Authority = next }.Node("renewed", NodeRole.Worker, roots: both, between: cross);
 
         Assert.NotNull(cluster.Judge(renewed).Identity); // by the cross-signed twin, under the old root alone
-        Assert.NotNull(CertificateTrust.Judge(old.Certificate, old.Intermediates, renewed.Roots, "cluster", Start).Identity);
-        Assert.NotNull(CertificateTrust.Judge(renewed.Certificate, renewed.Intermediates, [next.Root], "cluster", Start).Identity);
-        Assert.Equal(CertificateIssuer.Of(next.Root), cluster.Judge(renewed).Identity!.Issuer);
+        Assert.NotNull(CertificateTrust.Verify(old.Certificate, old.Intermediates, renewed.Roots, "cluster", Start).Identity);
+        Assert.NotNull(CertificateTrust.Verify(renewed.Certificate, renewed.Intermediates, [next.Root], "cluster", Start).Identity);
+        Assert.Equal(CertificateIssuer.From(next.Root), cluster.Judge(renewed).Identity!.Issuer);
         Assert.Contains("older than the cluster's last CA rotation",
-            CertificateTrust.Judge(old.Certificate, old.Intermediates, [next.Root], "cluster", Start).Refusal, StringComparison.Ordinal);
+            CertificateTrust.Verify(old.Certificate, old.Intermediates, [next.Root], "cluster", Start).Refusal, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(300)]
     [InlineData(7_200_000)]
-    public void A_certificate_tells_when_it_was_made_however_young_its_CA_is(int milliseconds)
+    public void A_certificate_shows_when_it_was_made_however_young_its_CA_is(int milliseconds)
     {
         var at = Start.AddMilliseconds(milliseconds);
         Assert.Equal(at, cluster.Judge(cluster.Node("node1", NodeRole.Manager, at), at).Identity!.Issued);

@@ -9,7 +9,7 @@ public sealed class JoinTokenTests
     [Fact]
     public void A_token_has_Swarms_form_and_reads_back()
     {
-        var token = JoinToken.Of(
+        var token = JoinToken.Create(
             CertificateAuthority.Create(TestCluster.Start).Root, JoinToken.NewSecret([.. Enumerable.Repeat((byte)255, 17)]));
 
         Assert.Matches("^SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}$", token.Reveal());
@@ -23,13 +23,13 @@ public sealed class JoinTokenTests
     [InlineData("SWMTKN-1-0-0")]
     [InlineData("SWMTKN-1-0000000000000000000000000000000000000000000000000A-0000000000000000000000000")]
     [InlineData("SWMTKN-1-00000000000000000000000000000000000000000000000000-000000000000000000000000")]
-    public void What_is_no_token_is_told_the_form(string text) =>
+    public void An_invalid_token_is_refused_with_the_expected_form(string text) =>
         Assert.Contains("SWMTKN-1-", Assert.Throws<FormatException>(() => JoinToken.Parse(text)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Its_text_in_logs_has_no_secret()
     {
-        var token = JoinToken.Of(CertificateAuthority.Create(TestCluster.Start).Root, Secret);
+        var token = JoinToken.Create(CertificateAuthority.Create(TestCluster.Start).Root, Secret);
 
         Assert.DoesNotContain(Secret, $"{token}", StringComparison.Ordinal);
     }

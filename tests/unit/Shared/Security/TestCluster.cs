@@ -13,10 +13,10 @@ internal sealed class TestCluster(string id = "cluster")
     internal CertificateAuthority Authority { get; init; } = CertificateAuthority.Create(Start);
 
     internal NodeCredentials Node(
-        string name, NodeRole role, DateTimeOffset? at = null, TimeSpan? life = null, string roots = "", string between = "")
+        string name, NodeRole role, DateTimeOffset? at = null, TimeSpan? lifetime = null, string roots = "", string between = "")
     {
         using var request = SigningRequest.Create();
-        using var certificate = Authority.Issue(request.Der, new(new(name), role, Id), at ?? Start, life ?? TimeSpan.FromDays(90));
+        using var certificate = Authority.Issue(request.Der, new(new(name), role, Id), at ?? Start, lifetime ?? TimeSpan.FromDays(90));
         return NodeCredentials.Take(
             certificate.ExportCertificatePem() + "\n" + between, roots.Length > 0
                 ? roots
@@ -24,5 +24,5 @@ internal sealed class TestCluster(string id = "cluster")
     }
 
     internal PeerVerdict Judge(NodeCredentials node, DateTimeOffset? at = null) =>
-        CertificateTrust.Judge(node.Certificate, node.Intermediates, [Authority.Root], Id, at ?? Start);
+        CertificateTrust.Verify(node.Certificate, node.Intermediates, [Authority.Root], Id, at ?? Start);
 }

@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Shim.Oci;
 public sealed class UpdateFlagTests
 {
     private static OciResources Read(params string[] flags) =>
-        UpdateFlags.Read(RuntimeCall.Parse(["update", .. flags, "abc"]),
+        UpdateFlags.Read(RuntimeArguments.Parse(["update", .. flags, "abc"]),
             path => Encoding.UTF8.GetBytes(path == "-" ? """{"memory":{"limit":5},"devices":[{"allow":true}]}""" : "{"));
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class AttachedContainersTests : IAsyncDisposable
     public async Task A_host_in_no_cluster_knows_none_of_its_networks() => Assert.Null(await attached.FindAsync("net", ends.Token));
 
     [Fact]
-    public async Task Each_session_is_told_what_stands_here_and_nothing_of_what_never_came_to_stand()
+    public async Task Each_session_gets_the_existing_attachments_and_none_that_never_came_to_exist()
     {
         containers.Add(Snapshot("old", new StoredAttachment(Net, "10.0.9.9", ["old"])));
         Run();
@@ -45,7 +45,7 @@ public sealed class AttachedContainersTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_address_is_given_when_its_network_stands_here()
+    public async Task An_address_is_given_when_its_network_exists_here()
     {
         Run();
         manager.Send(complete: true, []); // the message that brings the network: number 1
@@ -53,12 +53,12 @@ public sealed class AttachedContainersTests : IAsyncDisposable
         await FakeHost.UntilAsync(() => manager.Attached.Count == 1, "the manager knows it");
         await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, ends.Token);
         Assert.False(asked.IsCompleted);
-        attached.Heard(1);
+        attached.OnApplied(1);
         (await asked).Dispose();
     }
 
     [Fact]
-    public async Task Who_asks_while_the_node_leaves_is_told_so()
+    public async Task A_request_while_the_node_leaves_is_refused_with_that_reason()
     {
         Run();
         manager.Send(complete: true, []);

@@ -15,15 +15,15 @@ public sealed partial class NodeAgentTests
     /// </summary>
     public static TheoryData<string> Work =>
     [
-        .. Faulty<ITaskExecutor>.Work.Except([nameof(ITaskExecutor.EnsureNetworksAsync), nameof(ITaskExecutor.ListenedByOthersAsync),
-            nameof(ITaskExecutor.ReadProcessorTimeAsync)]),
+        .. FaultyProxy<ITaskExecutor>.FailableMethods.Except([nameof(ITaskExecutor.EnsureNetworksAsync), nameof(ITaskExecutor.ReadSiblingPortsAsync),
+            nameof(ITaskExecutor.ReadCpuTimeAsync)]),
     ];
 
     [Theory]
     [MemberData(nameof(Work))]
     public async Task Work_that_fails_costs_at_most_its_task_and_the_rest_is_done(string method)
     {
-        await using var node = new TestNode(wrap: executor => Faulty<ITaskExecutor>.Before(executor, method), shortestDrain: TimeSpan.Zero);
+        await using var node = new TestNode(wrap: executor => FaultyProxy<ITaskExecutor>.Wrap(executor, method), minDrain: TimeSpan.Zero);
         node.Host.Runtime.OnExec = (_, launch) => Ended(launch, 0, "");
         var network = new Orchestrator.Shared.Model.Network { Name = "net", Id = new NetworkId("n000000000000000000000001") };
         var tasks = Enumerable.Range(1, 3).Select(i => WithHook(TestNode.Assign(i, network: network))).ToArray();
@@ -41,7 +41,7 @@ public sealed partial class NodeAgentTests
         string[] tasksFailures = [nameof(ITaskExecutor.PrepareAsync), nameof(ITaskExecutor.StartAsync), nameof(ITaskExecutor.RunHookAsync),
             nameof(ITaskExecutor.WatchHealthAsync)];
         Assert.Equal(tasksFailures.Contains(method) ? 1 : 0, failed.Count);
-        Assert.All(failed, status => Assert.Contains(Faulty<ITaskExecutor>.Reason, status.Err, StringComparison.Ordinal));
+        Assert.All(failed, status => Assert.Contains(FaultyProxy<ITaskExecutor>.Reason, status.Err, StringComparison.Ordinal));
 
         node.Manager.Send(
             first with
@@ -55,7 +55,7 @@ public sealed partial class NodeAgentTests
         node.Manager.Send(new Assignments { SessionId = "s", Sequence = 4 });
         await FakeHost.UntilAsync(() => !node.Host.Networks.Networks.ContainsKey(network.Id.Value), "their network is gone");
         if (failed.Count == 0 && method != nameof(ITaskExecutor.ReadClientsAsync)) // that is asked while time is left
-            Assert.Contains(node.Log.Lines, l => l.Contains(Faulty<ITaskExecutor>.Reason, StringComparison.Ordinal));
+            Assert.Contains(node.Log.Lines, l => l.Contains(FaultyProxy<ITaskExecutor>.Reason, StringComparison.Ordinal));
         Assert.Equal(1, node.Manager.Sessions);
     }
 
@@ -63,7 +63,7 @@ public sealed partial class NodeAgentTests
     public async Task Ports_and_names_are_applied_in_the_end_though_no_other_message_comes()
     {
         await using var node = new TestNode(
-            wrap: executor => Faulty<ITaskExecutor>.Before(executor, nameof(ITaskExecutor.ApplyEndpointsAsync), times: 4));
+            wrap: executor => FaultyProxy<ITaskExecutor>.Wrap(executor, nameof(ITaskExecutor.ApplyEndpointsAsync), times: 4));
         node.Manager.Period = TimeSpan.FromHours(1); // no heartbeats but those that are due by themselves
         var overlay = new OverlayTable { Address = "192.0.2.1", Port = 4789, Peers = ["192.0.2.2"] };
         node.Manager.Send(
@@ -119,7 +119,7 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
-    public async Task A_task_s_record_that_a_crash_cut_off_is_set_aside_and_the_others_are_taken_over()
+    public async Task A_task_s_record_that_a_crash_cut_off_is_moved_away_and_the_others_are_taken_over()
     {
         var node = new TestNode();
         node.Manager.Send(complete: true, [TestNode.Assign(1), TestNode.Assign(2)]);

@@ -46,7 +46,7 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
-    public async Task A_container_that_ends_under_its_hook_is_told_by_its_own_exit()
+    public async Task A_container_that_ends_under_its_hook_is_reported_with_its_own_exit()
     {
         await using var node = new TestNode();
         var programs = Programs(node);
@@ -112,7 +112,7 @@ public sealed partial class NodeAgentTests
         await using var again = new TestNode(node.Host);
         again.Manager.Send(complete: true, [Hooked(new() { PostStart = [First] })]);
         await FakeHost.UntilAsync(() => again.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Failed, "it failed");
-        Assert.Equal(HookPlan.CutOff, again.Manager.Last[TestNode.Id(1)].Err);
+        Assert.Equal(TaskHookPlan.InterruptedMessage, again.Manager.Last[TestNode.Id(1)].Err);
     }
 
     [Fact]

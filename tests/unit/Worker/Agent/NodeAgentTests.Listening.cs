@@ -34,15 +34,15 @@ public sealed partial class NodeAgentTests
     public async Task A_task_whose_program_never_listens_runs_when_its_time_is_over()
     {
         await using var node = new TestNode(
-            wrap: executor => Faulty<ITaskExecutor>.Before(executor, nameof(ITaskExecutor.ReadProcessorTimeAsync)),
-            silence: TimeSpan.FromMilliseconds(20));
+            wrap: executor => FaultyProxy<ITaskExecutor>.Wrap(executor, nameof(ITaskExecutor.ReadCpuTimeAsync)),
+            listenTimeout: TimeSpan.FromMilliseconds(20));
         node.Host.Networks.Listened = _ => [];
         node.Manager.Send(complete: true, [TestNode.Assign(1)], TestNode.Table(1));
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
     }
 
     [Fact]
-    public async Task A_program_that_ends_before_it_listens_is_told_by_its_exit()
+    public async Task A_program_that_ends_before_it_listens_is_reported_with_its_exit()
     {
         await using var node = new TestNode();
         node.Host.Networks.Listened = _ => [];
@@ -63,14 +63,14 @@ public sealed partial class NodeAgentTests
         await node.StopDaemonAsync();
 
         await using var again = new TestNode(node.Host);
-        var looked = 0;
+        var polls = 0;
         again.Host.Networks.Listened = _ =>
         {
-            Interlocked.Increment(ref looked);
+            Interlocked.Increment(ref polls);
             return [];
         };
         again.Manager.Send(complete: true, [TestNode.Assign(1)], TestNode.Table(1));
-        await FakeHost.UntilAsync(() => Volatile.Read(ref looked) > 2, "it looks");
+        await FakeHost.UntilAsync(() => Volatile.Read(ref polls) > 2, "it looks");
         Assert.NotEqual(TaskState.Running, again.Manager.States.GetValueOrDefault(TestNode.Id(1)));
         again.Host.Networks.Listened = _ => [Http];
         await FakeHost.UntilAsync(() => again.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");

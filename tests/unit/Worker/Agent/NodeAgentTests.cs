@@ -74,7 +74,7 @@ public sealed partial class NodeAgentTests
     public async Task A_task_can_be_stopped_while_its_image_is_downloaded()
     {
         await using var node = new TestNode();
-        node.Answers = new TaskCompletionSource().Task;
+        node.RegistryGate = new TaskCompletionSource().Task;
         node.Manager.Send(complete: true, [TestNode.Assign(1, image: "missing:1")]);
         await FakeHost.UntilAsync(() => !node.Shown.IsEmpty, "the registry is asked");
         node.Manager.Send(complete: false, [TestNode.Assign(1, TaskState.Shutdown, "missing:1")]);
@@ -114,23 +114,23 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
-    public async Task A_task_that_lost_its_connections_by_an_earlier_table_is_let_answer_what_it_accepted()
+    public async Task A_task_removed_by_an_earlier_table_may_finish_the_requests_it_accepted()
     {
         await using var node = new TestNode();
         node.Manager.Send(complete: true, [TestNode.Assign(1)], TestNode.Table(1, "10.0.0.11"));
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
         node.Manager.Send(complete: false, [], TestNode.Table(2));
         await FakeHost.UntilAsync(() => node.Host.Networks.Tables.Count == 2, "nobody is led to it");
-        var looks = 0;
+        var polls = 0;
         node.Host.Networks.Clients = () =>
         {
-            Interlocked.Increment(ref looks);
-            return ServedClients.Waiting;
+            Interlocked.Increment(ref polls);
+            return ClientActivity.Waiting;
         };
         node.Manager.Send(complete: false, [TestNode.Assign(1, TaskState.Shutdown)]);
-        await FakeHost.UntilAsync(() => Volatile.Read(ref looks) > 2, "it is looked at");
+        await FakeHost.UntilAsync(() => Volatile.Read(ref polls) > 2, "it is looked at");
         Assert.Empty(node.Host.Runtime.Signals);
-        node.Host.Networks.Clients = () => ServedClients.None;
+        node.Host.Networks.Clients = () => ClientActivity.None;
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Shutdown, "it is shut down");
     }
 
@@ -148,7 +148,7 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
-    public async Task A_broken_session_is_opened_anew_and_what_runs_runs_on()
+    public async Task A_broken_session_is_reopened_and_what_runs_runs_on()
     {
         await using var node = new TestNode();
         node.Manager.Send(complete: true, [TestNode.Assign(1)]);
@@ -188,7 +188,7 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
-    public async Task A_new_daemon_goes_on_with_the_same_containers_and_tells_of_exits_meanwhile()
+    public async Task A_new_daemon_goes_on_with_the_same_containers_and_reports_exits_meanwhile()
     {
         var node = new TestNode();
         node.Manager.Send(complete: true, [TestNode.Assign(1), TestNode.Assign(2)]);
@@ -265,10 +265,10 @@ public sealed partial class NodeAgentTests
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Shutdown, "it is shut down");
     }
 
-    private static FakeExec Ended(ExecLaunch launch, int code, string said)
+    private static FakeExec Ended(ExecLaunch launch, int code, string printed)
     {
         var exec = new FakeExec(launch);
-        exec.Program.Output.Writer.AsStream().Write(System.Text.Encoding.UTF8.GetBytes(said));
+        exec.Program.Output.Writer.AsStream().Write(System.Text.Encoding.UTF8.GetBytes(printed));
         exec.End(code);
         return exec;
     }

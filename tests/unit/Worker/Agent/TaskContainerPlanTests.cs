@@ -37,7 +37,7 @@ public sealed class TaskContainerPlanTests
         Assert.Equal(
             held, Plan(new() { Image = "web:1" }, new() { Reservations = new() { MemoryBytes = reserved } }).HostConfig!.MemoryReservation);
 
-    private static ContainerCreateRequest Plan(ContainerSpec container, ResourceRequirements? resources = null) => TaskContainerPlan.Of(
+    private static ContainerCreateRequest Plan(ContainerSpec container, ResourceRequirements? resources = null) => TaskContainerPlan.Build(
         new TaskAssignment
         {
             Task = new ServiceTask

@@ -24,7 +24,7 @@ public sealed class TaskFilesTests
     [InlineData("{{ secret \"other\" }}", "expanding config failed: c: line 1: the service has no secret with the target or name 'other'")]
     [InlineData("{{ env }}", "expanding config failed: c: line 1: env takes one name in quotes, as in {{ env \"NAME\" }}")]
     [InlineData("{{ .Task.ID", "expanding config failed: c: line 1: '{{' is not closed")]
-    public void What_cannot_be_filled_in_fails_the_task_with_a_sentence(string text, string problem) =>
+    public void What_cannot_be_filled_in_fails_the_task_with_a_message(string text, string problem) =>
         Assert.Equal(problem, Assert.Throws<TaskFailedException>(() => Expand(text)).Message);
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class TaskFilesTests
     [Fact]
     public void Everything_that_is_missing_is_named()
     {
-        var failure = Assert.Throws<TaskFailedException>(() => TaskFilesPlan.Of(Assignment, NodePayloads.None, "box"));
+        var failure = Assert.Throws<TaskFailedException>(() => TaskFilesPlan.Build(Assignment, NodePayloads.None, "box"));
         Assert.Contains("secret token not found", failure.Message, StringComparison.Ordinal);
         Assert.Contains("config conf not found", failure.Message, StringComparison.Ordinal);
     }
@@ -56,7 +56,7 @@ public sealed class TaskFilesTests
     [Fact]
     public void Bytes_that_are_no_text_are_no_template()
     {
-        var failure = Assert.Throws<TaskFailedException>(() => TaskFilesPlan.Of(Assignment, Payloads([0xff, 0xfe]), "box"));
+        var failure = Assert.Throws<TaskFailedException>(() => TaskFilesPlan.Build(Assignment, Payloads([0xff, 0xfe]), "box"));
         Assert.Contains("a template must be UTF-8 text", failure.Message, StringComparison.Ordinal);
     }
 
@@ -92,7 +92,7 @@ public sealed class TaskFilesTests
     });
 
     private static Orchestrator.Worker.Containers.Payloads.ContainerFiles Files(string template) =>
-        TaskFilesPlan.Of(Assignment, Payloads(Encoding.UTF8.GetBytes(template)), "box");
+        TaskFilesPlan.Build(Assignment, Payloads(Encoding.UTF8.GetBytes(template)), "box");
 
     private static string Expand(string template) => Encoding.UTF8.GetString(Files(template).Files[2].Bytes.Span);
 }

@@ -16,28 +16,28 @@ internal sealed class TestNode : IAsyncDisposable
     internal static readonly NodeId Me = new("node1");
 
     private readonly CancellationTokenSource ends = new();
-    private readonly TimeSpan silence;
+    private readonly TimeSpan listenTimeout;
     private readonly Task running;
     private readonly Func<ITaskExecutor, ITaskExecutor> wrap;
-    private readonly TimeSpan shortestDrain;
+    private readonly TimeSpan minDrain;
 
     /// <param name="before">The daemon before this one ran here.</param>
     /// <param name="wrap">Wraps the agent's executor.</param>
-    /// <param name="shortestDrain">The minimum time that a task stays after it gets no more traffic.</param>
-    /// <param name="silence">The time that a program may take until it listens.</param>
-    internal TestNode(FakeHost? before = null, Func<ITaskExecutor, ITaskExecutor>? wrap = null, TimeSpan? shortestDrain = null,
-        TimeSpan? silence = null)
+    /// <param name="minDrain">The minimum time that a task stays after it gets no more traffic.</param>
+    /// <param name="listenTimeout">The time that a program may take until it listens.</param>
+    internal TestNode(FakeHost? before = null, Func<ITaskExecutor, ITaskExecutor>? wrap = null, TimeSpan? minDrain = null,
+        TimeSpan? listenTimeout = null)
     {
-        this.shortestDrain = shortestDrain ?? TimeSpan.FromMilliseconds(20);
+        this.minDrain = minDrain ?? TimeSpan.FromMilliseconds(20);
         this.wrap = wrap ?? (executor => executor);
-        this.silence = silence ?? TimeSpan.FromHours(1);
+        this.listenTimeout = listenTimeout ?? TimeSpan.FromHours(1);
         Host = new FakeHost(before?.Root, before?.Runtime);
         running = Task.Run(RunAsync);
     }
 
     internal FakeHost Host { get; }
     internal FakeManager Manager { get; } = new();
-    internal ToldLog<NodeAgent> Log { get; } = new();
+    internal RecordingLogger<NodeAgent> Log { get; } = new();
 
     internal string ContainerOf(int task) => Host.Containers.TryFind($"web.{task}.{Id(task)}")!.Id;
 
@@ -107,12 +107,12 @@ internal sealed class TestNode : IAsyncDisposable
     internal ConcurrentQueue<RegistryAuth> Shown { get; } = new();
 
     /// <summary>The registry responds when this task has completed.</summary>
-    internal Task Answers { get; set; } = Task.CompletedTask;
+    internal Task RegistryGate { get; set; } = Task.CompletedTask;
 
-    private async Task PullAsync(PullWish wish, CancellationToken stop)
+    private async Task PullAsync(TaskPullRequest request, CancellationToken stop)
     {
-        Shown.Enqueue(wish.Credentials);
-        await Answers.WaitAsync(stop);
+        Shown.Enqueue(request.Credentials);
+        await RegistryGate.WaitAsync(stop);
         throw new ImageException(ImageFault.NotFound, "the registry has none");
     }
 
@@ -130,10 +130,10 @@ internal sealed class TestNode : IAsyncDisposable
                 Description = new NodeDescription(),
                 RecordsRoot = Path.Combine(Host.Root, "agent"),
                 Jitter = () => 0.5,
-                LongestAnswer = TimeSpan.FromHours(1),
-                ShortestDrain = shortestDrain,
-                LongestSilence = silence,
-                Retry = new Backoff { First = TimeSpan.FromMilliseconds(5), Most = TimeSpan.FromMilliseconds(50) },
+                BusyDrainTimeout = TimeSpan.FromHours(1),
+                MinDrainDelay = minDrain,
+                IdleListenTimeout = listenTimeout,
+                Retry = new Backoff { First = TimeSpan.FromMilliseconds(5), Max = TimeSpan.FromMilliseconds(50) },
             },
             attached: null, new(TimeProvider.System, Log));
         await agent.RunAsync(ends.Token);

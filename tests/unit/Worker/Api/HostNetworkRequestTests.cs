@@ -39,10 +39,10 @@ public sealed class HostNetworkRequestTests
         var template = With(new IpamConfig { Subnet = "10.1.0.0/24" }) with { Name = "settings", ConfigOnly = true };
         var problems = new List<Problem>();
         var request = new NetworkCreateRequest { Name = "n", ConfigFrom = new() { Network = "settings" } };
-        Assert.Equal("10.1.0.0/24", TemplatePlan.Fill(request, template, problems).Ipam!.Config.Single().Subnet);
+        Assert.Equal("10.1.0.0/24", ConfigFromPlan.Fill(request, template, problems).Ipam!.Config.Single().Subnet);
         Assert.Empty(problems);
-        TemplatePlan.Fill(request with { Internal = true }, template, problems);
-        TemplatePlan.Fill(request, template: null, problems);
+        ConfigFromPlan.Fill(request with { Internal = true }, template, problems);
+        ConfigFromPlan.Fill(request, template: null, problems);
         Assert.Equal(["Internal", "ConfigFrom"], problems.Select(p => p.Where));
     }
 

@@ -12,7 +12,7 @@ public sealed class BuildHistoryTests : IDisposable
     [Fact]
     public void A_build_is_there_after_a_restart_with_its_output()
     {
-        new BuildHistory(root).Add(Build("../b1", 1), [Said("one\n"), Said("two\n")]);
+        new BuildHistory(root).Add(Build("../b1", 1), [LogStatus("one\n"), LogStatus("two\n")]);
         var history = new BuildHistory(root);
         Assert.Equal(["../b1"], history.All.Select(r => r.Ref));
         Assert.Equal("one\ntwo\n", string.Concat(history.LogOf("../b1")!.SelectMany(p => p.Logs).Select(l => l.Text.ToStringUtf8())));
@@ -48,5 +48,5 @@ public sealed class BuildHistoryTests : IDisposable
     private static HistoryRecord Build(string name, int minute) =>
         new() { Ref = name, Created = DateTimeOffset.UnixEpoch.AddMinutes(minute).ToTimestamp() };
 
-    private static StatusResponse Said(string text) => new() { Logs = { new VertexLog { Text = ByteString.CopyFromUtf8(text) } } };
+    private static StatusResponse LogStatus(string text) => new() { Logs = { new VertexLog { Text = ByteString.CopyFromUtf8(text) } } };
 }

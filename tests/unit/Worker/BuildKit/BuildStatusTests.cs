@@ -81,7 +81,7 @@ public sealed class BuildStatusTests
         status.Report(new StepBegan("0:2", "RUN false"));
         status.Report(new StepEnded("0:2") { Error = "no", Lines = (2, 2) });
 
-        var failure = BuildFailures.Of("it failed", status, new InvalidOperationException());
+        var failure = BuildFailures.Create("it failed", status, new InvalidOperationException());
         Assert.Equal("it failed", failure.Detail);
         using var detail = JsonDocument.Parse(Sent(failure).Details[0].Value.ToStringUtf8());
         var info = detail.RootElement.GetProperty("info");

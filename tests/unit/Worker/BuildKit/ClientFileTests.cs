@@ -38,12 +38,12 @@ public sealed class ClientFileTests
         await Assert.ThrowsAsync<IOException>(async () => await file.DisposeAsync());
     }
 
-    private static async IAsyncEnumerable<Chunk> ReceiveAsync(IAsyncEnumerable<Chunk> parts, Stream into, long most)
+    private static async IAsyncEnumerable<Chunk> ReceiveAsync(IAsyncEnumerable<Chunk> parts, Stream into, long max)
     {
         await foreach (var part in parts)
         {
             part.Data.WriteTo(into);
-            if (into.Length > most)
+            if (into.Length > max)
                 throw new RpcException(RpcStatus.ResourceExhausted, "no space left on device");
         }
         yield break;

@@ -174,7 +174,7 @@ public sealed class SolveTests
     [Fact]
     public void A_result_comes_back_as_the_image_that_it_was()
     {
-        var inputs = new Dictionary<string, Definition> { ["base"] = LinkedBuilds.Of("sha256:abc"), ["empty"] = new() };
+        var inputs = new Dictionary<string, Definition> { ["base"] = LinkedBuilds.FromImage("sha256:abc"), ["empty"] = new() };
         Assert.Equal(["base=sha256:abc"], LinkedBuilds.ImagesOf(inputs).Select(i => $"{i.Key}={i.Value}"));
     }
 

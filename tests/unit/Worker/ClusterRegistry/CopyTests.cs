@@ -45,7 +45,7 @@ public sealed class CopyTests
         var digests = new List<string>();
         for (byte i = 0; i < 6; i++)
             digests.Add((await world.PushAsync("n1", $"app:{i}", [i, 1])).Layer);
-        Assert.Contains(digests, d => KeepPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value == "n2");
+        Assert.Contains(digests, d => BlobReplicationPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value == "n2");
         await TurnAsync(world);
         world.Time.Advance(TimeSpan.FromHours(3));
         await TurnAsync(world);
@@ -58,9 +58,9 @@ public sealed class CopyTests
         await using var world = await RegistryWorld.StartAsync(nodes: 4, copies: 2);
         var (_, layer) = await world.PushAsync("n1", "app:1", this.layer);
         var asked = world.Table.Nodes.First(n => !world.Having(layer).Contains(n.Id.Value)).Id.Value;
-        world.BreaksAfter[KeepPlan.Sources(layer, new(asked), [.. world.Table.Nodes.Select(n => n.Id)], copies: 2)[0]] = 300_001;
-        var answer = await world.CallAsync(asked, "GET", $"/v2/app/blobs/{layer}", token: world.AddToken(new()));
-        Assert.Equal(this.layer, answer.Body);
+        world.BreaksAfter[BlobReplicationPlan.Sources(layer, new(asked), [.. world.Table.Nodes.Select(n => n.Id)], copies: 2)[0]] = 300_001;
+        var response = await world.CallAsync(asked, "GET", $"/v2/app/blobs/{layer}", token: world.AddToken(new()));
+        Assert.Equal(this.layer, response.Body);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class CopyTests
 
         world.Time.Advance(TimeSpan.FromHours(3));
         await TurnAsync(world);
-        Assert.All(digests, d => Assert.Equal([KeepPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value], world.Having(d)));
+        Assert.All(digests, d => Assert.Equal([BlobReplicationPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value], world.Having(d)));
         Assert.Empty(world.Having(RegistryWorld.Digest([9])));
         await Assert.AllAsync(digests, async d => Assert.Equal(200, (await world.CallAsync("n2", "GET", $"/v2/app/blobs/{d}")).Status));
     }
@@ -86,10 +86,10 @@ public sealed class CopyTests
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 4, copies: 2);
         var (_, layer) = await world.PushAsync("n1", "app:1", this.layer);
-        var lost = KeepPlan.Rank(layer, world.Table.Nodes.Select(n => n.Id))[0];
+        var lost = BlobReplicationPlan.Rank(layer, world.Table.Nodes.Select(n => n.Id))[0];
         world.Silent.Add(lost);
         world.Change(t => t with { Nodes = [.. t.Nodes.Select(n => n with { Up = n.Id != lost })] });
-        var next = KeepPlan.Rank(layer, world.Table.Nodes.Select(n => n.Id).Where(n => n != lost)).Take(2).Select(n => n.Value);
+        var next = BlobReplicationPlan.Rank(layer, world.Table.Nodes.Select(n => n.Id).Where(n => n != lost)).Take(2).Select(n => n.Value);
         await TurnAsync(world, lost);
         world.Time.Advance(TimeSpan.FromMinutes(11));
         await TurnAsync(world, lost);

@@ -103,16 +103,16 @@ public sealed class MirrorTests
             (await world.CallAsync("n1", "PUT", $"/v2/docker.io/library/app/manifests/{RegistryWorld.Digest(fetched)}", fetched, null,
                 ("Content-Type", Manifest))).Status);
         world.Change(t => t with { Spec = t.Spec! with { Mirrors = [Hub with { Address = hub.Urls.Single() }] } });
-        Task<RegistryWorld.Answer> AskAsync(string node) =>
+        Task<RegistryWorld.Response> AskAsync(string node) =>
             world.CallAsync(node, "GET", $"/v2/library/app/referrers/{app}?artifactType=signature", token: "guest");
 
         foreach (var node in new[] { "n1", "n2", "n3" })
         {
-            var answer = await AskAsync(node);
+            var response = await AskAsync(node);
             Assert.Equal(
                 $$"""{"schemaVersion":2,"mediaType":"application/vnd.oci.image.index.v1+json","manifests":[{{Entry("signature")}}]}""",
-                answer.Text);
-            Assert.Equal("artifactType", answer.Headers["OCI-Filters-Applied"]);
+                response.Text);
+            Assert.Equal("artifactType", response.Headers["OCI-Filters-Applied"]);
         }
 
         Assert.Equal(2, asked); // one node asked, once for all

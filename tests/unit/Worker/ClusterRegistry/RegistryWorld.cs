@@ -22,7 +22,7 @@ namespace Orchestrator.Tests.Unit.Worker.ClusterRegistry;
 internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
 {
     private readonly string root = Directory.CreateTempSubdirectory("orch-registry-").FullName;
-    private readonly PlayedCluster cluster = new() { Rules = ApplyRules.Newest };
+    private readonly InMemoryCluster cluster = new() { Rules = ApplyRules.Newest };
     private readonly Dictionary<NodeId, (RegistryServer Server, ImageStore Images)> nodes = [];
 
     internal FakeTimeProvider Time { get; } = new(DateTimeOffset.UnixEpoch.AddYears(50));
@@ -55,7 +55,7 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
                 TestContext.Current.CancellationToken);
             world.nodes[node.Id] = (new(images, new()
             {
-                Self = node.Id, Book = new RegistryBook(world.cluster, world.Time), Peers = world, Table = () => world.Table,
+                Self = node.Id, Catalog = new RegistryCatalog(world.cluster, world.Time), Peers = world, Table = () => world.Table,
                 Time = world.Time, Log = NullLogger.Instance,
             }), images);
         }
@@ -74,7 +74,7 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
         [.. nodes.Where(n => n.Value.Images.Content.RegistryBlobs.Has(digest)).Select(n => n.Key.Value).Order(StringComparer.Ordinal)];
 
     /// <summary>Makes one call to a node's registry, as its own engine unless there is a token.</summary>
-    internal async Task<Answer> CallAsync(
+    internal async Task<Response> CallAsync(
         string node, string method, string path, byte[]? body = null, string? token = null, params (string Name, string Value)[] headers)
     {
         var http = Request(method, path, body is null ? Stream.Null : new MemoryStream(body));
@@ -88,7 +88,7 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
     }
 
     /// <summary>As <see cref="CallAsync"/>, with a body that may break off.</summary>
-    internal async Task<Answer> SendAsync(string node, string method, string path, Stream body)
+    internal async Task<Response> SendAsync(string node, string method, string path, Stream body)
     {
         var http = Request(method, path, body);
         await this[node].HandleAsync(http, isNode: true);
@@ -104,9 +104,9 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
             Assert.Equal(
                 201, (await CallAsync(node, "POST", $"/v2/{repository}/blobs/uploads/?digest={Digest(blob)}", blob, token)).Status);
         var manifest = Manifest(config, layer);
-        var answer = await CallAsync(node, "PUT", $"/v2/{repository}/manifests/{tag}", manifest, token,
+        var response = await CallAsync(node, "PUT", $"/v2/{repository}/manifests/{tag}", manifest, token,
             ("Content-Type", "application/vnd.oci.image.manifest.v1+json"));
-        Assert.True(answer.Status == 201, answer.Text);
+        Assert.True(response.Status == 201, response.Text);
         return (Digest(manifest), Digest(layer));
     }
 
@@ -135,7 +135,7 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
             : BreaksAfter.TryGetValue(node.Id, out var end) ? new BrokenStream(body[..Math.Min(end, body.Length)]) : new MemoryStream(body);
     }
 
-    async Task IRegistryPeers.KeepAsync(RegistryNode node, KeepRequest request, CancellationToken stop)
+    async Task IRegistryPeers.KeepAsync(RegistryNode node, ReplicateRequest request, CancellationToken stop)
     {
         var (status, body) = await PeerAsync(node, "POST", "/registry/keep", ModelJson.Write(request));
         if (status != 204)
@@ -150,17 +150,17 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
         var http = Request(method, $"/registry/mirror{query}", Stream.Null);
         http.Request.Headers.Range = range;
         await nodes[node.Id].Server.HandlePeerAsync(http, new("n1"), () => new());
-        var answer = new HttpResponseMessage((System.Net.HttpStatusCode)http.Response.StatusCode)
+        var response = new HttpResponseMessage((System.Net.HttpStatusCode)http.Response.StatusCode)
         {
             Content = new ByteArrayContent(((MemoryStream)http.Response.Body).ToArray()),
         };
         foreach (var (name, value) in http.Response.Headers)
         {
-            if (!answer.Headers.TryAddWithoutValidation(name, value.ToArray()))
-                answer.Content.Headers.TryAddWithoutValidation(name, value.ToArray());
+            if (!response.Headers.TryAddWithoutValidation(name, value.ToArray()))
+                response.Content.Headers.TryAddWithoutValidation(name, value.ToArray());
         }
 
-        return answer;
+        return response;
     }
 
     public async ValueTask DisposeAsync()
@@ -193,7 +193,7 @@ internal sealed class RegistryWorld : IRegistryPeers, IAsyncDisposable
         return http;
     }
 
-    internal sealed record Answer(int Status, IHeaderDictionary Headers, byte[] Body)
+    internal sealed record Response(int Status, IHeaderDictionary Headers, byte[] Body)
     {
         internal string Text => Encoding.UTF8.GetString(Body);
 

@@ -16,12 +16,12 @@ public sealed class UploadTests
     public async Task A_transfer_that_ends_at_any_byte_goes_on_after_it(int end)
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
-        var place = (await world.CallAsync("n1", "POST", Uploads)).Location;
-        Assert.Equal(500, (await world.SendAsync("n1", "PATCH", place, new RegistryWorld.BrokenStream(content[..end]))).Status);
+        var location = (await world.CallAsync("n1", "POST", Uploads)).Location;
+        Assert.Equal(500, (await world.SendAsync("n1", "PATCH", location, new RegistryWorld.BrokenStream(content[..end]))).Status);
 
-        var there = await world.CallAsync("n1", "GET", place);
+        var there = await world.CallAsync("n1", "GET", location);
         Assert.Equal((204, $"0-{Math.Max(0, end - 1)}"), (there.Status, there.Headers.Range.ToString()));
-        var done = await world.CallAsync("n1", "PUT", $"{place}?digest={RegistryWorld.Digest(content)}", content[end..], null,
+        var done = await world.CallAsync("n1", "PUT", $"{location}?digest={RegistryWorld.Digest(content)}", content[end..], null,
             ("Content-Range", $"{end}-{content.Length - 1}"));
         Assert.True(done.Status == 201, done.Text);
         Assert.Equal(content, (await world.CallAsync("n1", "GET", done.Location)).Body);
@@ -32,10 +32,10 @@ public sealed class UploadTests
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
         var named = RegistryWorld.Digest([1]);
-        var answer = await world.CallAsync("n1", "POST", $"{Uploads}?digest={named}", content);
-        Assert.Equal(400, answer.Status);
-        Assert.Contains("DIGEST_INVALID", answer.Text, StringComparison.Ordinal);
-        Assert.Contains(RegistryWorld.Digest(content), answer.Text, StringComparison.Ordinal);
+        var response = await world.CallAsync("n1", "POST", $"{Uploads}?digest={named}", content);
+        Assert.Equal(400, response.Status);
+        Assert.Contains("DIGEST_INVALID", response.Text, StringComparison.Ordinal);
+        Assert.Contains(RegistryWorld.Digest(content), response.Text, StringComparison.Ordinal);
         Assert.Empty(world.ImagesOf("n1").Content.RegistryBlobs.All());
         Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(world.ImagesOf("n1").Content.RegistryBlobs.Root, "ingest")));
     }
@@ -44,9 +44,9 @@ public sealed class UploadTests
     public async Task Content_that_breaks_off_in_a_single_call_leaves_nothing()
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
-        var answer = await world.SendAsync(
+        var response = await world.SendAsync(
             "n1", "POST", $"{Uploads}?digest={RegistryWorld.Digest(content)}", new RegistryWorld.BrokenStream(content[..5000]));
-        Assert.Equal(500, answer.Status);
+        Assert.Equal(500, response.Status);
         Assert.Empty(Directory.GetFileSystemEntries(Path.Combine(world.ImagesOf("n1").Content.RegistryBlobs.Root, "ingest")));
     }
 
@@ -54,13 +54,13 @@ public sealed class UploadTests
     public async Task Chunks_out_of_order_are_refused_and_change_nothing()
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
-        var place = (await world.CallAsync("n1", "POST", Uploads)).Location;
-        Assert.Equal(202, (await world.CallAsync("n1", "PATCH", place, content[..100], null, ("Content-Range", "0-99"))).Status);
-        var early = await world.CallAsync("n1", "PATCH", place, content[200..300], null, ("Content-Range", "200-299"));
+        var location = (await world.CallAsync("n1", "POST", Uploads)).Location;
+        Assert.Equal(202, (await world.CallAsync("n1", "PATCH", location, content[..100], null, ("Content-Range", "0-99"))).Status);
+        var early = await world.CallAsync("n1", "PATCH", location, content[200..300], null, ("Content-Range", "200-299"));
         Assert.Equal(416, early.Status);
         Assert.Contains("the upload has 100 bytes", early.Text, StringComparison.Ordinal);
-        Assert.Equal(400, (await world.CallAsync("n1", "PATCH", place, content[100..200], null, ("Content-Range", "100-120"))).Status);
-        Assert.Equal("0-99", (await world.CallAsync("n1", "GET", place)).Headers.Range);
+        Assert.Equal(400, (await world.CallAsync("n1", "PATCH", location, content[100..200], null, ("Content-Range", "100-120"))).Status);
+        Assert.Equal("0-99", (await world.CallAsync("n1", "GET", location)).Headers.Range);
     }
 
     [Theory]
@@ -73,21 +73,21 @@ public sealed class UploadTests
     public async Task Names_that_could_leave_the_store_are_refused(string path, string code)
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
-        var answer = await world.CallAsync("n1", path.EndsWith("uploads/", StringComparison.Ordinal) ? "POST" : "GET", path);
-        Assert.InRange(answer.Status, 400, 404);
-        Assert.Contains(code, answer.Text, StringComparison.Ordinal);
+        var response = await world.CallAsync("n1", path.EndsWith("uploads/", StringComparison.Ordinal) ? "POST" : "GET", path);
+        Assert.InRange(response.Status, 400, 404);
+        Assert.Contains(code, response.Text, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_manifest_names_only_what_was_pushed()
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
-        var answer = await world.CallAsync(
+        var response = await world.CallAsync(
             "n1", "PUT", "/v2/app/manifests/1", RegistryWorld.Manifest([1], [2], [3]), null,
             ("Content-Type", "application/vnd.oci.image.manifest.v1+json"));
-        Assert.Equal(400, answer.Status);
+        Assert.Equal(400, response.Status);
         Assert.All(new byte[][] { [1], [2], [3] },
-            blob => Assert.Contains(RegistryWorld.Digest(blob), answer.Text, StringComparison.Ordinal));
+            blob => Assert.Contains(RegistryWorld.Digest(blob), response.Text, StringComparison.Ordinal));
         Assert.Empty(world.State.Repositories);
     }
 
@@ -95,9 +95,9 @@ public sealed class UploadTests
     public async Task A_manifest_over_the_limit_is_refused_before_it_has_arrived()
     {
         await using var world = await RegistryWorld.StartAsync(nodes: 1, copies: 1);
-        var answer = await world.SendAsync("n1", "PUT", "/v2/app/manifests/1", new Endless());
-        Assert.Equal(413, answer.Status);
-        Assert.Contains("4 MiB", answer.Text, StringComparison.Ordinal);
+        var response = await world.SendAsync("n1", "PUT", "/v2/app/manifests/1", new Endless());
+        Assert.Equal(413, response.Status);
+        Assert.Contains("4 MiB", response.Text, StringComparison.Ordinal);
     }
 
     [Fact]

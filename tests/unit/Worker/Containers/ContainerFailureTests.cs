@@ -15,8 +15,8 @@ public sealed class ContainerFailureTests
 
     public static TheoryData<string, string> Work =>
     [
-        .. Faulty<IRuntime>.Work.Select(m => (nameof(IRuntime), m)), .. Faulty<INetworks>.Work.Select(m => (nameof(INetworks), m)),
-        .. Faulty<IImageLayers>.Work.Select(m => (nameof(IImageLayers), m)),
+        .. FaultyProxy<IRuntime>.FailableMethods.Select(m => (nameof(IRuntime), m)), .. FaultyProxy<INetworks>.FailableMethods.Select(m => (nameof(INetworks), m)),
+        .. FaultyProxy<IImageLayers>.FailableMethods.Select(m => (nameof(IImageLayers), m)),
     ];
 
     [Theory]
@@ -26,9 +26,9 @@ public sealed class ContainerFailureTests
         var armed = false;
         await using var host = new FakeHost(wrap: services => part switch
         {
-            nameof(IRuntime) => services with { Runtime = Faulty<IRuntime>.Before(services.Runtime, method, when: () => armed) },
-            nameof(INetworks) => services with { Networks = Faulty<INetworks>.Before(services.Networks, method, when: () => armed) },
-            _ => services with { Images = Faulty<IImageLayers>.Before(services.Images, method, when: () => armed) },
+            nameof(IRuntime) => services with { Runtime = FaultyProxy<IRuntime>.Wrap(services.Runtime, method, when: () => armed) },
+            nameof(INetworks) => services with { Networks = FaultyProxy<INetworks>.Wrap(services.Networks, method, when: () => armed) },
+            _ => services with { Images = FaultyProxy<IImageLayers>.Wrap(services.Images, method, when: () => armed) },
         });
         host.Runtime.OnExec = (_, launch) => Ended(launch);
         await host.StartAsync();
@@ -60,7 +60,7 @@ public sealed class ContainerFailureTests
     [InlineData("config.json", "{\"Id\":\"cut o")]
     [InlineData("config.json", "{}")]
     [InlineData("config.json", "null")]
-    public async Task A_container_whose_record_is_damaged_is_set_aside_with_its_data_and_the_others_are_taken_over(
+    public async Task A_container_whose_record_is_damaged_is_moved_away_with_its_data_and_the_others_are_taken_over(
         string file, string content)
     {
         var first = await new FakeHost().StartAsync();
@@ -106,15 +106,15 @@ public sealed class ContainerFailureTests
     /// <summary>The one injected failure may be the caller's; the same call works afterwards.</summary>
     private static async Task SucceedsAsync(Func<Task> call)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         try
         {
-            await call().WaitAsync(patience.Token);
+            await call().WaitAsync(timeout.Token);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            Assert.Contains(Faulty<IRuntime>.Reason, failure.Message, StringComparison.Ordinal);
-            await call().WaitAsync(patience.Token);
+            Assert.Contains(FaultyProxy<IRuntime>.Reason, failure.Message, StringComparison.Ordinal);
+            await call().WaitAsync(timeout.Token);
         }
     }
 }

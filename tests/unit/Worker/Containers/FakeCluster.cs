@@ -23,12 +23,12 @@ internal sealed class FakeCluster : IClusterNetworks
         return Task.FromResult(reference == Network.Name ? Network : null);
     }
 
-    public Task<GivenAddress> AttachAsync(StoredContainer container, EndpointRequest endpoint, CancellationToken stop)
+    public Task<AddressReservation> AttachAsync(StoredContainer container, EndpointRequest endpoint, CancellationToken stop)
     {
         RefuseAway();
         var address = endpoint.Address ?? new IPAddress([10, 0, 9, (byte)Interlocked.Increment(ref given)]);
         Given.Enqueue(address.ToString());
-        return Task.FromResult(new GivenAddress(address, () => { }));
+        return Task.FromResult(new AddressReservation(address, () => { }));
     }
 
     public void Changed()

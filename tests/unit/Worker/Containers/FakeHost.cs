@@ -48,7 +48,7 @@ internal sealed class FakeHost : IAsyncDisposable
             Facts = Facts,
             Root = Path.Combine(Root, "containers"),
             MemoryRoot = Path.Combine(Root, "files"),
-            Unreadable = new SetAside(SetAside.FolderOf(Root), Log),
+            Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(Root), Log),
             Time = TimeProvider.System,
             Log = Log,
         };
@@ -57,7 +57,7 @@ internal sealed class FakeHost : IAsyncDisposable
 
     internal static HostFacts Facts { get; } = new() { Cpus = 2, Hostname = "box", CgroupParent = "/orch-test" };
 
-    internal ToldLog<ContainerHost> Log { get; } = new();
+    internal RecordingLogger<ContainerHost> Log { get; } = new();
     internal string Root { get; }
     internal FakeRuntime Runtime { get; }
     internal FakeNetworks Networks { get; } = new();
@@ -284,11 +284,11 @@ internal sealed class FakeNetworks : INetworks
     internal string? Refused { get; set; }
 
     /// <summary>The reason with which every further network is refused.</summary>
-    internal string? Obstacle { get; set; }
+    internal string? NetworkRefusal { get; set; }
 
     public Task<HostNetwork> EnsureNetworkAsync(HostNetwork network, CancellationToken stop)
     {
-        if (Obstacle is { } reason)
+        if (NetworkRefusal is { } reason)
             throw new NetworkException(reason) { RangeTaken = true };
         if (network.Name == Refused)
             throw new InvalidTimeZoneException($"the kernel refuses {network.Name}");
@@ -362,12 +362,12 @@ internal sealed class FakeNetworks : INetworks
     /// <summary>The ports that the containers' programs listen on.</summary>
     internal Func<string, ImmutableHashSet<ContainerPort>> Listened { get; set; } = _ => [new(PortProtocol.Tcp, 80)];
 
-    public Task<ImmutableHashSet<ContainerPort>> ListListenedAsync(string sandboxId, CancellationToken stop) =>
+    public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
         Task.FromResult(Listened(sandboxId));
 
-    internal Func<ServedClients> Clients { get; set; } = () => ServedClients.None;
+    internal Func<ClientActivity> Clients { get; set; } = () => ClientActivity.None;
 
-    public Task<ServedClients> ReadClientsAsync(string sandboxId, CancellationToken stop) => Task.FromResult(Clients());
+    public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) => Task.FromResult(Clients());
 
     public Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop)
     {

@@ -49,16 +49,16 @@ public sealed class ProcessTests
         var usage = new ContainerUsage
         {
             Id = "x",
-            Memory = new MemoryCount(5, 6, null, 7, System.Collections.Immutable.ImmutableDictionary<string, long>.Empty),
-            Interfaces = [new InterfaceCount("eth0", 1, 2, 3, 4, 5, 6, 7, 8)],
-            Devices = [new DeviceCount(8, 0, 10, 20, 1, 2)],
+            Memory = new MemoryCounters(5, 6, null, 7, System.Collections.Immutable.ImmutableDictionary<string, long>.Empty),
+            Interfaces = [new InterfaceCounters("eth0", 1, 2, 3, 4, 5, 6, 7, 8)],
+            Devices = [new BlockIoCounters(8, 0, 10, 20, 1, 2)],
         };
         var names = new ContainerStats { Id = "x", Name = "/x" };
-        var shown = UsageView.Of(names, usage, new HostCpu(9, 2), DateTimeOffset.UnixEpoch, ownNetwork: false);
+        var shown = UsageView.Build(names, usage, new HostCpu(9, 2), DateTimeOffset.UnixEpoch, ownNetwork: false);
         Assert.Null(shown.Networks);
         Assert.Equal(HostMemory.Total, shown.Memory.Limit);
         Assert.Equal([("read", 10L), ("write", 20L)], shown.Blkio.Bytes!.Select(e => (e.Operation, e.Value)));
         Assert.Equal(
-            6, UsageView.Of(names, usage, new HostCpu(9, 2), DateTimeOffset.UnixEpoch, ownNetwork: true).Networks!["eth0"].TxPackets);
+            6, UsageView.Build(names, usage, new HostCpu(9, 2), DateTimeOffset.UnixEpoch, ownNetwork: true).Networks!["eth0"].TxPackets);
     }
 }

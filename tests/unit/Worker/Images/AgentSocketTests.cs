@@ -17,9 +17,9 @@ public sealed class AgentSocketTests
                     AgentSocket.CallAsync(agent.Path, requests, stop));
             await using var ssh = await RpcConnects.Unix(forwarded.Address)(default);
             await ssh.WriteAsync(new byte[] { 1 });
-            var answer = new byte[2];
-            await ssh.ReadExactlyAsync(answer);
-            Assert.Equal([1, 2], answer);
+            var response = new byte[2];
+            await ssh.ReadExactlyAsync(response);
+            Assert.Equal([1, 2], response);
         }
         finally
         {

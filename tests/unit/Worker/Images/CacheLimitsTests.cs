@@ -22,20 +22,20 @@ public sealed class CacheLimitsTests
     [InlineData(0, 30, 101, 100, 2)]
     [InlineData(59, 0, 9000, 100, 1)]
     [InlineData(0, 0, 9000, 100, 3)]
-    public void What_was_used_longest_ago_goes_first(long reserved, long most, long free, long available, int until)
+    public void What_was_used_longest_ago_goes_first(long reserved, long max, long free, long available, int until)
     {
         CacheEntry Entry(int hour, long size) =>
             new($"{hour}", "regular", "", size) { Created = DateTimeOffset.UnixEpoch, Used = At(hour), IsShared = hour == 4 };
         CacheEntry[] cache = [Entry(2, 20), Entry(1, 10), Entry(3, 30), Entry(4, 1000)];
         var expected = until == 0 ? DateTimeOffset.MinValue : At(until);
-        Assert.Equal(expected, new CacheLimits(reserved, most, free).Until(cache, available));
+        Assert.Equal(expected, new CacheLimits(reserved, max, free).Until(cache, available));
     }
 
     [Theory]
     [InlineData(20, 1, 4, 4)]
     [InlineData(1000, 10, 100, 200)]
-    public void The_usual_limits_follow_the_size_of_the_disk(long disk, long reserved, long most, long free) =>
-        Assert.Equal(new(reserved << 30, most << 30, free << 30), CacheLimits.Usual(disk << 30));
+    public void The_usual_limits_follow_the_size_of_the_disk(long disk, long reserved, long max, long free) =>
+        Assert.Equal(new(reserved << 30, max << 30, free << 30), CacheLimits.DefaultFor(disk << 30));
 
     [Fact]
     public async Task The_cache_is_trimmed_after_a_change_even_if_the_last_attempt_failed()

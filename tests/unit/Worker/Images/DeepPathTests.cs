@@ -38,7 +38,7 @@ public sealed class DeepPathTests : IDisposable
         {
             Keyword = "COPY", Sources = [new(new([first]), "/")], Destination = "/to/", WorkingDir = "/", Now = 0,
         };
-        Unpack(New("third"), to => CopyLayer.Write(CopySelection.Of(new([]), copy), to, default));
+        Unpack(New("third"), to => CopyLayer.Write(CopySelection.Build(new([]), copy), to, default));
         Assert.Equal("text", Read($"{root}/third/to/{folder}/deep"));
         Assert.Null(FileOps.Status($"{root}/third/to/{folder}/none/at/all"));
     }
@@ -54,7 +54,7 @@ public sealed class DeepPathTests : IDisposable
         using var tar = new MemoryStream();
         write(tar);
         tar.Position = 0;
-        using var unpacker = new LayerUnpacker(into, WhiteoutUse.Convert);
+        using var unpacker = new LayerUnpacker(into, WhiteoutMode.Convert);
         unpacker.Unpack(new(tar), default);
     }
 

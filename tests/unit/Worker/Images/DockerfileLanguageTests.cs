@@ -24,8 +24,8 @@ public sealed class DockerfileLanguageTests
         Assert.Empty(file.Instructions[3].Documents);
         Assert.Equal(["RUN <<EOF\nlate\nEOF"], ConfigChanges.Apply(new(), file.Instructions[4], new(_ => null)).OnBuild!.Value);
         Assert.Equal("late\n", Assert.Single(DockerfileParser.ParseTriggers(["RUN <<EOF\nlate\nEOF"], 7)).Documents[0].Content);
-        Assert.Equal("a\\b $x 1", Words.ExpandText("a\\\\b \\$x $x", '\\', new(_ => "1")));
-        Assert.Equal("\"'1'\"\n", Words.ExpandText("\"'$x'\"\n", '\\', new(_ => "1")));
+        Assert.Equal("a\\b $x 1", InstructionWords.ExpandText("a\\\\b \\$x $x", '\\', new(_ => "1")));
+        Assert.Equal("\"'1'\"\n", InstructionWords.ExpandText("\"'$x'\"\n", '\\', new(_ => "1")));
     }
 
     [Theory]
@@ -38,14 +38,14 @@ public sealed class DockerfileLanguageTests
     [InlineData("g=u", 0x1c0u, false, 0x1f8u)]
     [InlineData("+t", 0x1ffu, true, 0x3ffu)]
     public void Modes_are_octal_or_symbolic(string text, uint before, bool isFolder, uint after) =>
-        Assert.Equal(after, FileModes.Parse(text)!(before, isFolder));
+        Assert.Equal(after, ChmodParser.Parse(text)!(before, isFolder));
 
     [Theory]
     [InlineData("8")]
     [InlineData("77777")]
     [InlineData("u*x")]
     [InlineData("")]
-    public void Other_modes_are_refused(string text) => Assert.Null(FileModes.Parse(text));
+    public void Other_modes_are_refused(string text) => Assert.Null(ChmodParser.Parse(text));
 
     [Fact]
     public void Mounts_take_the_options_of_their_type_only()
@@ -81,7 +81,7 @@ public sealed class DockerfileLanguageTests
             "ARG B=base\nFROM x AS base\nFROM x AS unused\nFROM x AS tools\nFROM x AS cached\nFROM $B AS test\nFROM ${B} AS final\nCOPY --from=tools /a /a\nRUN --mount=type=bind,from=3,target=/m true\nFROM final\n").Instructions).Stages;
         string Needed(string? target, params string[] replaced) =>
             string.Join(' ',
-                StagePlan.Of(stages, target, new(n => n == "B" ? "base" : null), r => replaced.Contains(r))
+                StagePlan.Build(stages, target, new(n => n == "B" ? "base" : null), r => replaced.Contains(r))
                     .Select(s => s.Name ?? $"{s.Index}"));
         Assert.Equal("base tools cached final 6", Needed(null));
         Assert.Equal("base test", Needed("TEST"));
@@ -121,11 +121,11 @@ public sealed class DockerfileLanguageTests
                 "5:1: ConsistentInstructionCasing: Command 'maintainer' should match the case of the command majority (uppercase)",
                 "5:1: MaintainerDeprecated: Maintainer instruction is deprecated in favor of using label",
             ],
-            DockerfileParser.Parse(text).Hints.Select(h => h.ToString()));
+            DockerfileParser.Parse(text).Warnings.Select(h => h.ToString()));
         Assert.Equal(["5:1: ConsistentInstructionCasing: Command 'maintainer' should match the case of the command majority (uppercase)"],
             DockerfileParser.Parse(
             "#check=skip=MaintainerDeprecated;error=true\nFROM a\nRUN a\nRUN a\nmaintainer me\n").Problems.Select(h => h.ToString()));
-        Assert.Empty(DockerfileParser.Parse("# check=skip=all\n" + text).Hints);
+        Assert.Empty(DockerfileParser.Parse("# check=skip=all\n" + text).Warnings);
     }
 
     [Theory]

@@ -43,7 +43,7 @@ public sealed class DockerfileLimitTests
 
     [Fact]
     public void A_pattern_is_removed_from_a_long_value() =>
-        Assert.Equal("b", Words.Expand("${V#*a.}", '\\', new(_ => new string('a', 1_000_000) + ".b")));
+        Assert.Equal("b", InstructionWords.Expand("${V#*a.}", '\\', new(_ => new string('a', 1_000_000) + ".b")));
 
     private static string Times(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
 

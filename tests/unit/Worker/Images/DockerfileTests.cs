@@ -108,7 +108,7 @@ public sealed class DockerfileTests
     [InlineData("${VERSION/#/x}", "3.12.1")]
     [InlineData("a$/b", "a$/b")]
     public void Substitution_follows_the_shell_as_far_as_docker_does(string word, string expected) =>
-        Assert.Equal(expected, Words.Expand(word, '\\', new(Lookup)));
+        Assert.Equal(expected, InstructionWords.Expand(word, '\\', new(Lookup)));
 
     [Theory]
     [InlineData("${A")]
@@ -119,7 +119,7 @@ public sealed class DockerfileTests
     [InlineData("\"open")]
     [InlineData("'open")]
     [InlineData("${NO:?must be given}")]
-    public void Broken_substitution_is_refused(string word) => Assert.Throws<FormatException>(() => Words.Expand(word, '\\', new(Lookup)));
+    public void Broken_substitution_is_refused(string word) => Assert.Throws<FormatException>(() => InstructionWords.Expand(word, '\\', new(Lookup)));
 
     [Fact]
     public void Changes_make_a_config()
@@ -138,7 +138,7 @@ public sealed class DockerfileTests
     }
 
     [Fact]
-    public void Keys_tell_apart_what_differs_in_any_part()
+    public void Keys_differ_when_any_part_differs()
     {
         Assert.Equal(BuildCache.Key("p", "a", "b"), BuildCache.Key("p", "a", "b"));
         Assert.Equal(

@@ -35,7 +35,7 @@ public sealed class EmulationTests
     [InlineData("linux/toaster", "which this host cannot run: install an emulator")]
     public void A_step_runs_where_the_kernel_has_an_emulator_that_containers_can_use(string platform, string reason)
     {
-        ImmutableArray<ProgramHandler> registered = [ProgramHandler.Parse("arm", Arm64)!, ProgramHandler.Parse("power", PowerPc)!];
+        ImmutableArray<BinfmtHandler> registered = [BinfmtHandler.Parse("arm", Arm64)!, BinfmtHandler.Parse("power", PowerPc)!];
         var problem = Emulation.Problem(Platforms.Parse(platform), registered, _ => false);
         Assert.Equal(reason.Length == 0, problem is null);
         Assert.Contains(reason, problem ?? "", StringComparison.Ordinal);
@@ -45,12 +45,12 @@ public sealed class EmulationTests
     public void An_emulator_without_the_flag_F_may_be_a_file_of_the_stage() =>
         Assert.Null(
             Emulation.Problem(
-                Platforms.Parse("linux/ppc64"), [ProgramHandler.Parse("power", PowerPc)!], path => path == "/usr/bin/qemu-ppc64"));
+                Platforms.Parse("linux/ppc64"), [BinfmtHandler.Parse("power", PowerPc)!], path => path == "/usr/bin/qemu-ppc64"));
 
     [Fact]
     public void What_is_disabled_or_recognised_by_its_name_is_no_emulator()
     {
-        Assert.Null(ProgramHandler.Parse("arm", Arm64.Replace("enabled", "disabled", StringComparison.Ordinal)));
-        Assert.Null(ProgramHandler.Parse("jar", "enabled\ninterpreter /usr/bin/java\nflags: \nextension .jar\n"));
+        Assert.Null(BinfmtHandler.Parse("arm", Arm64.Replace("enabled", "disabled", StringComparison.Ordinal)));
+        Assert.Null(BinfmtHandler.Parse("jar", "enabled\ninterpreter /usr/bin/java\nflags: \nextension .jar\n"));
     }
 }

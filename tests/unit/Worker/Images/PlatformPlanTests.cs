@@ -19,7 +19,7 @@ public sealed class PlatformPlanTests
                 Platforms.Parse(wanted))?.Digest);
 
     [Fact]
-    public void Where_there_is_none_the_sentence_names_those_there_are()
+    public void Without_a_matching_manifest_the_error_names_the_available_platforms()
     {
         var index = Index("linux/arm/v7", "linux/s390x", "unknown/unknown");
         Assert.Null(PlatformPlan.Find(index, Platforms.Parse("linux/amd64")));
@@ -44,7 +44,7 @@ public sealed class PlatformPlanTests
     [InlineData("", "\"\" is an invalid component of \"\": platform specifier component must match \"^[A-Za-z0-9_-]+$\": invalid argument")]
     [InlineData("toaster", "\"toaster\": unknown operating system or architecture: invalid argument")]
     [InlineData("a/b/c/d", "\"a/b/c/d\": cannot parse platform specifier: invalid argument")]
-    public void What_is_no_platform_is_refused(string written, string sentence) =>
+    public void An_invalid_platform_is_refused(string written, string sentence) =>
         Assert.Equal(sentence, Assert.Throws<FormatException>(() => Platforms.Parse(written)).Message);
 
     private static OciIndex Index(params string[] platforms) => new()

@@ -27,7 +27,7 @@ public sealed class ProvenanceTests
     }
 
     [Fact]
-    public void Only_the_longer_form_tells_arguments_secrets_and_the_dockerfile()
+    public void Only_the_longer_form_records_arguments_secrets_and_the_dockerfile()
     {
         var (shorter, longer) = (Write(new()).ToJsonString(), Write(new() { IsMax = true, BuilderId = "https://ci.example/7" }));
         foreach (var word in new[] { "WHO", "eve", "npm", "\"data\"" })
@@ -46,11 +46,11 @@ public sealed class ProvenanceTests
     [InlineData("type=provenance,mode=min,inline-only=true", "usual")]
     [InlineData("false", "none")]
     [InlineData("mode=max,disabled=true", "none")]
-    public void A_wish_is_read_as_clients_write_it(string text, string wish)
+    public void Options_are_read_as_clients_write_them(string text, string expected)
     {
         var problems = new List<Problem>();
-        var read = ProvenanceWish.Parse(text, "provenance", problems);
-        Assert.Equal(wish, read switch { null => "none", { IsMax: true } => "max", { IsUsual: true } => "usual", _ => "min" });
+        var read = ProvenanceOptions.Parse(text, "provenance", problems);
+        Assert.Equal(expected, read switch { null => "none", { IsMax: true } => "max", { IsDefault: true } => "usual", _ => "min" });
         Assert.Empty(problems);
     }
 
@@ -58,11 +58,11 @@ public sealed class ProvenanceTests
     public void Every_wrong_parameter_is_reported()
     {
         var problems = new List<Problem>();
-        ProvenanceWish.Parse("mode=some,version=v7,reproducible=maybe,colour=red", "provenance", problems);
+        ProvenanceOptions.Parse("mode=some,version=v7,reproducible=maybe,colour=red", "provenance", problems);
         Assert.Equal(4, problems.Count);
     }
 
-    private static JsonNode Write(ProvenanceWish wish)
+    private static JsonNode Write(ProvenanceOptions expected)
     {
         var materials = new BuildMaterials();
         materials.Add(new Material("https://eve:hunter2@a.example/x.git#main", "sha1", "c0ffee"));
@@ -75,7 +75,7 @@ public sealed class ProvenanceTests
                     Context = Stream.Null, DockerfilePath = "web.Dockerfile", Tags = ["shop/web:1"],
                     BuildArgs = ImmutableSortedDictionary<string, string?>.Empty.Add("WHO", "eve"),
                 },
-                Wish = wish,
+                Options = expected,
                 Materials = materials,
                 Dockerfile = "FROM scratch\n",
                 Invocation = "7",

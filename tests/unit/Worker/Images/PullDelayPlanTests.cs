@@ -11,7 +11,7 @@ public sealed class PullDelayPlanTests
     [InlineData(nameof(ImageFault.Denied), 3, 40)]
     [InlineData(nameof(ImageFault.Unreachable), 1, 5)]
     [InlineData(nameof(ImageFault.Busy), 20, 120)]
-    public void What_passes_by_itself_is_tried_sooner_than_what_somebody_has_to_put_right(string fault, int number, int seconds) =>
+    public void A_transient_failure_is_retried_sooner_than_a_permanent_one(string fault, int number, int seconds) =>
         Assert.Equal(
             TimeSpan.FromSeconds(seconds), PullDelayPlan.After(new ImageException(Enum.Parse<ImageFault>(fault), "no"), number, 0));
 
@@ -20,9 +20,9 @@ public sealed class PullDelayPlanTests
     [InlineData(600, 1, 605)]
     [InlineData(2, 6, 120)]
     [InlineData(1_000_000, 1, 3605)]
-    public void A_registry_that_says_when_to_come_back_is_left_alone_until_then(int told, int number, int seconds) => Assert.Equal(
+    public void A_registry_that_says_when_to_come_back_is_left_alone_until_then(int retryAfter, int number, int seconds) => Assert.Equal(
         TimeSpan.FromSeconds(seconds), PullDelayPlan.After(
-            new ImageException(ImageFault.Busy, "busy") { RetryAfter = TimeSpan.FromSeconds(told) }, number, 0));
+            new ImageException(ImageFault.Busy, "busy") { RetryAfter = TimeSpan.FromSeconds(retryAfter) }, number, 0));
 
     [Fact]
     public void Jitter_spreads_the_nodes_over_half_of_the_delay()

@@ -31,11 +31,11 @@ public sealed class InstalledPluginTests : IAsyncLifetime
     {
         using var plugins = Start();
         await CreateAsync(plugins, "nas");
-        Assert.Null(plugins.PlaceOf("nas"));
+        Assert.Null(plugins.FindLocation("nas"));
         await using var program = await EnableAsync(plugins);
-        using var found = new PluginHost(new PluginFolders(host.Root, []), TimeProvider.System, NullLogger.Instance)
+        using var found = new PluginHost(new PluginDiscovery(host.Root, []), TimeProvider.System, NullLogger.Instance)
         {
-            Managed = plugins.PlaceOf,
+            Managed = plugins.FindLocation,
         };
         Assert.Equal("nas:latest", (await found.GetAsync("nas:latest", "VolumeDriver", CancellationToken.None)).Name);
 

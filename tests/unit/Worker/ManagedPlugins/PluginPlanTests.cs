@@ -23,7 +23,7 @@ public sealed class PluginPlanTests
     [Fact]
     public void A_plugin_names_every_permission_and_gets_only_what_was_granted()
     {
-        var needed = PrivilegePlan.Of(Config);
+        var needed = PrivilegePlan.For(Config);
         Assert.Equal(["network host", "mount /root/.ssh", "device /dev/fuse", "capabilities CAP_SYS_ADMIN"],
             needed.Select(p => $"{p.Name} {string.Join(',', p.Value)}"));
         Assert.Empty(PrivilegePlan.Missing(needed, [.. needed.Reverse()]));

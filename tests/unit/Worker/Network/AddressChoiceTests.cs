@@ -9,7 +9,7 @@ public sealed class AddressChoiceTests
     private static readonly Subnet First = new(IPNetwork.Parse("10.1.0.0/24"), IPAddress.Parse("10.1.0.1"));
     private static readonly Subnet Second = new(IPNetwork.Parse("10.2.0.0/16"), IPAddress.Parse("10.2.0.1"));
     private readonly NetworkState network = new(
-        new HostNetwork { Id = "n", Name = "front", Subnets = [First, Second] }, "br0", 7, 1500, new AddressPool(First, Second));
+        new HostNetwork { Id = "n", Name = "front", Subnets = [First, Second] }, "br0", 7, 1500, new LocalAddressPool(First, Second));
 
     [Fact]
     public void An_interface_without_a_requested_address_gets_the_next_free_one()
@@ -35,7 +35,7 @@ public sealed class AddressChoiceTests
     public void An_address_that_cannot_be_used_is_refused_with_the_reason(string address, string reason) =>
         Assert.Equal(reason, Assert.Throws<NetworkException>(() => Choose(address)).Message);
 
-    private (AddressPool Pool, EndpointInfo Endpoint) Choose(string? address) => AddressChoice.Of(
+    private (LocalAddressPool Pool, EndpointInfo Endpoint) Choose(string? address) => AddressChoice.Choose(
         "web", new EndpointRequest { NetworkId = "n", Address = address is null ? null : IPAddress.Parse(address) },
         network with { Pool = network.Pool.Reserve(IPAddress.Parse("10.1.0.9")) }, index: 3, _ => "container db");
 }

@@ -46,23 +46,23 @@ public sealed class HostStateTests
     [Fact]
     public void A_removed_network_leaves_no_released_addresses()
     {
-        state.Left[("a", IPAddress.Loopback)] = ("c1", 0);
-        state.Left[("b", IPAddress.Loopback)] = ("c1", 1);
+        state.FormerOwners[("a", IPAddress.Loopback)] = ("c1", 0);
+        state.FormerOwners[("b", IPAddress.Loopback)] = ("c1", 1);
         state.RemoveNetwork("a");
-        Assert.Equal(["b"], state.Left.Keys.Select(left => left.Network));
+        Assert.Equal(["b"], state.FormerOwners.Keys.Select(left => left.Network));
     }
 
     private string? WayOut(params (string Network, int Priority)[] endpoints)
     {
         var file = Container(endpoints);
-        return state.WayOut(file.Request.Endpoints, file.Sandbox.Endpoints)?.NetworkId;
+        return state.DefaultRouteEndpoint(file.Request.Endpoints, file.Sandbox.Endpoints)?.NetworkId;
     }
 
     private void Add(string id, bool isInternal)
     {
         var subnet = new Subnet(IPNetwork.Parse("10.0.0.0/24"), IPAddress.Parse("10.0.0.1"));
         state.Networks[id] = new(
-            new HostNetwork { Id = id, Name = id, Subnets = [subnet], Internal = isInternal }, "br0", 7, 1500, new AddressPool(subnet));
+            new HostNetwork { Id = id, Name = id, Subnets = [subnet], Internal = isInternal }, "br0", 7, 1500, new LocalAddressPool(subnet));
     }
 
     /// <summary>Its addresses are 10.0.0.2, 10.0.0.3 and so on.</summary>

@@ -13,13 +13,13 @@ namespace Orchestrator.Tests.Unit.Worker.Network;
 public sealed class NetworkStoreTests : IDisposable
 {
     private readonly string root = Directory.CreateTempSubdirectory("orch-unit-").FullName;
-    private readonly ToldLog<NetworkStoreTests> log = new();
-    private readonly SetAside unreadable;
+    private readonly RecordingLogger<NetworkStoreTests> log = new();
+    private readonly CorruptRecordStore unreadable;
     private readonly NetworkStore store;
 
     public NetworkStoreTests()
     {
-        unreadable = new SetAside(SetAside.FolderOf(root), log);
+        unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(root), log);
         store = new NetworkStore(Path.Combine(root, "network"), unreadable);
         store.SaveNetworks(new([Named("one"), Named("two")]));
         store.SaveServices(new ServiceTable { Version = 4 });
@@ -55,14 +55,14 @@ public sealed class NetworkStoreTests : IDisposable
         var services = store.LoadServices();
         var tunnels = store.LoadTunnels();
         var sandboxes = store.LoadSandboxes().Select(s => s.Request.Id).Order().ToArray();
-        var notes = new HostNetworkNotes(Path.Combine(root, "network", "notes.json"), unreadable);
+        var metadata = new HostNetworkMetadataStore(Path.Combine(root, "network", "notes.json"), unreadable);
 
         Assert.Equal(file == "networks.json" ? 0 : 2, networks.Length);
         Assert.Equal(file != "services.json", services is not null);
         Assert.True(file == "tunnels.json" || tunnels is not null);
         Assert.Equal(file == "sandboxes/a.json" ? ["b"] : ["a", "b"], sandboxes);
-        Assert.Null(notes.Of("one"));
-        notes.Set("one", new());
+        Assert.Null(metadata.Find("one"));
+        metadata.Set("one", new());
         if (log.Lines.IsEmpty)
             Assert.Contains(file, new[] { "tunnels.json", "notes.json" }); // an empty object, or none, says that there is nothing
         else

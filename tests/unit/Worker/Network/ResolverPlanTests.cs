@@ -87,7 +87,7 @@ public sealed class ResolverPlanTests
     {
         var subnet = new Subnet(IPNetwork.Parse("10.0.0.0/24"), Address(1));
         return new(new HostNetwork { Id = id, Name = id, Subnets = [subnet], Internal = isInternal }, "br0", 7, 1500,
-            new AddressPool(subnet));
+            new LocalAddressPool(subnet));
     }
 
     private static SandboxFile Container(string network, IPAddress address, params string[] aliases) => new(

@@ -14,7 +14,7 @@ public sealed class ServicePortPlanTests
     [Fact]
     public void Only_ports_that_are_not_published_yet_are_fresh()
     {
-        var plan = ServicePortPlan.Of(Table(Port("web", 80), Port("api", 81)), [Port("web", 80)], []);
+        var plan = ServicePortPlan.Build(Table(Port("web", 80), Port("api", 81)), [Port("web", 80)], []);
         Assert.Equal([81], plan.Fresh.Select(port => port.Port));
         Assert.Empty(plan.Conflicts);
     }
@@ -22,7 +22,7 @@ public sealed class ServicePortPlanTests
     [Fact]
     public void A_port_that_another_service_or_a_container_has_is_a_conflict_with_its_holder_named()
     {
-        var plan = ServicePortPlan.Of(
+        var plan = ServicePortPlan.Build(
             Table(Port("web", 80), Port("api", 80) with { HostIp = Host }, Port("db", 5432),
                 Port("sig", 90) with { Protocol = PortProtocol.Sctp }),
             [], [Container(5432)]);
@@ -49,7 +49,7 @@ public sealed class ServicePortPlanTests
     public void Every_port_can_be_published()
     {
         var table = Table([.. Enumerable.Range(1, 65_535).Select(port => Port("web", port))]);
-        Assert.Equal([1], ServicePortPlan.Of(table, table.Ports[1..], []).Fresh.Select(port => port.Port));
+        Assert.Equal([1], ServicePortPlan.Build(table, table.Ports[1..], []).Fresh.Select(port => port.Port));
         Assert.Equal(65_535, ServicePortPlan.Accept(table, table.Ports, table.Ports.Select(ServicePortPlan.Held).ToHashSet()).Length);
     }
 

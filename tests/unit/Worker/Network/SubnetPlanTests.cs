@@ -15,7 +15,7 @@ public sealed class SubnetPlanTests
     [InlineData("bridge", "10.0.0.0/31", "10.0.0.1", "network web: subnet 10.0.0.0/31 has an unsupported size; use /8 to /30")]
     [InlineData("bridge", "10.9.0.0/16", "10.9.0.1", "network web: subnet 10.9.0.0/16 overlaps the host's route 10.9.8.0/24 on eth1")]
     [InlineData("bridge", "10.9.8.128/25", "10.9.8.129", "network web: subnet 10.9.8.128/25 overlaps the host's route 10.9.8.0/24 on eth1")]
-    public void What_cannot_be_had_is_refused_with_a_sentence(string driver, string subnet, string gateway, string? sentence)
+    public void An_unavailable_subnet_is_refused_with_a_message(string driver, string subnet, string gateway, string? sentence)
     {
         var network = new HostNetwork
         {
@@ -52,15 +52,15 @@ public sealed class SubnetPlanTests
     }
 
     [Fact]
-    public void Managers_are_told_of_the_widest_ranges_and_of_none_within_another()
+    public void Only_the_widest_ranges_are_reported_to_managers()
     {
         Assert.Equal(
             ["10.0.0.0/16", "172.20.0.0/16", "192.168.1.0/24"],
-            Told("192.168.1.7/32", "172.20.0.0/16", "10.0.3.0/24", "192.168.1.0/24", "10.0.0.0/16", "172.20.0.0/16"));
-        var many = Told([.. Enumerable.Range(0, 1000).Select(i => $"10.{i / 256}.{i % 256}.4/32"), "192.168.0.0/16"]);
+            Reported("192.168.1.7/32", "172.20.0.0/16", "10.0.3.0/24", "192.168.1.0/24", "10.0.0.0/16", "172.20.0.0/16"));
+        var many = Reported([.. Enumerable.Range(0, 1000).Select(i => $"10.{i / 256}.{i % 256}.4/32"), "192.168.0.0/16"]);
         Assert.Equal((256, "192.168.0.0/16"), (many.Count, many[^1]));
 
-        static List<string> Told(params string[] routes) =>
+        static List<string> Reported(params string[] routes) =>
             [.. SubnetPlan.Widest(routes.Select(r => new TakenRange(IPNetwork.Parse(r), "a route"))).Select(r => r.Prefix.ToString())];
     }
 

@@ -48,10 +48,10 @@ internal sealed class FakeNetworkPlugin : FakePlugin
         return plugin;
     }
 
-    protected override JsonObject? Answer(string method, JsonObject request)
+    protected override JsonObject? Respond(string method, JsonObject request)
     {
         Requests[method] = request.ToJsonString();
-        var answer = method switch
+        var response = method switch
         {
             "Activate" => new() { ["Implements"] = new JsonArray("NetworkDriver", "IpamDriver") },
             "GetCapabilities" =>
@@ -68,13 +68,13 @@ internal sealed class FakeNetworkPlugin : FakePlugin
                 or "DeleteEndpoint" or "Leave" => [],
             _ => (JsonObject?)null,
         };
-        if (answer is null || method is "Activate" or "GetCapabilities" or "GetDefaultAddressSpaces")
-            return answer;
+        if (response is null || method is "Activate" or "GetCapabilities" or "GetDefaultAddressSpaces")
+            return response;
         var subject = Subject(method, request);
         if (method == "DeleteEndpoint")
             Unplug(subject);
         Done.Add($"{method} {subject}".Trim());
-        return answer;
+        return response;
     }
 
     private static string Text(JsonObject request, string member) => (string?)request[member] ?? "";
@@ -102,9 +102,9 @@ internal sealed class FakeNetworkPlugin : FakePlugin
 
     private JsonObject Join(string address)
     {
-        var answer = new JsonObject { ["InterfaceName"] = new JsonObject { ["SrcName"] = Plug(address), ["DstPrefix"] = "pet" } };
+        var response = new JsonObject { ["InterfaceName"] = new JsonObject { ["SrcName"] = Plug(address), ["DstPrefix"] = "pet" } };
         foreach (var (member, value) in Joined)
-            answer[member] = JsonNode.Parse(value);
-        return answer;
+            response[member] = JsonNode.Parse(value);
+        return response;
     }
 }

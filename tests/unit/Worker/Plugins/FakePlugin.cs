@@ -25,7 +25,7 @@ internal abstract class FakePlugin : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(k => k.ListenUnixSocket(socket));
         app = builder.Build();
-        app.Run(AnswerAsync);
+        app.Run(RespondAsync);
         await app.StartAsync();
     }
 
@@ -38,18 +38,18 @@ internal abstract class FakePlugin : IAsyncDisposable
     }
 
     /// <summary>Responds to a call. Null: it does not have the method. Only one call runs at a time.</summary>
-    protected abstract JsonObject? Answer(string method, JsonObject request);
+    protected abstract JsonObject? Respond(string method, JsonObject request);
 
-    private async Task AnswerAsync(HttpContext http)
+    private async Task RespondAsync(HttpContext http)
     {
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body);
         var request = body.Length == 0 ? [] : JsonNode.Parse(body.ToArray())!.AsObject();
         var method = http.Request.Path.Value!.Split('.')[^1];
-        JsonObject? answer;
+        JsonObject? response;
         lock (Done)
-            answer = Errors.TryGetValue(method, out var error) ? new() { ["Err"] = error } : Answer(method, request);
-        http.Response.StatusCode = answer is null ? 404 : answer.ContainsKey("Err") ? 500 : 200;
-        await http.Response.WriteAsync(answer?.ToJsonString() ?? "");
+            response = Errors.TryGetValue(method, out var error) ? new() { ["Err"] = error } : Respond(method, request);
+        http.Response.StatusCode = response is null ? 404 : response.ContainsKey("Err") ? 500 : 200;
+        await http.Response.WriteAsync(response?.ToJsonString() ?? "");
     }
 }

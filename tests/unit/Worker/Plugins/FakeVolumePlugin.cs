@@ -20,7 +20,7 @@ internal sealed class FakeVolumePlugin(string folder) : FakePlugin
         return plugin;
     }
 
-    protected override JsonObject? Answer(string method, JsonObject request)
+    protected override JsonObject? Respond(string method, JsonObject request)
     {
         var name = (string?)request["Name"] ?? "";
         var path = Path.Combine(folder, name);

@@ -6,8 +6,8 @@ namespace Orchestrator.Tests.Unit.Worker.Plugins;
 
 public sealed class PluginCallerTests
 {
-    private static readonly PluginMethod<NoRequest, PluginAnswer> Method = new(
-        "Driver.Do", PluginJson.Default.NoRequest, PluginJson.Default.PluginAnswer, TimeSpan.FromSeconds(10));
+    private static readonly PluginMethod<NoRequest, PluginResponse> Method = new(
+        "Driver.Do", PluginJson.Default.NoRequest, PluginJson.Default.PluginResponse, TimeSpan.FromSeconds(10));
 
     [Fact]
     public async Task A_plugin_that_closes_each_connection_after_a_moment_can_be_called_again_at_once()
@@ -20,7 +20,7 @@ public sealed class PluginCallerTests
         var serving = ServeAsync(listener, stop.Token);
         try
         {
-            using var caller = new PluginCaller(new PluginPlace("old", new Uri("unix://" + path)), TimeProvider.System);
+            using var caller = new PluginCaller(new PluginLocation("old", new Uri("unix://" + path)), TimeProvider.System);
             for (var call = 0; call < 3; call++)
                 Assert.Null((await caller.TryAsync(Method, NoRequest.Value, TimeSpan.FromSeconds(10), CancellationToken.None)).Err);
         }

@@ -17,10 +17,10 @@ public sealed class ShimRuntimeTests
     [Fact]
     public async Task A_start_that_lost_its_shim_is_repeated_if_the_next_shim_does_not_know_the_container()
     {
-        var shim = new PlayedShim();
-        shim.Plays(ContainerOperations.Start, () => throw new ShimException("lost") { Lost = true });
-        shim.Plays(ContainerOperations.List, () => new() { Containers = [] });
-        shim.Plays(ContainerOperations.Start, () => new() { Started = Started });
+        var shim = new ScriptedShim();
+        shim.Expect(ContainerOperations.Start, () => throw new ShimException("lost") { Lost = true });
+        shim.Expect(ContainerOperations.List, () => new() { Containers = [] });
+        shim.Expect(ContainerOperations.Start, () => new() { Started = Started });
         await using var runtime = new ShimRuntime(shim);
         Assert.Equal(Started, await runtime.StartAsync(Launch, default));
         Assert.Empty(shim.Left);
@@ -29,9 +29,9 @@ public sealed class ShimRuntimeTests
     [Fact]
     public async Task A_start_that_lost_its_shim_is_not_repeated_if_the_next_shim_has_taken_the_container_over()
     {
-        var shim = new PlayedShim();
-        shim.Plays(ContainerOperations.Start, () => throw new ShimException("lost") { Lost = true });
-        shim.Plays(ContainerOperations.List,
+        var shim = new ScriptedShim();
+        shim.Expect(ContainerOperations.Start, () => throw new ShimException("lost") { Lost = true });
+        shim.Expect(ContainerOperations.List,
             () => new() { Containers = [new("other", 6, default, null), new("c", 7, Started.StartedAt, null)] });
         await using var runtime = new ShimRuntime(shim);
         Assert.Equal(Started, await runtime.StartAsync(Launch, default));
@@ -40,9 +40,9 @@ public sealed class ShimRuntimeTests
     [Fact]
     public async Task What_the_shim_refuses_is_thrown_with_its_exit_code()
     {
-        var shim = new PlayedShim();
-        shim.Plays(ContainerOperations.Pause, () => new() { Failure = "The container c does not run.", FailureExitCode = 126 });
-        shim.Plays(ContainerOperations.Exec, () => new() { Failure = "no such program", FailureExitCode = 127 });
+        var shim = new ScriptedShim();
+        shim.Expect(ContainerOperations.Pause, () => new() { Failure = "The container c does not run.", FailureExitCode = 126 });
+        shim.Expect(ContainerOperations.Exec, () => new() { Failure = "no such program", FailureExitCode = 127 });
         await using var runtime = new ShimRuntime(shim);
         var refused = await Assert.ThrowsAsync<RuntimeException>(() => runtime.PauseAsync("c", default));
         Assert.Equal(("The container c does not run.", 126), (refused.Message, refused.ExitCode));
@@ -52,11 +52,11 @@ public sealed class ShimRuntimeTests
     }
 
     /// <summary>A shim that gives the scripted replies, each to the operation that it was made for.</summary>
-    private sealed class PlayedShim : IShimCaller
+    private sealed class ScriptedShim : IShimCaller
     {
-        internal Queue<(string Operation, Func<RuntimeReply> Answer)> Left { get; } = new();
+        internal Queue<(string Operation, Func<RuntimeReply> Reply)> Left { get; } = new();
 
-        internal void Plays(string operation, Func<RuntimeReply> answer) => Left.Enqueue((operation, answer));
+        internal void Expect(string operation, Func<RuntimeReply> reply) => Left.Enqueue((operation, reply));
 
         public Task<ReadOnlyMemory<byte>> CallAsync(
             string service, string operation, ReadOnlyMemory<byte> request, CancellationToken stop) =>
@@ -78,9 +78,9 @@ public sealed class ShimRuntimeTests
 
         private ReadOnlyMemory<byte> Next(string operation)
         {
-            var (expected, answer) = Left.Dequeue();
+            var (expected, reply) = Left.Dequeue();
             Assert.Equal(expected, operation);
-            return JsonSerializer.SerializeToUtf8Bytes(answer(), RuntimeJson.Default.RuntimeReply);
+            return JsonSerializer.SerializeToUtf8Bytes(reply(), RuntimeJson.Default.RuntimeReply);
         }
     }
 }

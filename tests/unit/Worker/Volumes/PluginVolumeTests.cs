@@ -66,7 +66,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
             await store.MountAsync("data", container, null, null);
         }
 
-        store = Start(new FoundUser("runs", Running: true, ["data"]), new FoundUser("ended", Running: false, ["data"]));
+        store = Start(new RecoveredVolumeUser("runs", Running: true, ["data"]), new RecoveredVolumeUser("ended", Running: false, ["data"]));
         await store.UnmountAsync("data", "runs", null); // comes after what the start has queued
         Assert.Equal(["Unmount data ended", "Unmount data runs"], plugin.Done[^2..]);
     }
@@ -150,7 +150,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
     public void A_plugin_that_does_not_answer_keeps_its_recorded_volumes_and_one_that_does_decides()
     {
         var recorded = new[] { View("a", "up"), View("b", "up"), View("c", "down"), View("d", "local") };
-        var all = VolumeListPlan.Of(
+        var all = VolumeListPlan.Build(
             recorded, [new PluginVolumes("up", [View("a", "up"), View("d", "up"), View("e", "up")]), new PluginVolumes("down", null)]);
         Assert.Equal(["a up", "c down", "d local", "e up"], all.Select(v => $"{v.Volume.Name} {v.Volume.Driver}"));
 
@@ -160,13 +160,13 @@ public sealed class PluginVolumeTests : IAsyncLifetime
 
     private static VolumeCreateRequest Named(string name) => new() { Name = name, Driver = "nas" };
 
-    private VolumeStore Start(params FoundUser[] found)
+    private VolumeStore Start(params RecoveredVolumeUser[] found)
     {
         var store = new VolumeStore(new VolumeStoreOptions
         {
             Root = Path.Combine(root, "volumes"), Time = TimeProvider.System, Log = NullLogger<VolumeStore>.Instance,
             OnEvent = e => events.Add($"{e.Action} {e.Name} {e.Attributes["driver"]}"),
-            Plugins = new PluginHost(new PluginFolders(Path.Combine(root, "sockets"), []), TimeProvider.System, NullLogger.Instance),
+            Plugins = new PluginHost(new PluginDiscovery(Path.Combine(root, "sockets"), []), TimeProvider.System, NullLogger.Instance),
         });
         store.Recover(found);
         return store;

@@ -32,7 +32,7 @@ public sealed class VolumeStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_volume_in_use_is_not_removed_and_says_by_whom()
+    public async Task A_volume_in_use_is_not_removed_and_names_its_users()
     {
         var store = Start();
         await store.HoldAsync(Named("data"), "c1", None);
@@ -56,7 +56,7 @@ public sealed class VolumeStoreTests : IDisposable
         Directory.CreateDirectory(Path.Combine(root, ".new-other", "_data"));
         Directory.CreateDirectory(Path.Combine(root, ".gone-old", "_data"));
         Directory.CreateDirectory(Path.Combine(root, "foreign"));
-        var store = Start(new FoundUser("c1", Running: false, ["data", "lost"]));
+        var store = Start(new RecoveredVolumeUser("c1", Running: false, ["data", "lost"]));
         var found = Assert.Single(store.List());
         Assert.Equal(("data", "db"), (found.Volume.Name, found.Volume.Labels["tier"]));
         Assert.Equal(["c1"], found.Users);
@@ -119,7 +119,7 @@ public sealed class VolumeStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Prune_takes_anonymous_volumes_alone_unless_it_is_told_otherwise()
+    public async Task Prune_takes_anonymous_volumes_alone_unless_all_are_asked_for()
     {
         var store = Start();
         await store.CreateAsync(Named("named", ("keep", "no")), None);
@@ -145,7 +145,7 @@ public sealed class VolumeStoreTests : IDisposable
 
     public void Dispose() => Directory.Delete(root, recursive: true);
 
-    private VolumeStore Start(params FoundUser[] found)
+    private VolumeStore Start(params RecoveredVolumeUser[] found)
     {
         var store = new VolumeStore(new VolumeStoreOptions
         {

@@ -27,7 +27,7 @@ internal sealed class ProgramFlags
         Env = FlagValues.Variables([], [.. EnvFileFlag.Read(call, call.Get(envFile)), .. call.Get(env) ?? []], call.Shell.Environment),
         Labels = FlagValues.Pairs(FileLabels(call), call.Get(label)),
         StopSignal = call.Get(stopSignal),
-        StopTimeout = (int?)FlagValues.Whole(call, stopTimeout),
+        StopTimeout = (int?)FlagValues.Integer(call, stopTimeout),
         Healthcheck = health.Apply(call, old: null),
     };
 

@@ -54,7 +54,7 @@ internal sealed class PublishedPorts
         }
     }
 
-    private static (string? Address, string Port) Host(string text, string whole)
+    private static (string? Address, string Port) Host(string text, string argument)
     {
         if (text.Length == 0)
             return (null, "");
@@ -66,7 +66,7 @@ internal sealed class PublishedPorts
             address = address[1..^1];
         return address.Length == 0 || AddressText.TryRead(address, out _)
             ? (address.Length == 0 ? null : address, text[(colon + 1)..])
-            : throw new CommandException($"invalid IP address '{address}' in --publish '{whole}'");
+            : throw new CommandException($"invalid IP address '{address}' in --publish '{argument}'");
     }
 
     private static (string Port, string Protocol) Protocol(string text)
@@ -77,7 +77,7 @@ internal sealed class PublishedPorts
             : throw new CommandException($"invalid proto: {text[(slash + 1)..]} in '{text}': use tcp, udp or sctp"));
     }
 
-    private static (int First, int Last) Range(string text, string whole, string flag)
+    private static (int First, int Last) Range(string text, string argument, string flag)
     {
         var ends = text.Split('-');
         var numbers = ends.Select(
@@ -85,7 +85,7 @@ internal sealed class PublishedPorts
             .ToList();
         return ends.Length <= 2 && !numbers.Contains(-1) && numbers[0] <= numbers[^1]
             ? (numbers[0], numbers[^1])
-            : throw new CommandException($"invalid {flag} '{whole}': '{text}' is not a port or a range of ports");
+            : throw new CommandException($"invalid {flag} '{argument}': '{text}' is not a port or a range of ports");
     }
 
     private static string Key(int port, string protocol) => string.Create(CultureInfo.InvariantCulture, $"{port}/{protocol}");

@@ -38,7 +38,7 @@ internal sealed class RunFlags
     [
         name, platform, pull, quiet, cidFile, .. streams.All, .. program.All, remove, restart, logDriver, logOpt,
         .. storage.All, .. isolation.All,
-        .. limits.All, .. network.All, runtime, .. refused.All, .. IdleFlags.OfContainers, image, words,
+        .. limits.All, .. network.All, runtime, .. refused.All, .. NoOpFlags.ForContainers, image, words,
     ];
 
     internal bool Tty(Invocation call) => streams.Tty(call);
@@ -106,9 +106,9 @@ internal sealed class RunFlags
         var parts = text.Split(':', 2);
         if (parts.Length == 1)
             return new ContainerRestartPolicy { Name = parts[0] };
-        return parts[0] == "on-failure" && int.TryParse(parts[1], System.Globalization.CultureInfo.InvariantCulture, out var most)
-            && most >= 0
-            ? new ContainerRestartPolicy { Name = parts[0], MaximumRetryCount = most }
+        return parts[0] == "on-failure" && int.TryParse(parts[1], System.Globalization.CultureInfo.InvariantCulture, out var max)
+            && max >= 0
+            ? new ContainerRestartPolicy { Name = parts[0], MaximumRetryCount = max }
             : throw new CommandException($"invalid restart policy '{text}': only on-failure takes a number, as in on-failure:3");
     }
 }

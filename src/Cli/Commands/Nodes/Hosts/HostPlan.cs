@@ -11,9 +11,9 @@ internal sealed record HostProgram(string Path, string Digest, string Machine);
 /// <param name="Problems">Error messages; empty if it can.</param>
 internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
 {
-    private const long LeastSpace = 1L << 30;
+    private const long MinFreeBytes = 1L << 30;
 
-    internal static HostPlan Of(HostFacts host, HostProgram program)
+    internal static HostPlan Create(RemoteHostFacts host, HostProgram program)
     {
         var problems = new List<string>();
         if (host.Root == "no")
@@ -25,10 +25,10 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
             problems.Add($"its kernel {host.Kernel} is older than {HostFindings.OldestKernel}");
         if (!host.Systemd)
             problems.Add("systemd does not run it: install and start orch there yourself, then use 'orch swarm join'");
-        if (host.FreeBytes < LeastSpace)
+        if (host.FreeBytes < MinFreeBytes)
             problems.Add(
                 string.Create(CultureInfo.InvariantCulture,
-                    $"only {host.FreeBytes >> 20} MiB are free in /var/lib, and {LeastSpace >> 20} are needed"));
+                    $"only {host.FreeBytes >> 20} MiB are free in /var/lib, and {MinFreeBytes >> 20} are needed"));
         problems.AddRange(host.Busy.Select(port => $"another program uses port {port}, which nodes need"));
         // A package is the administrator's choice, and nodes of different releases work together.
         return new HostPlan(problems, Installs: !host.Packaged && (host.Digest != program.Digest || !host.Active));

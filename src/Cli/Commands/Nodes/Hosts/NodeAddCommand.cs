@@ -9,8 +9,8 @@ namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 /// </summary>
 internal static class NodeAddCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     internal static Option<string[]> SshOptions() =>
         Flags.List("--ssh-option", "Option for ssh, as in ssh_config(5), such as IdentityFile=~/.ssh/lab", "key=value");
@@ -24,7 +24,7 @@ internal static class NodeAddCommand
         var ssh = SshOptions();
         var name = Flags.One("[USER@]HOST[:PORT]");
         return new Command("add", "Install orch on another host through ssh, and add it to the swarm")
-            .Does(shell, [manager, labels, advertise, program, ssh, name], async (call, stop) =>
+            .WithAction(shell, [manager, labels, advertise, program, ssh, name], async (call, stop) =>
         {
             var wanted = FlagValues.Pairs(new Dictionary<string, string>(StringComparer.Ordinal), call.Get(labels));
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
@@ -36,7 +36,7 @@ internal static class NodeAddCommand
                 RemoteAddrs = [.. (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.RemoteManagers.Select(m => m.Addr)],
             };
             using var host = new SshHost(call.Get(name), call.Get(ssh) ?? [], shell.PathOf("ssh"));
-            var facts = await PrepareAsync(shell, host, HostInstallation.Program(call.Get(program)), stop);
+            var facts = await PrepareAsync(shell, host, HostInstaller.Program(call.Get(program)), stop);
             var id = await JoinAsync(call, host, facts, request, stop);
             await NodeCommands.ChangeAsync(call, id, node => Completed(node.Spec, call.Get(manager), wanted), stop);
             await ReadyAsync(call, host, id, call.Get(manager), stop);
@@ -58,26 +58,26 @@ internal static class NodeAddCommand
     }
 
     /// <summary>Checks the host and installs orch there, unless it runs this program already.</summary>
-    private static async Task<HostFacts> PrepareAsync(Shell shell, SshHost host, HostProgram program, CancellationToken stop)
+    private static async Task<RemoteHostFacts> PrepareAsync(Shell shell, SshHost host, HostProgram program, CancellationToken stop)
     {
-        var facts = await HostInstallation.LookAsync(host, stop);
-        var plan = HostPlan.Of(facts, program);
+        var facts = await HostInstaller.InspectAsync(host, stop);
+        var plan = HostPlan.Create(facts, program);
         if (plan.Problems.Count > 0)
             throw new CommandException(string.Join('\n', plan.Problems.Select(p => $"{host.Name}: {p}")));
-        await SayAsync(shell, $"{host.Name}: Linux {facts.Kernel}, {facts.Machine}, {facts.FreeBytes >> 30} GiB free");
+        await PrintAsync(shell, $"{host.Name}: Linux {facts.Kernel}, {facts.Machine}, {facts.FreeBytes >> 30} GiB free");
         if (!plan.Installs)
         {
-            await SayAsync(shell, $"{host.Name}: orch {facts.Version} is installed");
+            await PrintAsync(shell, $"{host.Name}: orch {facts.Version} is installed");
             return facts;
         }
-        await SayAsync(shell, $"{host.Name}: {(facts.Version is null ? "installing orch" : $"replacing orch {facts.Version}")}");
-        await SayAsync(shell, $"{host.Name}: {(await HostInstallation.InstallAsync(host, facts, program, stop)).Trim()}");
+        await PrintAsync(shell, $"{host.Name}: {(facts.Version is null ? "installing orch" : $"replacing orch {facts.Version}")}");
+        await PrintAsync(shell, $"{host.Name}: {(await HostInstaller.InstallAsync(host, facts, program, stop)).Trim()}");
         return facts;
     }
 
     /// <summary>Joins the host, unless it is a node of this swarm already. Returns its node id.</summary>
     private static async Task<string> JoinAsync(
-        Invocation call, SshHost host, HostFacts facts, SwarmJoinRequest request, CancellationToken stop)
+        Invocation call, SshHost host, RemoteHostFacts facts, SwarmJoinRequest request, CancellationToken stop)
     {
         using var there = Engine(call, host, facts);
         try
@@ -87,7 +87,7 @@ internal static class NodeAddCommand
             {
                 if (!await IsMemberAsync(call.Client, state.NodeId, stop))
                     throw new CommandException($"{host.Name} is a node of another swarm: run 'orch swarm leave' there first");
-                await SayAsync(call.Shell, $"{host.Name}: is already node {state.NodeId}");
+                await PrintAsync(call.Shell, $"{host.Name}: is already node {state.NodeId}");
                 return state.NodeId;
             }
             await there.SendAsync(HttpMethod.Post, "/swarm/join", request, stop);
@@ -102,8 +102,8 @@ internal static class NodeAddCommand
     }
 
     /// <summary>A client of the other host's daemon.</summary>
-    internal static EngineClient Engine(Invocation call, SshHost host, HostFacts facts) =>
-        new(new EngineAddress("", host.Name) { Ssh = host.Place with { Sudo = facts.Sudo } }, call.Shell.Time, call.Shell.PathOf("ssh"));
+    internal static EngineClient Engine(Invocation call, SshHost host, RemoteHostFacts facts) =>
+        new(new EngineAddress("", host.Name) { Ssh = host.Address with { Sudo = facts.Sudo } }, call.Shell.Time, call.Shell.PathOf("ssh"));
 
     internal static async Task<bool> IsMemberAsync(EngineClient client, string node, CancellationToken stop)
     {
@@ -119,18 +119,18 @@ internal static class NodeAddCommand
             var node = await call.Client.GetAsync<Node>($"/nodes/{id}", stop);
             if (node.Status.State == NodeState.Ready && (!manager || node.ManagerStatus is { Reachability: Reachability.Reachable }))
             {
-                await SayAsync(call.Shell,
+                await PrintAsync(call.Shell,
                     $"{host.Name}: is ready as {(node.ManagerStatus is null ? "worker" : "manager")} {node.Description?.Hostname} ({id})");
                 return;
             }
-            if (call.Shell.Time.GetElapsedTime(began) > Patience)
-                throw new CommandException($"{host.Name} joined as node {id}, but is not ready after {Patience.TotalSeconds:F0} s: 'journalctl -u orch' there says more");
-            await Task.Delay(Look, call.Shell.Time, stop);
+            if (call.Shell.Time.GetElapsedTime(began) > Timeout)
+                throw new CommandException($"{host.Name} joined as node {id}, but is not ready after {Timeout.TotalSeconds:F0} s: 'journalctl -u orch' there says more");
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
         }
     }
 
     /// <summary>Prints a step at once, because the next one may take long.</summary>
-    internal static async Task SayAsync(Shell shell, string line)
+    internal static async Task PrintAsync(Shell shell, string line)
     {
         await shell.Out.WriteLineAsync(ControlCharacters.Escape(line));
         await shell.Out.FlushAsync();

@@ -7,28 +7,28 @@ namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 /// <summary><c>orch node rm --wipe</c>: moves a node's tasks away, removes it from the swarm, and removes orch from its host.</summary>
 internal static class NodeWipe
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <param name="force">Does not ask, and does not wait for tasks to move.</param>
     internal static async Task RunAsync(Invocation call, string name, IReadOnlyList<string> options, bool force, CancellationToken stop)
     {
         using var host = new SshHost(name, options, call.Shell.PathOf("ssh"));
-        var facts = await HostInstallation.LookAsync(host, stop);
+        var facts = await HostInstaller.InspectAsync(host, stop);
         if (facts.Root == "no")
             throw new CommandException($"{name}: this user is not root, and sudo wants a password");
         if (facts.Version is null)
             throw new CommandException($"{name}: orch is not installed there");
-        if (!force && !await Consent.IsGivenAsync(
+        if (!force && !await Confirmation.ConfirmAsync(
             call, $"WARNING! This removes orch from {name}, with all its containers, volumes and images.", stop))
             return;
         if (facts.Active)
             await LeaveAsync(call, host, facts, force, stop);
-        await NodeAddCommand.SayAsync(
-            call.Shell, $"{name}: {(await HostInstallation.PurgeAsync(host, facts, stop)).Trim().Split('\n')[^1]}");
+        await NodeAddCommand.PrintAsync(
+            call.Shell, $"{name}: {(await HostInstaller.PurgeAsync(host, facts, stop)).Trim().Split('\n')[^1]}");
     }
 
-    private static async Task LeaveAsync(Invocation call, SshHost host, HostFacts facts, bool force, CancellationToken stop)
+    private static async Task LeaveAsync(Invocation call, SshHost host, RemoteHostFacts facts, bool force, CancellationToken stop)
     {
         using var there = NodeAddCommand.Engine(call, host, facts);
         var state = (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
@@ -46,7 +46,7 @@ internal static class NodeWipe
             async () => (await call.Client.GetAsync<Node>($"/nodes/{state.NodeId}", stop)).ManagerStatus is null, stop);
         await there.SendAsync(HttpMethod.Post, EngineClient.Query("/swarm/leave", ("force", "1")), stop);
         await call.Client.SendAsync(HttpMethod.Delete, EngineClient.Query($"/nodes/{state.NodeId}", ("force", "1")), stop);
-        await NodeAddCommand.SayAsync(call.Shell, $"{host.Name}: left the swarm");
+        await NodeAddCommand.PrintAsync(call.Shell, $"{host.Name}: left the swarm");
     }
 
     private static async Task<bool> RunsTasksAsync(EngineClient client, string node, CancellationToken stop)
@@ -57,15 +57,15 @@ internal static class NodeWipe
         return tasks.Any(t => t.Status.State == TaskState.Running);
     }
 
-    private static async Task UntilAsync(Invocation call, string complaint, Func<Task<bool>> done, CancellationToken stop)
+    private static async Task UntilAsync(Invocation call, string timeoutMessage, Func<Task<bool>> done, CancellationToken stop)
     {
         var began = call.Shell.Time.GetTimestamp();
         while (!await done())
         {
-            if (call.Shell.Time.GetElapsedTime(began) > Patience)
+            if (call.Shell.Time.GetElapsedTime(began) > Timeout)
                 throw new CommandException(
-                    $"{complaint} after {Patience.TotalSeconds:F0} s, so nothing was removed: --force does not wait for tasks");
-            await Task.Delay(Look, call.Shell.Time, stop);
+                    $"{timeoutMessage} after {Timeout.TotalSeconds:F0} s, so nothing was removed: --force does not wait for tasks");
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
         }
     }
 }

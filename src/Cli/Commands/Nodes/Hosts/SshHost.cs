@@ -19,24 +19,24 @@ internal sealed class SshHost : IDisposable
     /// <param name="options">Options of ssh_config(5).</param>
     internal SshHost(string name, IReadOnlyList<string> options, string program)
     {
-        if (SshPlace.Parse(SshPlace.Scheme + name) is not { Socket: null } place)
+        if (SshAddress.Parse(SshAddress.Scheme + name) is not { Socket: null } address)
             throw new CommandException($"'{name}' is not [USER@]HOST[:PORT]");
         this.program = program;
         folder = Directory.CreateTempSubdirectory("orch-ssh-");
         Name = name;
-        Place = place with { Options = [.. options, $"ControlPath={folder.FullName}/login", "ControlMaster=auto", "ControlPersist=60"] };
+        Address = address with { Options = [.. options, $"ControlPath={folder.FullName}/login", "ControlMaster=auto", "ControlPersist=60"] };
     }
 
     internal string Name { get; }
 
-    internal SshPlace Place { get; }
+    internal SshAddress Address { get; }
 
     /// <summary>Runs a command and returns its output.</summary>
     /// <param name="input">Writes the command's standard input.</param>
     /// <exception cref="CommandException">The host cannot be reached, or the command failed; it has printed why.</exception>
     internal async Task<string> RunAsync(string what, string command, Func<Stream, Task> input, CancellationToken stop)
     {
-        using var ssh = Start([.. Place.Login, command]);
+        using var ssh = Start([.. Address.Login, command]);
         var output = ssh.StandardOutput.ReadToEndAsync(stop);
         try
         {
@@ -62,7 +62,7 @@ internal sealed class SshHost : IDisposable
     {
         if (File.Exists(Path.Combine(folder.FullName, "login")))
         {
-            using var ssh = Start(["-q", "-O", "exit", .. Place.Login]);
+            using var ssh = Start(["-q", "-O", "exit", .. Address.Login]);
             ssh.StandardInput.Close();
             ssh.WaitForExit();
         }

@@ -11,19 +11,19 @@ internal static class RowsFormat
 
     internal static byte[] Write(JournalRows rows)
     {
-        using var writer = Begin(rows.Entries.Sum(e => e.Payload.Length + 64) + rows.Pieces.Sum(p => p.Payload.Length + 32) + 1024);
+        using var writer = Begin(rows.Entries.Sum(e => e.Payload.Length + 64) + rows.Chunks.Sum(p => p.Payload.Length + 32) + 1024);
         Put(writer, rows.Head);
         writer.Write(rows.CutFrom is not null);
         writer.Write(rows.CutFrom ?? 0);
         writer.Write(rows.ForgetBelow);
         Put(writer, rows.Dropped);
         Put(writer, rows.Entries);
-        writer.Write(rows.Pieces.Count);
-        foreach (var piece in rows.Pieces)
+        writer.Write(rows.Chunks.Count);
+        foreach (var chunk in rows.Chunks)
         {
-            writer.Write(piece.Series);
-            writer.Write(piece.Number);
-            Put(writer, piece.Payload);
+            writer.Write(chunk.Series);
+            writer.Write(chunk.Number);
+            Put(writer, chunk.Payload);
         }
 
         Put(writer, rows.Snapshot);
@@ -42,7 +42,7 @@ internal static class RowsFormat
             ForgetBelow = reader.ReadUInt64(),
             Dropped = Ranges(reader),
             Entries = Entries(reader),
-            Pieces = Many(reader, 16, r => new PieceRow(r.ReadInt64(), r.ReadInt32(), Bytes(r) ?? [])),
+            Chunks = Many(reader, 16, r => new ChunkRow(r.ReadInt64(), r.ReadInt32(), Bytes(r) ?? [])),
             Snapshot = Snapshot(reader),
         };
     });
@@ -124,7 +124,7 @@ internal static class RowsFormat
     private static EntryRow[] Entries(BinaryReader reader) =>
         Many(reader, 21, r => new EntryRow(r.ReadUInt64(), r.ReadUInt64(), r.ReadString(), Bytes(r) ?? []));
 
-    private static void Put(BinaryWriter writer, IReadOnlyList<PieceRange> ranges)
+    private static void Put(BinaryWriter writer, IReadOnlyList<ChunkRange> ranges)
     {
         writer.Write(ranges.Count);
         foreach (var (series, from, to) in ranges)
@@ -135,8 +135,8 @@ internal static class RowsFormat
         }
     }
 
-    private static PieceRange[] Ranges(BinaryReader reader) =>
-        Many(reader, 16, r => new PieceRange(r.ReadInt64(), r.ReadInt32(), r.ReadInt32()));
+    private static ChunkRange[] Ranges(BinaryReader reader) =>
+        Many(reader, 16, r => new ChunkRange(r.ReadInt64(), r.ReadInt32(), r.ReadInt32()));
 
     private static void Put(BinaryWriter writer, SnapshotRow? snapshot)
     {
@@ -170,11 +170,11 @@ internal static class RowsFormat
         return length < 0 ? null : reader.ReadBytes(length);
     }
 
-    /// <param name="atLeast">The size of the smallest item in bytes, so that a damaged count does not reserve memory.</param>
-    private static T[] Many<T>(BinaryReader reader, int atLeast, Func<BinaryReader, T> read)
+    /// <param name="minItemBytes">The size of the smallest item in bytes, so that a damaged count does not reserve memory.</param>
+    private static T[] Many<T>(BinaryReader reader, int minItemBytes, Func<BinaryReader, T> read)
     {
         var count = reader.ReadInt32();
-        if (count < 0 || count > Left(reader) / atLeast)
+        if (count < 0 || count > Left(reader) / minItemBytes)
             throw new EndOfStreamException();
         var many = new T[count];
         for (var i = 0; i < count; i++)

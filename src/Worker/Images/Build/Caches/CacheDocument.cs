@@ -15,7 +15,7 @@ internal static class CacheDocument
 {
     private const string Label = "orch.build.cache.v1";
 
-    internal static (ImageDocument Document, ImmutableArray<Descriptor> Layers) Of(IEnumerable<KeyValuePair<string, CachedStep>> results)
+    internal static (ImageDocument Document, ImmutableArray<Descriptor> Layers) Build(IEnumerable<KeyValuePair<string, CachedStep>> results)
     {
         var steps = results.OrderBy(s => s.Key, StringComparer.Ordinal).ToList();
         var layers = steps.Select(s => s.Value.Layer).OfType<BuiltLayer>().DistinctBy(l => l.DiffId, StringComparer.Ordinal).ToList();
@@ -38,7 +38,7 @@ internal static class CacheDocument
     internal static Dictionary<string, CachedStep> Steps(ImageDocument document, ImmutableArray<Descriptor> layers)
     {
         var listed = document.Config?.Labels?.GetValueOrDefault(Label) is { } text
-            ? RegistryAnswers.Parse(Encoding.UTF8.GetBytes(text), "the cache's list of steps", BuildJson.Default.DictionaryStringCachedStep)
+            ? RegistryResponseReader.Parse(Encoding.UTF8.GetBytes(text), "the cache's list of steps", BuildJson.Default.DictionaryStringCachedStep)
             : InHistory(document);
         return listed.ToDictionary(s => s.Key, s => WithBlob(s.Value), StringComparer.Ordinal);
 

@@ -8,7 +8,7 @@ internal sealed class CacheTrimLoop(TimeProvider time)
     /// <summary>Measuring the cache walks the folders of cache mounts, so a series of builds is measured once.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMinutes(1);
 
-    private readonly Mailbox<bool> changes = new(1, WhenFull.DropNewest);
+    private readonly Mailbox<bool> changes = new(1, OverflowPolicy.DropNewest);
 
     /// <summary>The cache may have grown, or its limits have changed.</summary>
     internal void Wake() => changes.TrySend(true);

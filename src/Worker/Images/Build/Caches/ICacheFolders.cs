@@ -10,5 +10,5 @@ internal interface ICacheFolders
     Task ReadAsync(string folder, string digest, BlobWriter to, CancellationToken stop);
 
     /// <summary>Gives the client a cache, which it enters into the folder's index.</summary>
-    Task WriteAsync(string folder, StoredImage cache, ImageContent content, CancellationToken stop);
+    Task WriteAsync(string folder, StoredImage cache, ImageStorage content, CancellationToken stop);
 }

@@ -12,7 +12,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
 {
     private readonly Lock gate = new();
     private readonly Dictionary<string, int> users = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, SemaphoreSlim> turns = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SemaphoreSlim> locks = new(StringComparer.Ordinal);
 
     /// <summary>Every cache, the one that was used longest ago first.</summary>
     internal IReadOnlyList<CacheEntry> All =>
@@ -30,7 +30,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
         if (mount.Sharing == CacheSharing.Locked)
         {
             lock (gate)
-                turn = turns.TryGetValue(key, out var known) ? known : turns[key] = new(1);
+                turn = locks.TryGetValue(key, out var known) ? known : locks[key] = new(1);
             await turn.WaitAsync(stop);
         }
         lock (gate)
@@ -53,7 +53,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
             {
                 if (users.ContainsKey(Path.GetFileName(folder)) || UsedAt(folder) > until)
                     continue;
-                freed += TreeSize.Of(folder, default);
+                freed += TreeSize.Measure(folder, default);
                 FileTree.Delete(folder);
             }
         }
@@ -63,7 +63,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
     private CacheEntry Describe(string folder)
     {
         var (key, used) = (Path.GetFileName(folder), UsedAt(folder));
-        var size = TreeSize.Of(folder, default); // outside of the lock: builds must not wait for the walk
+        var size = TreeSize.Measure(folder, default); // outside of the lock: builds must not wait for the walk
         lock (gate)
         {
             return new(key, "exec.cachemount", "a folder of RUN --mount=type=cache", size)

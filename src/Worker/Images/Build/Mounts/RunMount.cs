@@ -75,7 +75,7 @@ internal sealed record RunMount
             ? Enum.TryParse<RunMountKind>(type, ignoreCase: true, out var known) && !char.IsAsciiDigit(type[0])
                 ? known
                 : throw new FormatException(
-                    $"unsupported mount type \"{type}\"{Spelling.Suggest(type, ["bind", "cache", "tmpfs", "secret", "ssh"])}")
+                    $"unsupported mount type \"{type}\"{DockerfileSuggestions.Suggest(type, ["bind", "cache", "tmpfs", "secret", "ssh"])}")
             : RunMountKind.Bind;
         var mount = fields.Aggregate(new RunMount { Kind = kind, ReadOnly = kind is not (RunMountKind.Cache or RunMountKind.Tmpfs) },
             (m, f) => m.With(f.Key, f.Value));
@@ -100,7 +100,7 @@ internal sealed record RunMount
         FormatException Wrong() => new($"invalid value for {key}: {value}");
         string Text() => value ?? throw new FormatException($"invalid field '{key}' must be a key=value pair");
         bool Flag() => value is null or "1" || (value != "0" && (bool.TryParse(value, out var on) ? on : throw Wrong()));
-        uint Whole() => uint.TryParse(Text(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw Wrong();
+        uint Integer() => uint.TryParse(Text(), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw Wrong();
         return key switch
         {
             "type" => this,
@@ -114,11 +114,11 @@ internal sealed record RunMount
                 this with { Sharing = Enum.TryParse<CacheSharing>(Text(), ignoreCase: true, out var sharing) ? sharing : throw Wrong() },
             "required" => this with { Required = Flag() },
             "size" => this with { Size = LogOptions.Size(Text()) ?? throw Wrong() },
-            "mode" => this with { Mode = FileModes.Octal(Text()) ?? throw Wrong() },
-            "uid" => this with { Uid = Whole() },
-            "gid" => this with { Gid = Whole() },
+            "mode" => this with { Mode = ChmodParser.Octal(Text()) ?? throw Wrong() },
+            "uid" => this with { Uid = Integer() },
+            "gid" => this with { Gid = Integer() },
             "env" => this with { Variable = Text() },
-            _ => throw new FormatException($"unexpected key '{key}' in a mount{Spelling.Suggest(key, keys)}"),
+            _ => throw new FormatException($"unexpected key '{key}' in a mount{DockerfileSuggestions.Suggest(key, keys)}"),
         };
     }
 

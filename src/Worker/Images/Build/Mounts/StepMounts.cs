@@ -105,9 +105,9 @@ internal sealed class StepMounts : IDisposable
     {
         if (files.View.Find(mount.Source) is null)
             throw Missing(mount);
-        var whole = MountedFolders.Open(files.Folders, scratch, upper);
-        held.Add(whole);
-        return $"{whole.Path}/{files.View.Resolve(mount.Source).Trim('/')}".TrimEnd('/');
+        var overlay = MountedFolders.Open(files.Folders, scratch, upper);
+        held.Add(overlay);
+        return $"{overlay.Path}/{files.View.Resolve(mount.Source).Trim('/')}".TrimEnd('/');
     }
 
     private async Task AddSecretAsync(RunMount mount, string target, IBuildClient client, CancellationToken stop)
@@ -135,13 +135,13 @@ internal sealed class StepMounts : IDisposable
             return;
         }
         held.Add(agent);
-        agent.Give(mount.Uid ?? 0, mount.Gid ?? 0, mount.Mode ?? 0x180);
-        var place = target.Length > 0
+        agent.ChangeOwner(mount.Uid ?? 0, mount.Gid ?? 0, mount.Mode ?? 0x180);
+        var mountPath = target.Length > 0
             ? target
             : $"/run/buildkit/ssh_agent.{mounts.Count(m => m.Target.StartsWith("/run/buildkit/ssh_agent.", StringComparison.Ordinal))}";
-        mounts.Add(new(place, agent.Path));
+        mounts.Add(new(mountPath, agent.Path));
         if (!variables.Exists(v => v.StartsWith(AgentVariable + "=", StringComparison.Ordinal)))
-            variables.Add($"{AgentVariable}={place}");
+            variables.Add($"{AgentVariable}={mountPath}");
     }
 
     private static FormatException Missing(RunMount mount) =>

@@ -36,7 +36,7 @@ internal static class WebFile
             if (!response.IsSuccessStatusCode)
                 throw ImageException.Invalid($"{url}: the server answered {(int)response.StatusCode} {response.ReasonPhrase}");
             await using var body = await response.Content.ReadAsStreamAsync(stop);
-            await DiskRoom.FillAsync(path, buffer => body.ReadAsync(buffer, stop), null, stop);
+            await FreeSpaceGuard.FillAsync(path, buffer => body.ReadAsync(buffer, stop), null, stop);
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             if (response.Content.Headers.LastModified is { } modified)
                 File.SetLastWriteTimeUtc(path, modified.UtcDateTime);

@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Images.Build.Results;
 internal sealed record BuildFacts
 {
     public required BuildRequest Request { get; init; }
-    public required ProvenanceWish Wish { get; init; }
+    public required ProvenanceOptions Options { get; init; }
     public required BuildMaterials Materials { get; init; }
 
     public required string Dockerfile { get; init; }
@@ -57,7 +57,7 @@ internal static class Provenance
 
             json.WriteEndArray();
             json.WriteStartObject("predicate");
-            WriteObject(json, "builder", ("id", facts.Wish.BuilderId));
+            WriteObject(json, "builder", ("id", facts.Options.BuilderId));
             json.WriteString("buildType", BuildKit);
             WriteMaterials(json, facts.Materials.All);
             WriteInvocation(json, facts);
@@ -100,7 +100,7 @@ internal static class Provenance
         json.WriteStartObject("parameters");
         json.WriteString("frontend", "dockerfile.v0");
         WriteObject(json, "args", [.. Arguments(facts)]);
-        if (facts.Wish.IsMax)
+        if (facts.Options.IsMax)
         {
             WriteNames(json, "secrets", "id", facts.Materials.Mounted(RunMountKind.Secret));
             WriteNames(json, "ssh", "id", facts.Materials.Mounted(RunMountKind.Ssh));
@@ -117,7 +117,7 @@ internal static class Provenance
     {
         if (facts.Request.Target is { } target)
             yield return ("target", target);
-        if (!facts.Wish.IsMax)
+        if (!facts.Options.IsMax)
             yield break;
         foreach (var (name, value) in facts.Request.BuildArgs)
             yield return ($"build-arg:{name}", value ?? "");
@@ -132,13 +132,13 @@ internal static class Provenance
         json.WriteString("buildStartedOn", facts.Started);
         json.WriteString("buildFinishedOn", facts.Finished);
         json.WriteStartObject("completeness");
-        json.WriteBoolean("parameters", facts.Wish.IsMax || facts.Request.BuildArgs.Count + facts.Request.Labels.Count == 0);
+        json.WriteBoolean("parameters", facts.Options.IsMax || facts.Request.BuildArgs.Count + facts.Request.Labels.Count == 0);
         json.WriteBoolean("environment", true);
         json.WriteBoolean("materials", facts.Request.Remote is not null && facts.Request.Contexts.IsEmpty);
         json.WriteEndObject();
-        json.WriteBoolean("reproducible", facts.Wish.IsReproducible);
+        json.WriteBoolean("reproducible", facts.Options.IsReproducible);
         json.WriteStartObject($"{BuildKit}#metadata");
-        if (facts.Wish.IsMax)
+        if (facts.Options.IsMax)
         {
             json.WriteStartObject("source");
             json.WriteStartArray("infos");

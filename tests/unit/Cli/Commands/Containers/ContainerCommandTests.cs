@@ -22,7 +22,7 @@ public sealed class ContainerCommandTests
     }
 
     [Fact]
-    public async Task Rows_tell_local_volumes_and_times_as_docker_does()
+    public async Task Rows_show_local_volumes_and_times_as_docker_does()
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /containers/json", Row);

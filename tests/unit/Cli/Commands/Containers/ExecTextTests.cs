@@ -25,10 +25,10 @@ public sealed class ExecTextTests
     {
         foreach (var request in Requests)
             Assert.Equal(Encoding.UTF8.GetString(ModelJson.Write(request)),
-                Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<ExecCreateRequest>(ExecTexts.Of(request)))));
+                Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<ExecCreateRequest>(ExecJson.Serialize(request)))));
         foreach (var start in new ExecStartRequest[] { new(), new() { Detach = true, Tty = true, ConsoleSize = [1, 2] } })
             Assert.Equal(Encoding.UTF8.GetString(ModelJson.Write(start)),
-                Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<ExecStartRequest>(ExecTexts.Of(start)))));
+                Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<ExecStartRequest>(ExecJson.Serialize(start)))));
     }
 
     [Fact]
@@ -39,19 +39,19 @@ public sealed class ExecTextTests
     }
 
     [Fact]
-    public void Answers_are_read_as_the_model_writes_them()
+    public void Responses_are_read_as_the_model_writes_them()
     {
-        Assert.Equal("abc", ExecTexts.Id(ModelJson.Write(new ContainerCreateReply { Id = "abc", Warnings = ["Id"] })));
+        Assert.Equal("abc", ExecJson.Id(ModelJson.Write(new ContainerCreateReply { Id = "abc", Warnings = ["Id"] })));
         foreach (var (running, code) in new (bool, int?)[] { (true, null), (false, 7), (false, 0), (false, null) })
         {
             var inspected = new ExecInspect
             {
                 Id = "e", Running = running, ExitCode = code, ProcessConfig = new() { Entrypoint = "Running", Arguments = ["ExitCode"] },
             };
-            Assert.Equal((running, code), ExecTexts.State(ModelJson.Write(inspected)));
+            Assert.Equal((running, code), ExecJson.State(ModelJson.Write(inspected)));
             Assert.Equal(
                 (running, code),
-                ExecTexts.State(
+                ExecJson.State(
                     JsonSerializer.SerializeToUtf8Bytes(
                         inspected, (System.Text.Json.Serialization.Metadata.JsonTypeInfo<ExecInspect>)ModelJson.Indented.GetTypeInfo(
                             typeof(ExecInspect)))));
@@ -65,6 +65,6 @@ public sealed class ExecTextTests
     [InlineData("{\"Id\":1}")]
     [InlineData("{\"Id\":\"x")]
     [InlineData("{\"a\":\"\\\"Id\\\":\"}")]
-    public void An_answer_without_an_id_is_refused(string text) =>
-        Assert.ThrowsAny<JsonException>(() => ExecTexts.Id(Encoding.UTF8.GetBytes(text)));
+    public void A_response_without_an_id_is_refused(string text) =>
+        Assert.ThrowsAny<JsonException>(() => ExecJson.Id(Encoding.UTF8.GetBytes(text)));
 }

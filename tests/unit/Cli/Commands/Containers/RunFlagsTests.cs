@@ -4,7 +4,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands.Containers;
 
 public sealed class RunFlagsTests
 {
-    private static async Task<(Ran Ran, ContainerCreateRequest? Body, string Query)> CreateAsync(params string[] words)
+    private static async Task<(CliResult Ran, ContainerCreateRequest? Body, string Query)> CreateAsync(params string[] words)
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("POST /containers/create", """{"Id":"abc","Warnings":["mind the gap"]}""", 201);

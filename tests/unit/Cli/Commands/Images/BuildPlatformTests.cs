@@ -6,7 +6,7 @@ public sealed class BuildPlatformTests
     [InlineData("mode=min,inline-only=true")]
     [InlineData("type=provenance,mode=max", "--attest", "type=provenance,mode=max")]
     [InlineData("false", "--provenance", "false")]
-    public async Task Every_platform_is_a_parameter_of_its_own_and_the_daemon_hears_what_the_image_shall_tell(
+    public async Task Every_platform_is_a_parameter_of_its_own_and_provenance_options_reach_the_daemon(
         string provenance, params string[] flags)
     {
         var folder = Directory.CreateTempSubdirectory("orch-unit-").FullName;

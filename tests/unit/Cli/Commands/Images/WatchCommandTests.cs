@@ -14,10 +14,10 @@ public sealed class WatchCommandTests
     };
 
     [Fact]
-    public void A_watch_is_read_as_it_was_stored_and_other_configs_are_none()
+    public void A_watch_is_read_as_it_was_stored_and_other_configs_are_no_watches()
     {
-        Assert.Equal(Watch, BuildWatch.Of(Watch.ToConfig()));
-        Assert.Null(BuildWatch.Of(new() { Name = "watch-shop", Data = [1] }));
+        Assert.Equal(Watch, BuildWatch.FromConfig(Watch.ToConfig()));
+        Assert.Null(BuildWatch.FromConfig(new() { Name = "watch-shop", Data = [1] }));
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class WatchCommandTests
         engine.On("POST /configs/create", """{"ID":"c1"}""", 201);
         var ran = await engine.RunAsync("build", "watch", "--tag", "shop/web", "--stack", "stack.yml", Source);
         Assert.Equal((0, "shop\n"), (ran.Code, ran.Out));
-        var stored = BuildWatch.Of(ModelJson.Read<ConfigSpec>(Encoding.UTF8.GetBytes(engine.Calls[0].Body)))!;
+        var stored = BuildWatch.FromConfig(ModelJson.Read<ConfigSpec>(Encoding.UTF8.GetBytes(engine.Calls[0].Body)))!;
         Assert.Equal(("shop", Source, "shop/web", "stack.yml", false), (stored.Name, stored.Source, stored.Tag, stored.Stack, stored.Push));
     }
 
@@ -43,7 +43,7 @@ public sealed class WatchCommandTests
         Assert.EndsWith("?version=7", engine.Calls[^1].Call, StringComparison.Ordinal);
         Assert.Equal(
             Watch with { Commit = "", State = "waiting" },
-            BuildWatch.Of(ModelJson.Read<ConfigSpec>(Encoding.UTF8.GetBytes(engine.Calls[^1].Body))));
+            BuildWatch.FromConfig(ModelJson.Read<ConfigSpec>(Encoding.UTF8.GetBytes(engine.Calls[^1].Body))));
     }
 
     [Fact]

@@ -23,9 +23,9 @@ public sealed class HostPlanTests
     [Fact]
     public void All_problems_are_named_at_once()
     {
-        var facts = HostFacts.Parse(
+        var facts = RemoteHostFacts.Parse(
             "Welcome!\r\nroot=no\nkernel=5.10.0-8-arm64\nmachine=aarch64\nfree=512000\nbusy=2377/tcp\nbusy=4789/udp\n");
-        var problems = string.Join('\n', HostPlan.Of(facts, Ours).Problems);
+        var problems = string.Join('\n', HostPlan.Create(facts, Ours).Problems);
         foreach (var named in (string[])["not root", "aarch64", "5.10.0-8-arm64 is older than 5.14", "systemd", "500 MiB", "2377/tcp",
             "4789/udp"])
             Assert.Contains(named, problems, StringComparison.Ordinal);
@@ -33,7 +33,7 @@ public sealed class HostPlanTests
 
     [Fact]
     public void Output_of_another_program_is_refused() =>
-        Assert.Throws<FormatException>(() => HostFacts.Parse("This account is disabled.\n"));
+        Assert.Throws<FormatException>(() => RemoteHostFacts.Parse("This account is disabled.\n"));
 
     [Fact]
     public void A_repeated_add_changes_only_what_is_missing()
@@ -54,7 +54,7 @@ public sealed class HostPlanTests
 
     private static (int Problems, bool Installs) Decide(string found)
     {
-        var plan = HostPlan.Of(HostFacts.Parse(found), Ours);
+        var plan = HostPlan.Create(RemoteHostFacts.Parse(found), Ours);
         return (plan.Problems.Count, plan.Installs);
     }
 }

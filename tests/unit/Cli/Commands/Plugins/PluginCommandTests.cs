@@ -88,6 +88,6 @@ public sealed class PluginCommandTests
         .On("POST /plugins/registry.lab/nas:latest/set", "", 204)
         .On("POST /plugins/registry.lab/nas:latest/enable", "{}");
 
-    private static Task<Ran> RunAsync(FakeEngine engine, string input, params string[] args) =>
+    private static Task<CliResult> RunAsync(FakeEngine engine, string input, params string[] args) =>
         Run.OrchAsync(["-H", "unix://" + engine.Socket, .. args], input: input);
 }

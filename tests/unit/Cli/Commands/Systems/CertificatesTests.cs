@@ -14,7 +14,7 @@ public sealed class CertificatesTests : IDisposable
             CertificatesCommand.Check(folder, ["engine.example", "192.0.2.7", "[2001:db8::7]", "2001:db8::8"], ["ann", "bob.smith"], 365));
 
     [Fact]
-    public void Everything_that_is_wrong_is_told_before_anything_is_made()
+    public void Everything_that_is_wrong_is_reported_before_anything_is_made()
     {
         File.WriteAllText(Path.Combine(folder, "ca.pem"), "");
         Directory.CreateDirectory(Path.Combine(folder, "ann"));

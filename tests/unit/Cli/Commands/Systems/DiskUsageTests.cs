@@ -3,7 +3,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands.Systems;
 public sealed class DiskUsageTests
 {
     [Fact]
-    public async Task The_disks_of_a_cluster_are_one_table_and_a_node_that_cannot_tell_is_named_beside_it()
+    public async Task The_disks_of_a_cluster_are_one_table_and_a_node_that_cannot_report_is_named_beside_it()
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /orch/storage", """

@@ -13,7 +13,7 @@ public sealed class ManualPageTests
         {
             Flags.Text("--name", "The well-known name", "text", "-n"), Flags.Switch("--all", "Everything"), Flags.One("FILE"),
         };
-        var pages = ManualPage.Of(new RootCommand("Keeps files.") { Flags.Group("file", "Manage files", add) }, "1.2")
+        var pages = ManualPage.Build(new RootCommand("Keeps files.") { Flags.Group("file", "Manage files", add) }, "1.2")
             .ToDictionary(p => p.FileName, p => p.Text, StringComparer.Ordinal);
         Assert.Equal(["orch-file-add.1", "orch-file.1", "orch.1"], pages.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(

@@ -15,12 +15,12 @@ public sealed class PruneTests
         await using var engine = await FakeEngine.StartAsync();
         foreach (var all in (string[])["/containers/prune", "/images/prune", "/volumes/prune", "/networks/prune", "/build/prune"])
             engine.On("POST " + all, all == "/networks/prune" ? "{}" : Reclaimed);
-        foreach (var answer in (string[])["", "n", "maybe"])
-            Assert.Equal((0, ""), await AskAsync(engine, noun, answer));
+        foreach (var response in (string[])["", "n", "maybe"])
+            Assert.Equal((0, ""), await AskAsync(engine, noun, response));
         Assert.Empty(engine.Calls);
-        foreach (var answer in (string[])["y", "Y", "yes"])
+        foreach (var response in (string[])["y", "Y", "yes"])
         {
-            var (code, output) = await AskAsync(engine, noun, answer);
+            var (code, output) = await AskAsync(engine, noun, response);
             Assert.Equal(0, code);
             Assert.True(
                 noun == "network" || output.EndsWith(noun == "system" ? "3.28MB\n" : "1.093MB\n", StringComparison.Ordinal), output);
@@ -29,9 +29,9 @@ public sealed class PruneTests
         Assert.Equal(3, engine.Calls.Count(c => c.Call.StartsWith("POST " + path, StringComparison.Ordinal)));
     }
 
-    private static async Task<(int Code, string Output)> AskAsync(FakeEngine engine, string noun, string answer)
+    private static async Task<(int Code, string Output)> AskAsync(FakeEngine engine, string noun, string response)
     {
-        var ran = await Run.OrchAsync(["-H", "unix://" + engine.Socket, noun, "prune"], input: answer + "\n");
+        var ran = await Run.OrchAsync(["-H", "unix://" + engine.Socket, noun, "prune"], input: response + "\n");
         return (ran.Code, ran.Out[(ran.Out.IndexOf("[y/N] ", StringComparison.Ordinal) + "[y/N] ".Length)..]);
     }
 }

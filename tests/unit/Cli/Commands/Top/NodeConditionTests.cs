@@ -10,8 +10,8 @@ public sealed class NodeConditionTests
     [InlineData(NodeState.Down, "the node is down: the managers no longer hear from it")]
     public void A_nodes_conditions_are_failures_while_it_reports(NodeState state, string reason)
     {
-        var node = SightScene.Node("one", state);
+        var node = SnapshotBuilder.Node("one", state);
         node = node with { Status = node.Status with { Conditions = [new() { Type = "DiskPressure", Message = "the disk is full" }] } };
-        Assert.Equal(reason, Assert.Single(TroublePlan.Of(SightScene.Sight([node]), SightScene.Now)).Reason);
+        Assert.Equal(reason, Assert.Single(ClusterFailurePlan.Find(SnapshotBuilder.Snapshot([node]), SnapshotBuilder.Now)).Reason);
     }
 }

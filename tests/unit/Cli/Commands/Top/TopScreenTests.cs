@@ -3,22 +3,22 @@ using System.Text;
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using static Orchestrator.Tests.Unit.Cli.Commands.Top.SightScene;
+using static Orchestrator.Tests.Unit.Cli.Commands.Top.SnapshotBuilder;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Top;
 
 public sealed class TopScreenTests
 {
-    private static readonly ClusterSight Shop = Sight(
+    private static readonly ClusterSnapshot Shop = Snapshot(
         [Node("one"), Node("two", NodeState.Down)],
         [Service("db", 1, 1), Service("web", 1, 2), .. Enumerable.Range(10, 30).Select(i => Service($"x{i}", 1, 1))],
         Task("db", 1, TaskState.Running), Task("web", 1, TaskState.Running), Task("web", 2, TaskState.Failed, error: "exit code 1"));
 
     private static readonly Dictionary<NodeId, NodeLoad> Loads = new() { [new("one-id")] = new(Cpus: 1.5, Memory: 2L << 30) };
 
-    private TopModel model = new(new(), GlancePlan.Of(Shop, Loads, Now), Notice: null, Log: []);
+    private TopModel model = new(new(), OverviewPlan.Build(Shop, Loads, Now), Notice: null, Log: []);
 
-    private (ImmutableArray<TopLine> Lines, TopShown Shown) Draw(int rows = 24, int columns = 80) =>
+    private (ImmutableArray<TopLine> Lines, TopViewport Shown) Draw(int rows = 24, int columns = 80) =>
         TopScreenPlan.Draw(model, rows, columns, Now);
 
     private string[] Screen(int rows = 24, int columns = 80) => [.. Draw(rows, columns).Lines.Select(l => l.Text)];
@@ -58,7 +58,7 @@ public sealed class TopScreenTests
             Press(keys);
             var (lines, _) = Draw(rows, columns);
             Assert.Equal(rows, lines.Length);
-            Assert.All(lines, l => Assert.InRange(ShownText.Width(l.Text), 0, columns));
+            Assert.All(lines, l => Assert.InRange(DisplayText.Width(l.Text), 0, columns));
         }
     }
 
@@ -67,7 +67,7 @@ public sealed class TopScreenTests
     {
         Press("\t\t");
         Assert.StartsWith("> web", Draw().Lines.Single(l => l.IsSelected).Text, StringComparison.Ordinal);
-        model = model with { Glance = GlancePlan.Of(Shop with { Services = [.. Shop.Services, Service("a", 0, 1)] }, Loads, Now) };
+        model = model with { Overview = OverviewPlan.Build(Shop with { Services = [.. Shop.Services, Service("a", 0, 1)] }, Loads, Now) };
         Assert.StartsWith("> web", Draw().Lines.Single(l => l.IsSelected).Text, StringComparison.Ordinal);
     }
 
@@ -116,13 +116,13 @@ public sealed class TopScreenTests
     [Fact]
     public void Users_text_cannot_reach_the_terminal_as_a_command()
     {
-        var sight = Sight(
+        var snapshot = Snapshot(
             services: [Service("w\e[2Jeb", 0, 1)],
             tasks: Task("w\e[2Jeb", 1, TaskState.Failed, error: "\e]0;title\a"));
-        model = model with { Glance = GlancePlan.Of(sight, Loads, Now) };
+        model = model with { Overview = OverviewPlan.Build(snapshot, Loads, Now) };
         Assert.DoesNotContain('\e', string.Concat(Screen()));
         Assert.DoesNotContain('\e', string.Concat(Press("\t\t\r").Screen()));
-        Assert.DoesNotContain('\e', TopScreenPlan.Print(model.Glance!, Now));
+        Assert.DoesNotContain('\e', TopScreenPlan.Print(model.Overview!, Now));
     }
 
     [Fact]

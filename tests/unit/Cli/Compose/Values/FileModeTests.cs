@@ -8,17 +8,17 @@ public sealed class FileModeTests
     [InlineData("0755", 0x1ED)]
     [InlineData("0o755", 0x1ED)]
     [InlineData("1777", 0x3FF)]
-    public void Modes_are_octal(string text, int mode) => Assert.Equal((uint)mode, FileModes.Octal(text).Value);
+    public void Modes_are_octal(string text, int mode) => Assert.Equal((uint)mode, FileModeParser.Octal(text).Value);
 
     [Theory]
     [InlineData("0440", 0x120)]
     [InlineData("288", 288)]
     public void The_mode_of_a_secret_may_be_decimal_as_docker_prints_it(string text, int mode) =>
-        Assert.Equal((uint)mode, FileModes.OctalOrDecimal(text).Value);
+        Assert.Equal((uint)mode, FileModeParser.OctalOrDecimal(text).Value);
 
     [Theory]
     [InlineData("444")]
     [InlineData("999")]
     [InlineData("")]
-    public void An_ambiguous_or_invalid_mode_is_refused(string text) => Assert.NotNull(FileModes.OctalOrDecimal(text).Error);
+    public void An_ambiguous_or_invalid_mode_is_refused(string text) => Assert.NotNull(FileModeParser.OctalOrDecimal(text).Error);
 }

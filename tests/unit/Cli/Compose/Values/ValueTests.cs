@@ -17,7 +17,7 @@ public sealed class ValueTests
     [InlineData("1d", 86_400_000)]
     [InlineData("-2s", -2_000)]
     public void Durations_are_read_as_go_writes_them(string text, long milliseconds) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Durations.Parse(text).Value);
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), GoDurations.Parse(text).Value);
 
     [Theory]
     [InlineData("10")]
@@ -27,7 +27,7 @@ public sealed class ValueTests
     [InlineData("1..5s")]
     [InlineData("9999999999999999h")]
     [InlineData("1s 2s")]
-    public void Other_durations_are_refused(string text) => Assert.NotNull(Durations.Parse(text).Error);
+    public void Other_durations_are_refused(string text) => Assert.NotNull(GoDurations.Parse(text).Error);
 
     [Theory]
     [InlineData("0", 0)]

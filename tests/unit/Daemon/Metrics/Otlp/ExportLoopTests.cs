@@ -13,7 +13,7 @@ public sealed class ExportLoopTests
         Headers = [new("Authorization", "secret"), new("User-Agent", "mine")], Gzip = true,
     };
 
-    private readonly ToldLog<ExportLoop> log = new();
+    private readonly RecordingLogger<ExportLoop> log = new();
     private readonly LeapingClock clock = new();
 
     [Fact]
@@ -97,10 +97,10 @@ public sealed class ExportLoopTests
             ResourceMetrics = { new ResourceMetrics { ScopeMetrics = { new ScopeMetrics { Metrics = { new Metric { Name = name } } } } } },
         };
 
-    private sealed class Collector(Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> answer) : HttpMessageHandler
+    private sealed class Collector(Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> response) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            answer(request, cancellationToken);
+            response(request, cancellationToken);
     }
 
     /// <summary>The time for which the loop waits passes at once. The limits of calls come when the test says so.</summary>

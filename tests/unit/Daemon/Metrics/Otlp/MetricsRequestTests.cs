@@ -12,7 +12,7 @@ public sealed class MetricsRequestTests
     [Fact]
     public void The_bytes_are_those_of_opentelemetrys_own_library()
     {
-        var durations = new Durations([0.1, 1]);
+        var durations = new Histogram([0.1, 1]);
         foreach (var milliseconds in new[] { 100, 1200, 1300 })
             durations.Add(TimeSpan.FromMilliseconds(milliseconds));
         var metrics = new MetricList()
@@ -20,7 +20,7 @@ public sealed class MetricsRequestTests
             .Counters("calls_total", "Calls", "code", [("200", 7), ("500", 0)])
             .Gauges("of_none", "A metric without values", "name", [])
             .Histogram("x_seconds", "X", durations);
-        var request = MetricsRequest.Of(metrics, [new("service.name", "orch")], new CountStarts(began).Next(metrics, now), now);
+        var request = MetricsRequest.Build(metrics, [new("service.name", "orch")], new CounterStartTimes(began).Next(metrics, now), now);
         request.ResourceMetrics[0].ScopeMetrics[0].Scope.Version = "1.2.3";
         // Written by the Python package opentelemetry-proto from the same metrics as JSON.
         Assert.Equal(
@@ -33,7 +33,7 @@ public sealed class MetricsRequestTests
     [Fact]
     public void A_count_that_appears_or_falls_began_after_the_former_report()
     {
-        var starts = new CountStarts(began);
+        var starts = new CounterStartTimes(began);
         Assert.Equal([began, began], Since(now, 5, 2));
         Assert.Equal([began, now], Since(now.AddMinutes(1), 5, 1));
         Assert.Equal([began, now, now.AddMinutes(1)], Since(now.AddMinutes(2), 6, 4, 3));
@@ -43,7 +43,7 @@ public sealed class MetricsRequestTests
             var metrics = new MetricList().Gauge("up", "", 1)
                 .Counters("failures_total", "", "service", counts.Select((c, i) => ($"s{i}", c)));
             starts = starts.Next(metrics, at);
-            return metrics.All[1].Points.Select(p => starts.Of(metrics.All[1], p));
+            return metrics.All[1].Points.Select(p => starts.For(metrics.All[1], p));
         }
     }
 }

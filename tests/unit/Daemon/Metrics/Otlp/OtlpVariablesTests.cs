@@ -30,7 +30,7 @@ public sealed class OtlpVariablesTests
     }
 
     [Fact]
-    public void The_variables_say_how_to_send_and_who_sends()
+    public void The_variables_set_the_export_options_and_the_resource_attributes()
     {
         var settings = Read(
             "http://c:4318", ("OTEL_EXPORTER_OTLP_HEADERS", "api-key=a%2Cb==, x=1"), ("OTEL_METRIC_EXPORT_INTERVAL", "5000"),

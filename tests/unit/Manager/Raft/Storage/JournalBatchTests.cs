@@ -7,7 +7,7 @@ public sealed class JournalBatchTests : IDisposable
 {
     private static readonly JournalHead Ten = new(new(1, new(1), 8), 5, 1, 10, 0);
     private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("orch-batch-");
-    private readonly JournalSeal seal;
+    private readonly JournalCipher seal;
 
     public JournalBatchTests() =>
         seal = new(JournalKeys.Create(new JournalKeyFile(directory.FullName, _ => { }), TimeProvider.System), "unit");

@@ -12,7 +12,7 @@ public sealed class JournalReserveTests : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public void It_takes_its_room_on_a_file_system_that_compresses_too()
+    public void It_takes_its_space_on_a_file_system_that_compresses_too()
     {
         var reserve = new JournalReserve(folder, TimeProvider.System);
         reserve.Restore();

@@ -35,11 +35,11 @@ public sealed class MySqlUriTests
         "it has both a password and a password-file|ssl-cert and ssl-key have to be given together")]
     [InlineData("mysql://u@h/d?ssl-ca=/ca&ssl-mode=required", "ssl-ca needs ssl-mode=verify_ca or verify_identity")]
     [InlineData("mysql://u@h/d?socket=/s&tls=true", "a server's socket has no certificate to verify")]
-    public void What_is_wrong_with_an_address_is_told_at_once_and_without_the_password(string text, string told)
+    public void All_problems_of_an_address_are_reported_at_once_and_without_the_password(string text, string expected)
     {
         var problems = JournalAddress.Problems(text);
-        Assert.Equal(told.Split('|').Length, problems.Count);
-        foreach (var one in told.Split('|'))
+        Assert.Equal(expected.Split('|').Length, problems.Count);
+        foreach (var one in expected.Split('|'))
             Assert.Contains(problems, p => p.Contains(one, StringComparison.Ordinal));
         Assert.DoesNotContain(problems, p => p.Contains("hunter2", StringComparison.Ordinal));
     }

@@ -23,7 +23,7 @@ public sealed class PostgresUriTests
     }
 
     [Fact]
-    public void Everything_that_is_wrong_is_told_at_once_and_the_password_never()
+    public void Everything_that_is_wrong_is_reported_at_once_and_the_password_never()
     {
         Assert.False(PostgresUri.TryRead("postgres://:hunter2@h?sslmode=maybe&port=no&colour=red", out _, out var problems));
         Assert.Equal(5, problems.Count);

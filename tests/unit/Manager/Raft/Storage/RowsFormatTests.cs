@@ -12,7 +12,7 @@ public sealed class RowsFormatTests
     {
         Head = Head, CutFrom = 4, ForgetBelow = 2, Dropped = [new(5, 0, 8)],
         Entries = [new(4, 3, "command", [1, 2, 3]), new(5, 3, "empty", [])],
-        Pieces = [new(6, 1, [9])], Snapshot = Snapshot,
+        Chunks = [new(6, 1, [9])], Snapshot = Snapshot,
     };
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class RowsFormatTests
     }
 
     [Fact]
-    public void Bytes_that_are_none_are_refused_wherever_they_are_cut_or_changed()
+    public void Truncated_or_changed_bytes_are_refused()
     {
         var bytes = RowsFormat.Write(Full);
         for (var i = 0; i < bytes.Length; i++)

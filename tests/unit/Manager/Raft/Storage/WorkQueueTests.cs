@@ -19,7 +19,7 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
-    public void Who_sleeps_is_woken_by_what_comes_and_by_the_end()
+    public void A_waiter_is_woken_by_new_work_and_by_the_end()
     {
         using var queue = new WorkQueue<int>();
         var taken = new List<int>();
@@ -37,7 +37,7 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
-    public void A_wait_that_was_for_nothing_does_not_hide_what_comes_later()
+    public void A_wait_that_found_nothing_does_not_hide_later_work()
     {
         using var queue = new WorkQueue<int>();
         Assert.False(queue.TryTake(out _, TimeSpan.FromMilliseconds(1)));

@@ -16,7 +16,7 @@ public sealed class StdioStreamTests : IDisposable
 
     public void Dispose() => stopping.Dispose();
 
-    private async Task<StdioEnd> RunAsync(Func<Stdio, Stdio> change)
+    private async Task<StdioEndReason> RunAsync(Func<Stdio, Stdio> change)
     {
         var program = change(new Stdio
         {
@@ -53,7 +53,7 @@ public sealed class StdioStreamTests : IDisposable
         toClient.Reader.AdvanceTo(first.Buffer.End);
         await WriteAsync(error, "err!");
         await error.Writer.CompleteAsync();
-        Assert.Equal(StdioEnd.Ended, await running);
+        Assert.Equal(StdioEndReason.Ended, await running);
         Assert.Equal("\u0002\0\0\0\0\0\0\u0004err!", await ReadAllAsync(toClient));
     }
 
@@ -79,7 +79,7 @@ public sealed class StdioStreamTests : IDisposable
         Assert.False(running.IsCompleted);
         await output.Writer.CompleteAsync();
         await error.Writer.CompleteAsync();
-        Assert.Equal(StdioEnd.Ended, await running);
+        Assert.Equal(StdioEndReason.Ended, await running);
         Assert.Equal("", await ReadAllAsync(toClient));
     }
 
@@ -93,7 +93,7 @@ public sealed class StdioStreamTests : IDisposable
         await WriteAsync(output, "answer");
         await output.Writer.CompleteAsync();
         await error.Writer.CompleteAsync();
-        Assert.Equal(StdioEnd.Ended, await running);
+        Assert.Equal(StdioEndReason.Ended, await running);
         Assert.EndsWith("answer", await ReadAllAsync(toClient), StringComparison.Ordinal);
     }
 
@@ -102,7 +102,7 @@ public sealed class StdioStreamTests : IDisposable
     {
         var running = RunAsync(p => p);
         await toDaemon.Writer.CompleteAsync();
-        Assert.Equal(StdioEnd.Left, await running);
+        Assert.Equal(StdioEndReason.InputClosed, await running);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class StdioStreamTests : IDisposable
         var running = RunAsync(p => p with { Framing = LogFraming.Raw, Error = null, Keys = DetachKeys.Parse(null).Keys });
         await WriteAsync(toDaemon, "ls\u0010");
         await WriteAsync(toDaemon, "\u0011more");
-        Assert.Equal(StdioEnd.Detached, await running);
+        Assert.Equal(StdioEndReason.Detached, await running);
         await input.Writer.CompleteAsync();
         Assert.Equal("ls", await ReadAllAsync(input));
     }
@@ -125,7 +125,7 @@ public sealed class StdioStreamTests : IDisposable
         await WriteAsync(output, "still here");
         await output.Writer.CompleteAsync();
         await error.Writer.CompleteAsync();
-        Assert.Equal(StdioEnd.Ended, await running);
+        Assert.Equal(StdioEndReason.Ended, await running);
         Assert.EndsWith("still here", await ReadAllAsync(toClient), StringComparison.Ordinal);
     }
 
@@ -136,7 +136,7 @@ public sealed class StdioStreamTests : IDisposable
         var sending = WriteAsync(toDaemon, new string('x', 300_000));
         await output.Writer.CompleteAsync();
         await error.Writer.CompleteAsync();
-        Assert.Equal(StdioEnd.Ended, await running);
+        Assert.Equal(StdioEndReason.Ended, await running);
         await sending;
     }
 
@@ -145,7 +145,7 @@ public sealed class StdioStreamTests : IDisposable
     {
         var running = RunAsync(p => p with { ProgramEnded = Task.CompletedTask });
         await WriteAsync(output, "last");
-        Assert.Equal(StdioEnd.Ended, await running);
+        Assert.Equal(StdioEndReason.Ended, await running);
         Assert.EndsWith("last", await ReadAllAsync(toClient), StringComparison.Ordinal);
     }
 
@@ -154,7 +154,7 @@ public sealed class StdioStreamTests : IDisposable
     {
         var running = RunAsync(p => p);
         await stopping.CancelAsync();
-        Assert.Equal(StdioEnd.Cut, await running);
+        Assert.Equal(StdioEndReason.Aborted, await running);
     }
 
     /// <summary>As a pipe whose reader has gone.</summary>

@@ -13,12 +13,12 @@ public sealed class AppArmorHostTests
     private readonly HashSet<string> loaded = new(StringComparer.Ordinal) { "mine" };
     private readonly NodeConditions conditions = new(TimeProvider.System);
     private readonly AppArmorHost host;
-    private string? obstacle;
+    private string? unavailableReason;
     private string? parserError;
     private int loads;
 
     public AppArmorHostTests() =>
-        host = new(new(name => loaded.Contains(name), pid => pid == UnconfinedPid, () => obstacle, LoadAsync), conditions);
+        host = new(new(name => loaded.Contains(name), pid => pid == UnconfinedPid, () => unavailableReason, LoadAsync), conditions);
 
     [Theory]
     [InlineData(null, false, "orch-default")]
@@ -55,7 +55,7 @@ public sealed class AppArmorHostTests
     [Fact]
     public async Task Without_the_parser_containers_run_unconfined_with_a_warning_unless_they_name_the_profile()
     {
-        obstacle = "no parser";
+        unavailableReason = "no parser";
         Assert.Null(await host.PrepareAsync(Plain));
         Assert.Equal((false, "containers run without an AppArmor profile: no parser"), (host.Confines, host.Problem));
         Assert.Empty(conditions.Current);

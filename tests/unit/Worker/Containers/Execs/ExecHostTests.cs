@@ -164,9 +164,9 @@ public sealed class ExecHostTests
         registry.Add(ended);
         registry.Add(open);
         ended.Ended(0, clock.GetUtcNow());
-        clock.Advance(ExecRegistry.Memory - TimeSpan.FromSeconds(1));
+        clock.Advance(ExecRegistry.Retention - TimeSpan.FromSeconds(1));
         Assert.Same(ended, registry.Find("ended"));
-        clock.Advance(ExecRegistry.Memory + TimeSpan.FromSeconds(2));
+        clock.Advance(ExecRegistry.Retention + TimeSpan.FromSeconds(2));
         Assert.Throws<ExecNotFoundException>(() => registry.Find("ended"));
         Assert.Same(open, registry.Find("open"));
     }

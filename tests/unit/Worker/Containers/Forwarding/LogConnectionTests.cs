@@ -18,7 +18,7 @@ public sealed class LogConnectionTests : IDisposable
 
     private readonly string directory = Directory.CreateTempSubdirectory("orch-unit-tls-").FullName;
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
-    private readonly CancellationTokenSource patience = new(TimeSpan.FromMinutes(1), TimeProvider.System);
+    private readonly CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1), TimeProvider.System);
 
     public LogConnectionTests() => listener.Start();
 
@@ -27,7 +27,7 @@ public sealed class LogConnectionTests : IDisposable
     public void Dispose()
     {
         listener.Dispose();
-        patience.Dispose();
+        timeout.Dispose();
         Directory.Delete(directory, recursive: true);
     }
 
@@ -40,10 +40,10 @@ public sealed class LogConnectionTests : IDisposable
         foreach (var line in (string[])["one\n", "two\n"])
         {
             var received = ReceiveAsync(certificateIsNeeded: true);
-            await connection.SendAsync([Encoding.UTF8.GetBytes(line)], answer: default, patience.Token);
+            await connection.SendAsync([Encoding.UTF8.GetBytes(line)], expectedAck: default, timeout.Token);
             Assert.Equal(("CN=host-1", line), await received);
             while (connection.IsOpen)
-                await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, patience.Token);
+                await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, timeout.Token);
         }
     }
 
@@ -52,12 +52,12 @@ public sealed class LogConnectionTests : IDisposable
     {
         var refused = ReceiveAsync(certificateIsNeeded: false);
         using (var careful = Connect(new LogTls()))
-            await Assert.ThrowsAsync<AuthenticationException>(() => careful.SendAsync(["one\n"u8.ToArray()], answer: default, patience.Token));
+            await Assert.ThrowsAsync<AuthenticationException>(() => careful.SendAsync(["one\n"u8.ToArray()], expectedAck: default, timeout.Token));
         Assert.Equal("", await LineAsync(refused));
 
         var received = ReceiveAsync(certificateIsNeeded: false);
         using var careless = Connect(new LogTls { SkipVerify = true });
-        await careless.SendAsync(["one\n"u8.ToArray()], answer: default, patience.Token);
+        await careless.SendAsync(["one\n"u8.ToArray()], expectedAck: default, timeout.Token);
         Assert.Equal(("", "one\n"), await received);
     }
 
@@ -78,16 +78,16 @@ public sealed class LogConnectionTests : IDisposable
     {
         var files = Give("localhost");
         using var certificate = X509Certificate2.CreateFromPemFile(files.Certificate, files.Key);
-        using var client = await listener.AcceptTcpClientAsync(patience.Token);
+        using var client = await listener.AcceptTcpClientAsync(timeout.Token);
         await using var stream = new SslStream(client.GetStream());
         await stream.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
         {
             ServerCertificate = certificate,
             ClientCertificateRequired = certificateIsNeeded,
             RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null || !certificateIsNeeded,
-        }, patience.Token);
+        }, timeout.Token);
         var buffer = new byte[100];
-        var count = await stream.ReadAsync(buffer, patience.Token);
+        var count = await stream.ReadAsync(buffer, timeout.Token);
         return (stream.RemoteCertificate?.Subject ?? "", Encoding.UTF8.GetString(buffer, 0, count));
     }
 

@@ -16,7 +16,7 @@ namespace Orchestrator.Tests.Unit.Worker.Containers.Forwarding;
 public sealed class LogForwarderTests : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly string directory = Directory.CreateTempSubdirectory("orch-unit-send-").FullName;
     private readonly LogWatch watch = new();
@@ -30,7 +30,7 @@ public sealed class LogForwarderTests : IDisposable
     [Fact]
     public async Task Sending_goes_on_behind_the_last_line_though_files_were_rotated_and_compressed()
     {
-        using var receiver = new Journal(Receiver);
+        using var receiver = new FakeJournald(Receiver);
         Write(5);
         await SendAllAsync();
         Write(60); // about 26 fit a file
@@ -44,7 +44,7 @@ public sealed class LogForwarderTests : IDisposable
     [Fact]
     public async Task What_was_rotated_away_before_it_was_sent_is_missing_and_the_rest_is_not()
     {
-        using var receiver = new Journal(Receiver);
+        using var receiver = new FakeJournald(Receiver);
         Write(1);
         await SendAllAsync();
         Write(300);
@@ -62,7 +62,7 @@ public sealed class LogForwarderTests : IDisposable
         var sending = SendAllAsync();
         await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, TestContext.Current.CancellationToken);
         Assert.False(sending.IsCompleted);
-        using var receiver = new Journal(Receiver);
+        using var receiver = new FakeJournald(Receiver);
         await sending;
         Assert.Equal([1, 2, 3], await receiver.EndAsync());
     }
@@ -71,8 +71,8 @@ public sealed class LogForwarderTests : IDisposable
     public async Task Lines_are_given_up_after_as_many_retries_as_the_user_allows()
     {
         Write(3);
-        await SendAllAsync(mostRetries: 1);
-        using var receiver = new Journal(Receiver);
+        await SendAllAsync(maxRetries: 1);
+        using var receiver = new FakeJournald(Receiver);
         Write(1);
         await SendAllAsync();
         Assert.Equal([4], await receiver.EndAsync());
@@ -85,18 +85,18 @@ public sealed class LogForwarderTests : IDisposable
     }
 
     /// <summary>The log has ended: what there is is sent.</summary>
-    private Task SendAllAsync(int? mostRetries = null)
+    private Task SendAllAsync(int? maxRetries = null)
     {
         var destination = new LogDestination(
-            new LogAddress("unixgram", "", 0, Receiver), new JournalMessages { Epoch = "e", Fields = new Dictionary<string, string>() })
+            new LogAddress("unixgram", "", 0, Receiver), new JournaldEncoder { Epoch = "e", Fields = new Dictionary<string, string>() })
         {
-            Retries = new Backoff { First = TimeSpan.FromMilliseconds(5), Most = TimeSpan.FromMilliseconds(5) },
-            MostRetries = mostRetries,
+            Retries = new Backoff { First = TimeSpan.FromMilliseconds(5), Max = TimeSpan.FromMilliseconds(5) },
+            MaxRetries = maxRetries,
         };
         var forwarder = new LogForwarder(
             "c", destination, new LogPaths(Target.Path, Path.Combine(directory, "mark")), watch,
             new(TimeProvider.System, NullLogger.Instance));
-        return forwarder.RunAsync(Task.CompletedTask, CancellationToken.None).WaitAsync(Patience);
+        return forwarder.RunAsync(Task.CompletedTask, CancellationToken.None).WaitAsync(Timeout);
     }
 
     private void Write(int count)
@@ -111,17 +111,17 @@ public sealed class LogForwarderTests : IDisposable
     }
 
     /// <summary>Takes entries as they come: the kernel holds ten.</summary>
-    private sealed class Journal : IDisposable
+    private sealed class FakeJournald : IDisposable
     {
         private readonly string path;
         private readonly Socket socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        private readonly Task<List<int>> reading;
+        private readonly Task<List<int>> receiving;
 
-        internal Journal(string path)
+        internal FakeJournald(string path)
         {
             this.path = path;
             socket.Bind(new UnixDomainSocketEndPoint(path));
-            reading = ReadAsync();
+            receiving = ReadAsync();
         }
 
         /// <summary>The numbers of all lines that came.</summary>
@@ -130,7 +130,7 @@ public sealed class LogForwarderTests : IDisposable
             using var last = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
             await last.ConnectAsync(new UnixDomainSocketEndPoint(path));
             await last.SendAsync("end"u8.ToArray());
-            return await reading.WaitAsync(Patience);
+            return await receiving.WaitAsync(Timeout);
         }
 
         public void Dispose() => socket.Dispose();

@@ -41,7 +41,7 @@ public sealed class HealthPlanTests
     }
 
     [Fact]
-    public void Who_was_healthy_once_is_not_spared_by_the_start_period() =>
+    public void A_container_that_was_healthy_once_is_not_spared_by_the_start_period() =>
         Assert.Equal((HealthStatus.Unhealthy, 3), Seen(Story((0, 2), (1, 4), (1, 6), (1, 8))));
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class HealthPlanTests
     [InlineData(HealthStatus.Unhealthy, 5, 10)]
     public void The_start_interval_holds_until_it_is_healthy_or_the_period_is_over(HealthStatus status, double since, double pause) =>
         Assert.Equal(
-            TimeSpan.FromSeconds(pause), HealthPlan.Pause(Check, new ContainerHealth { Status = status }, Start, Start.AddSeconds(since)));
+            TimeSpan.FromSeconds(pause), HealthPlan.NextProbeDelay(Check, new ContainerHealth { Status = status }, Start, Start.AddSeconds(since)));
 
     [Theory]
     [InlineData(0, 4)]
@@ -82,7 +82,7 @@ public sealed class HealthPlanTests
             StartPeriod = TimeSpan.FromSeconds(2),
             StartInterval = TimeSpan.FromSeconds(30),
         };
-        Assert.Equal(TimeSpan.FromSeconds(pause), HealthPlan.Pause(check, HealthPlan.Begin(null), Start, Start.AddSeconds(since)));
+        Assert.Equal(TimeSpan.FromSeconds(pause), HealthPlan.NextProbeDelay(check, HealthPlan.Begin(null), Start, Start.AddSeconds(since)));
     }
 
     [Fact]
@@ -92,24 +92,24 @@ public sealed class HealthPlanTests
         var merged = HealthCheck.Merge(new HealthConfig { Interval = TimeSpan.FromSeconds(1) }, image)!;
         Assert.Equal(["CMD", "curl", "x"], merged.Test);
         Assert.Equal((TimeSpan.FromSeconds(1), 7), (merged.Interval, merged.Retries));
-        Assert.Null(HealthCheck.Of(new ContainerConfig { Healthcheck = HealthCheck.Merge(new HealthConfig { Test = ["NONE"] }, image) }));
+        Assert.Null(HealthCheck.From(new ContainerConfig { Healthcheck = HealthCheck.Merge(new HealthConfig { Test = ["NONE"] }, image) }));
     }
 
     [Fact]
     public void A_text_goes_through_the_shell_and_what_is_not_said_is_dockers_default()
     {
-        var check = HealthCheck.Of(new ContainerConfig { Healthcheck = new HealthConfig { Test = ["CMD-SHELL", "curl x || exit 1"] } })!;
+        var check = HealthCheck.From(new ContainerConfig { Healthcheck = new HealthConfig { Test = ["CMD-SHELL", "curl x || exit 1"] } })!;
         Assert.Equal(["/bin/sh", "-c", "curl x || exit 1"], check.Command);
         Assert.Equal((TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(30), 3, TimeSpan.Zero, TimeSpan.FromSeconds(5)),
             (check.Interval, check.Timeout, check.Retries, check.StartPeriod, check.StartInterval));
-        var shell = HealthCheck.Of(
+        var shell = HealthCheck.From(
             new ContainerConfig { Shell = ["/bin/ash", "-ec"], Healthcheck = new HealthConfig { Test = ["CMD-SHELL", "x"] } })!;
         Assert.Equal(["/bin/ash", "-ec", "x"], shell.Command);
-        Assert.Null(HealthCheck.Of(new ContainerConfig()));
+        Assert.Null(HealthCheck.From(new ContainerConfig()));
     }
 
     [Fact]
-    public void Every_mistake_of_a_check_is_told()
+    public void Every_mistake_of_a_check_is_reported()
     {
         var wrong = new HealthConfig
         {
@@ -122,12 +122,12 @@ public sealed class HealthPlanTests
     }
 
     [Fact]
-    public void A_complaint_is_what_the_probe_printed_on_one_line()
+    public void A_failure_message_is_what_the_probe_printed_on_one_line()
     {
         var health = HealthPlan.After(Check, HealthPlan.Begin(null), Probe(1, 30, "curl: (7)\n  refused\n"), Start);
-        Assert.Equal("curl: (7) refused", HealthPlan.Complaint(health));
-        Assert.Null(HealthPlan.Complaint(Story((0, 1))));
-        Assert.Equal("the health check exited with 3 and printed nothing", HealthPlan.Complaint(Story((3, 1))));
+        Assert.Equal("curl: (7) refused", HealthPlan.FailureOutput(health));
+        Assert.Null(HealthPlan.FailureOutput(Story((0, 1))));
+        Assert.Equal("the health check exited with 3 and printed nothing", HealthPlan.FailureOutput(Story((3, 1))));
     }
 
     [Fact]

@@ -77,7 +77,7 @@ public sealed class ProbingTests
     }
 
     [Fact]
-    public async Task A_stopped_container_is_not_probed_and_a_started_one_begins_anew()
+    public async Task A_stopped_container_is_not_probed_and_a_started_one_starts_over()
     {
         await using var host = await new FakeHost().StartAsync();
         var probes = 0;
@@ -118,9 +118,9 @@ public sealed class ProbingTests
     private static ContainerQuery Filtered(string health) =>
         new() { All = true, Filters = new Dictionary<string, IReadOnlyList<string>> { ["health"] = [health] } };
 
-    private static FakeExec Ends(FakeExec exec, int code, string said)
+    private static FakeExec Ends(FakeExec exec, int code, string printed)
     {
-        exec.Program.Output.Writer.AsStream().Write(Encoding.UTF8.GetBytes(said));
+        exec.Program.Output.Writer.AsStream().Write(Encoding.UTF8.GetBytes(printed));
         exec.End(code);
         return exec;
     }

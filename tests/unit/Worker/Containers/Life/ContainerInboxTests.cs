@@ -8,29 +8,29 @@ public sealed class ContainerInboxTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
-    private readonly ToldLog<ContainerHost> log = new();
+    private readonly RecordingLogger<ContainerHost> log = new();
     private readonly ContainerInbox inbox;
 
     public ContainerInboxTests() => inbox = new ContainerInbox("c1", log);
 
     [Fact]
-    public async Task A_piece_that_fails_is_logged_and_the_next_one_runs()
+    public async Task An_operation_that_fails_is_logged_and_the_next_one_runs()
     {
-        await inbox.TellAsync("breaking", () => throw new InvalidTimeZoneException("broken"), None);
-        var answer = inbox.AskAsync("asking", () => Task.FromResult(7), None);
+        await inbox.PostAsync("breaking", () => throw new InvalidTimeZoneException("broken"), None);
+        var response = inbox.InvokeAsync("asking", () => Task.FromResult(7), None);
         inbox.Close();
         await inbox.RunAsync();
-        Assert.Equal(7, await answer);
+        Assert.Equal(7, await response);
         Assert.Equal("Container c1: breaking failed: broken", Assert.Single(log.Lines));
     }
 
     [Fact]
     public async Task The_caller_gets_the_failure_of_what_it_asked_for_and_the_log_does_not()
     {
-        var answer = inbox.AskAsync("asking", () => throw new InvalidTimeZoneException("broken"), None);
+        var response = inbox.InvokeAsync("asking", () => throw new InvalidTimeZoneException("broken"), None);
         inbox.Close();
         await inbox.RunAsync();
-        await Assert.ThrowsAsync<InvalidTimeZoneException>(() => answer);
+        await Assert.ThrowsAsync<InvalidTimeZoneException>(() => response);
         Assert.Empty(log.Lines);
     }
 
@@ -44,24 +44,24 @@ public sealed class ContainerInboxTests
             return Task.CompletedTask;
         }
 
-        var removal = inbox.AskAsync("remove", () =>
+        var removal = inbox.InvokeAsync("remove", () =>
         {
             inbox.Abandon();
             return Ran("remove");
         }, None);
-        var waiting = inbox.AskAsync("start", () => Ran("start"), None);
-        await inbox.TellAsync("probe", () => Ran("probe"), None);
+        var waiting = inbox.InvokeAsync("start", () => Ran("start"), None);
+        await inbox.PostAsync("probe", () => Ran("probe"), None);
         await inbox.RunAsync();
         await removal;
         await Assert.ThrowsAsync<ContainerNotFoundException>(() => waiting);
-        await Assert.ThrowsAsync<ContainerNotFoundException>(() => inbox.AskAsync("stop", () => Ran("stop"), None));
+        await Assert.ThrowsAsync<ContainerNotFoundException>(() => inbox.InvokeAsync("stop", () => Ran("stop"), None));
         Assert.Equal(["remove"], ran);
     }
 
     [Fact]
-    public async Task A_timer_whose_inbox_is_full_tries_again_when_there_is_room()
+    public async Task A_timer_whose_inbox_is_full_tries_again_when_there_is_space()
     {
-        while (inbox.TryTell("filling", () => Task.CompletedTask))
+        while (inbox.TryPost("filling", () => Task.CompletedTask))
         {
             // until it is full
         }

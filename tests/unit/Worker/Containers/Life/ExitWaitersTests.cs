@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Worker.Containers.Life;
 public sealed class ExitWaitersTests
 {
     [Fact]
-    public async Task An_exit_answers_those_who_wait_for_it_and_leaves_those_who_wait_for_the_removal()
+    public async Task An_exit_completes_the_waiters_for_the_exit_and_not_those_for_the_removal()
     {
         var waiters = new ExitWaiters();
         var (stopped, exited, removed) = (waiters.Until(WaitCondition.NotRunning), waiters.Until(WaitCondition.NextExit),

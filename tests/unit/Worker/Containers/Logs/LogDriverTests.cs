@@ -30,8 +30,8 @@ public sealed class LogDriverTests : IDisposable
         using (var log = new LogFile(target, Warn))
         {
             var lines = new ArrayBufferWriter<byte>();
-            var (stdout, stderr) = (new LineSplitter("stdout"u8.ToArray(), LineFormat.Of(target)),
-                new LineSplitter("stderr"u8.ToArray(), LineFormat.Of(target)));
+            var (stdout, stderr) = (new LineSplitter("stdout"u8.ToArray(), LineFormat.For(target)),
+                new LineSplitter("stderr"u8.ToArray(), LineFormat.For(target)));
             stdout.Take("one\ntwo \"quoted\" \\n\r\n"u8, Start, lines);
             stderr.Take("wrong\n"u8, Start.AddTicks(1), lines);
             stdout.Take(Encoding.UTF8.GetBytes(new string('x', 40_000) + "\nrest"), Start.AddSeconds(1), lines);
@@ -111,10 +111,10 @@ public sealed class LogDriverTests : IDisposable
         using var log = new LogFile(target, Warn);
         var ended = new TaskCompletionSource();
         var seen = new List<int>();
-        var reading = Task.Run(async () =>
+        var following = Task.Run(async () =>
         {
             await foreach (var record in LogReader.ReadAsync(
-                LogPath, new LogQuery { Follow = true }, watch, ended.Task, CancellationToken.None, LogCodec.Of(target.Format)))
+                LogPath, new LogQuery { Follow = true }, watch, ended.Task, CancellationToken.None, LogCodec.For(target.Format)))
             {
                 lock (seen)
                     seen.Add(Number(record));
@@ -130,7 +130,7 @@ public sealed class LogDriverTests : IDisposable
         }
 
         ended.SetResult();
-        await reading.WaitAsync(TimeSpan.FromMinutes(2));
+        await following.WaitAsync(TimeSpan.FromMinutes(2));
         Assert.Equal(Enumerable.Range(0, 200), seen);
 
         int Seen()
@@ -147,7 +147,7 @@ public sealed class LogDriverTests : IDisposable
         using var log = new LogFile(target, Warn);
         Write(log, target, "first\n");
         Write(log, target, "second\n");
-        await using var newest = LogPart.TryOpen(LogPath)!;
+        await using var newest = LogSegment.TryOpen(LogPath)!;
         for (var i = 0; i < 4; i++)
             Write(log, target, $"{i}\n");
         await FakeHost.UntilAsync(
@@ -157,7 +157,7 @@ public sealed class LogDriverTests : IDisposable
         await using var next = LogFiles.Next(LogPath, newest, out _);
         using var lines = new StreamReader(next!.Lines);
         Assert.Contains("\"0\\n\"", await lines.ReadLineAsync(), StringComparison.Ordinal);
-        await using var last = LogPart.TryOpen(LogPath)!;
+        await using var last = LogSegment.TryOpen(LogPath)!;
         Assert.Null(LogFiles.Next(LogPath, last, out _));
     }
 
@@ -191,11 +191,11 @@ public sealed class LogDriverTests : IDisposable
             written.Add(lines.Length);
         }))
         {
-            Assert.True(buffer.Offer("123456"u8));
+            Assert.True(buffer.TryAdd("123456"u8));
             entered.Wait(TimeSpan.FromMinutes(2));
-            Assert.True(buffer.Offer("123456"u8));
-            Assert.False(buffer.Offer("123456"u8));
-            Assert.True(buffer.Offer("1234"u8));
+            Assert.True(buffer.TryAdd("123456"u8));
+            Assert.False(buffer.TryAdd("123456"u8));
+            Assert.True(buffer.TryAdd("1234"u8));
             gate.Set();
         }
 
@@ -233,7 +233,7 @@ public sealed class LogDriverTests : IDisposable
     private static void Write(LogFile log, LogTarget target, string text)
     {
         var lines = new ArrayBufferWriter<byte>();
-        new LineSplitter("stdout"u8.ToArray(), LineFormat.Of(target)).Take(Encoding.UTF8.GetBytes(text), Start, lines);
+        new LineSplitter("stdout"u8.ToArray(), LineFormat.For(target)).Take(Encoding.UTF8.GetBytes(text), Start, lines);
         log.Append(lines.WrittenSpan);
     }
 
@@ -241,7 +241,7 @@ public sealed class LogDriverTests : IDisposable
     {
         var records = new List<LogRecord>();
         await foreach (var record in LogReader.ReadAsync(
-            LogPath, query, watch, Task.CompletedTask, CancellationToken.None, LogCodec.Of(format)))
+            LogPath, query, watch, Task.CompletedTask, CancellationToken.None, LogCodec.For(format)))
             records.Add(record);
         return records;
     }

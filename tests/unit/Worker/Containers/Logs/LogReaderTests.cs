@@ -88,7 +88,7 @@ public sealed class LogReaderTests : IDisposable
         Append(LogPath, "1\n");
         var ended = new TaskCompletionSource();
         var seen = new List<string>();
-        var reading = Task.Run(async () =>
+        var following = Task.Run(async () =>
         {
             await foreach (var record in LogReader.ReadAsync(
                 LogPath, new LogQuery { Follow = true }, watch, ended.Task, CancellationToken.None))
@@ -117,7 +117,7 @@ public sealed class LogReaderTests : IDisposable
         }
 
         ended.SetResult();
-        await reading.WaitAsync(TimeSpan.FromMinutes(2));
+        await following.WaitAsync(TimeSpan.FromMinutes(2));
         Assert.Equal(Enumerable.Range(1, 40).Select(i => i.ToString(CultureInfo.InvariantCulture)), seen);
 
         Task Seen(int count) => FakeHost.UntilAsync(() =>

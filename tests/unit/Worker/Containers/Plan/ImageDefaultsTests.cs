@@ -43,7 +43,7 @@ public sealed class ImageDefaultsTests
     [InlineData("X=1|X=2", "PATH=*|HOSTNAME=h|X=2|HOME=/root")]
     public void The_environment_has_the_engines_variables_unless_they_are_set(string configured, string expected)
     {
-        var env = EnvironmentPlan.Of("h", "/root", terminal: false, configured.Split('|'));
+        var env = EnvironmentPlan.Build("h", "/root", terminal: false, configured.Split('|'));
         Assert.Equal(expected.Replace("PATH=*", "PATH=" + Orchestrator.Shared.Model.SearchPath.Default, StringComparison.Ordinal),
             string.Join('|', env));
     }

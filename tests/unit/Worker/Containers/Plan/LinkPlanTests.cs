@@ -33,7 +33,7 @@ public sealed class LinkPlanTests
     [InlineData(":store")]
     [InlineData("a:b:c")]
     [InlineData("a b:c")]
-    public void What_is_no_link_is_refused(string text) => Assert.Null(LinkPlan.Parse(text));
+    public void An_invalid_link_is_refused(string text) => Assert.Null(LinkPlan.Parse(text));
 
     [Fact]
     public void The_variables_say_where_the_target_s_ports_are_and_what_its_variables_were() => Assert.Equal(

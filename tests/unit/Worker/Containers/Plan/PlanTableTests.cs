@@ -19,7 +19,7 @@ public sealed class PlanTableTests
     public void Capabilities_are_added_and_dropped(string add, string drop, int count, string problem)
     {
         var problems = new List<Problem>();
-        var kept = CapabilityPlan.Of(Split(add), Split(drop), problems);
+        var kept = CapabilityPlan.Build(Split(add), Split(drop), problems);
         Assert.Equal(count, kept.Length);
         Assert.Equal(kept.Length, kept.Distinct().Count());
         Assert.Equal(problem, string.Join(';', problems.Select(p => p.Message)));
@@ -38,7 +38,7 @@ public sealed class PlanTableTests
     public void Bind_strings_are_read_as_docker_reads_them(string bind, string mount, string problem)
     {
         var problems = new List<Problem>();
-        var plan = MountPlan.Of(new HostConfig { Binds = [bind] }, problems);
+        var plan = MountPlan.Build(new HostConfig { Binds = [bind] }, problems);
         if (problem.Length > 0)
         {
             Assert.Contains(problem, Assert.Single(problems).Message, StringComparison.Ordinal);
@@ -55,7 +55,7 @@ public sealed class PlanTableTests
     public void Mounts_lie_in_the_order_of_their_depth_and_only_once_on_a_place()
     {
         var problems = new List<Problem>();
-        var plan = MountPlan.Of(new HostConfig
+        var plan = MountPlan.Build(new HostConfig
         {
             Mounts =
             [
@@ -96,10 +96,10 @@ public sealed class PlanTableTests
     [InlineData("on-failure", 0, 1, false, 7, 1, 100)]
     [InlineData("on-failure", 3, 1, false, 2, 1, 100)]
     [InlineData("on-failure", 3, 1, false, 3, 1, -1)]
-    public void A_policy_says_whether_and_when(string policy, int most, int exitCode, bool stopped, int restarts, int quick, int expectedMs)
+    public void A_policy_says_whether_and_when(string policy, int max, int exitCode, bool stopped, int restarts, int quick, int expectedMs)
     {
-        var delay = RestartPlan.After(
-            new ContainerRestartPolicy { Name = policy, MaximumRetryCount = most }, exitCode, stopped, restarts, quick);
+        var delay = ContainerRestartPlan.After(
+            new ContainerRestartPolicy { Name = policy, MaximumRetryCount = max }, exitCode, stopped, restarts, quick);
         Assert.Equal(expectedMs, delay is { } d ? (int)d.TotalMilliseconds : -1);
     }
 
@@ -122,7 +122,7 @@ public sealed class PlanTableTests
         HostNetwork[] networks = [new() { Id = "n1", Name = "front" }, new() { Id = "n2", Name = "back" },
             new() { Id = "b", Name = "bridge" }];
         var problems = new List<Problem>();
-        var plan = EndpointPlan.Of(
+        var plan = ContainerNetworkPlan.Build(
             new HostConfig
             {
                 NetworkMode = "front",
@@ -139,27 +139,27 @@ public sealed class PlanTableTests
                     ["n1"] = new() { IpamConfig = new EndpointIpamConfig { Ipv4Address = "10.1.0.9" } },
                 },
             },
-            EndpointPlan.NamesOf("web", "abcdefabcdef99", "kafka1"), networks, problems);
+            ContainerNetworkPlan.NamesOf("web", "abcdefabcdef99", "kafka1"), networks, problems);
         Assert.Empty(problems);
         Assert.Equal(["n1", "n2"], plan.Endpoints.Select(e => e.NetworkId));
         Assert.Equal("10.1.0.9", plan.Endpoints[0].Address!.ToString());
         Assert.Equal(["web", "db", "abcdefabcdef", "kafka1"], plan.Endpoints[1].Aliases);
         Assert.Equal(
             ["Tcp  8080 80", "Udp 127.0.0.1 0 53"], plan.Ports.Select(p => $"{p.Protocol} {p.HostIp} {p.HostPort} {p.ContainerPort}"));
-        Assert.Empty(EndpointPlan.Of(new HostConfig(), null, ["web"], networks, problems).Endpoints.Single().Aliases);
+        Assert.Empty(ContainerNetworkPlan.Build(new HostConfig(), null, ["web"], networks, problems).Endpoints.Single().Aliases);
         // `docker run` without --network says so in both places.
         var settings = new NetworkingConfig { EndpointsConfig = new Dictionary<string, EndpointSettings?> { ["default"] = null } };
-        Assert.Equal("b", EndpointPlan.Of(new HostConfig { NetworkMode = "default" }, settings, ["web"], networks, problems).Endpoints
+        Assert.Equal("b", ContainerNetworkPlan.Build(new HostConfig { NetworkMode = "default" }, settings, ["web"], networks, problems).Endpoints
             .Single().NetworkId);
         Assert.Empty(problems);
-        Assert.True(EndpointPlan.Of(new HostConfig { NetworkMode = "host" }, null, ["web"], networks, problems).HostNetwork);
+        Assert.True(ContainerNetworkPlan.Build(new HostConfig { NetworkMode = "host" }, null, ["web"], networks, problems).HostNetwork);
     }
 
     [Fact]
     public void The_stock_clients_name_for_no_network_is_the_bridge()
     {
         var problems = new List<Problem>();
-        var plan = EndpointPlan.Of(
+        var plan = ContainerNetworkPlan.Build(
             new HostConfig { NetworkMode = "default" },
             new NetworkingConfig
             {
@@ -240,7 +240,7 @@ public sealed class PlanTableTests
             Assert.Contains(problem, problems[0].Message, StringComparison.Ordinal);
         else
         {
-            var target = LogPlan.Of(new ContainerDirectory("/c", "id"), Logging(log));
+            var target = LogPlan.TargetFor(new ContainerDirectory("/c", "id"), Logging(log));
             Assert.Equal((size, files), (target.MaxSizeBytes ?? 0, target.MaxFiles));
         }
     }
@@ -260,13 +260,13 @@ public sealed class PlanTableTests
                 Labels = new Dictionary<string, string> { ["tier"] = "web", ["x"] = "y" }, Env = ["APP_A=1", "PATH=/"],
             },
         };
-        var noted = LogPlan.Of(new ContainerDirectory("/c", "id"), container).Attributes;
+        var noted = LogPlan.TargetFor(new ContainerDirectory("/c", "id"), container).Attributes;
         Assert.Equal("APP_A=1 tag=box@cccccccccccc tier=web",
             string.Join(' ', noted.OrderBy(n => n.Key, StringComparer.Ordinal).Select(n => $"{n.Key}={n.Value}")));
     }
 
     [Fact]
-    public void The_daemons_way_of_logging_holds_for_who_names_none()
+    public void The_daemons_log_driver_applies_when_the_container_names_none()
     {
         var standard = new LogConfig { Type = "local", Config = new Dictionary<string, string> { ["max-file"] = "2" } };
         Assert.Equal(standard, LogPlan.Fill(new HostConfig(), standard).LogConfig);
@@ -293,7 +293,7 @@ public sealed class PlanTableTests
 
     [Fact]
     public void What_is_both_added_and_dropped_is_kept() =>
-        Assert.Contains("CAP_NET_ADMIN", CapabilityPlan.Of(["NET_ADMIN"], ["NET_ADMIN"], []));
+        Assert.Contains("CAP_NET_ADMIN", CapabilityPlan.Build(["NET_ADMIN"], ["NET_ADMIN"], []));
 
     [Fact]
     public void Every_exposed_port_gets_one_of_the_hosts_choice_and_named_ones_stay()
@@ -303,7 +303,7 @@ public sealed class PlanTableTests
             ExposedPorts = new Dictionary<string, EmptyObject> { ["80/tcp"] = new(), ["53/udp"] = new(), ["443/tcp"] = new() },
         };
         var bindings = new Dictionary<string, IReadOnlyList<PortBinding>> { ["443/tcp"] = [new PortBinding { HostPort = "8443" }] };
-        var host = PublishPlan.Of(config, new HostConfig { PublishAllPorts = true, PortBindings = bindings });
+        var host = PublishAllPlan.Apply(config, new HostConfig { PublishAllPorts = true, PortBindings = bindings });
         Assert.Equal(
             "443/tcp>8443 53/udp> 80/tcp>",
             string.Join(' ',

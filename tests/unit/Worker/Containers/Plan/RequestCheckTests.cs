@@ -17,7 +17,7 @@ public sealed class RequestCheckTests
     public void A_tmpfs_option_that_the_kernel_would_refuse_is_refused_with_the_request(string options, string problem)
     {
         var problems = new List<Problem>();
-        var plan = MountPlan.Of(new HostConfig { Tmpfs = new Dictionary<string, string> { ["/x"] = options } }, problems);
+        var plan = MountPlan.Build(new HostConfig { Tmpfs = new Dictionary<string, string> { ["/x"] = options } }, problems);
         Assert.Equal(problem, problems.Count == 0 ? "" : problems.Single().Message.Split(':')[0]);
         Assert.Equal(problem.Length == 0, plan.Mounts.Any(m => m.Destination == "/x"));
     }
@@ -69,7 +69,7 @@ public sealed class RequestCheckTests
         {
             PortBindings = new Dictionary<string, IReadOnlyList<PortBinding>> { ["80/tcp"] = [new PortBinding { HostPort = text }] },
         };
-        var plan = EndpointPlan.Of(host, null, ["web"], [new HostNetwork { Id = "b", Name = "bridge" }], problems);
+        var plan = ContainerNetworkPlan.Build(host, null, ["web"], [new HostNetwork { Id = "b", Name = "bridge" }], problems);
         Assert.Equal(wrong, problems.Count);
         Assert.Equal(wrong == 0 ? [(first, last)] : [], plan.Ports.Select(p => (p.HostPort, p.LastHostPort)));
     }
@@ -85,9 +85,9 @@ public sealed class RequestCheckTests
             NetworkMode = mode, PortBindings = new Dictionary<string, IReadOnlyList<PortBinding>> { ["80/tcp"] = [new PortBinding()] },
         };
         Assert.Equal(
-            [$"Published ports are discarded when using {mode} network mode"], EndpointPlan.Of(host, null, ["web"], [], problems).Warnings);
+            [$"Published ports are discarded when using {mode} network mode"], ContainerNetworkPlan.Build(host, null, ["web"], [], problems).Warnings);
         Assert.Empty(
-            EndpointPlan.Of(
+            ContainerNetworkPlan.Build(
                 host with { PortBindings = new Dictionary<string, IReadOnlyList<PortBinding>>() }, null, ["web"], [], problems).Warnings);
         Assert.Empty(problems);
     }

@@ -9,7 +9,7 @@ public sealed class SpecPlanTests
     private static readonly string Id = new('c', 64);
 
     private static OciSpec Spec(HostConfig? host = null, ContainerConfig? config = null, uint uid = 0, string? netns = "/ns") =>
-        SpecPlan.Of(
+        SpecPlan.Build(
         Id, config ?? new ContainerConfig { Cmd = ["/app"] }, host ?? new HostConfig(),
         new StartFacts { NetnsPath = netns, User = new OciUser { Uid = uid }, Home = "/root", FilesDirectory = "/data/c" }, FakeHost.Facts);
 
@@ -31,7 +31,7 @@ public sealed class SpecPlanTests
     }
 
     [Fact]
-    public void A_user_who_is_not_root_holds_no_capability_but_may_gain_them_by_files()
+    public void A_non_root_user_holds_no_capability_but_may_gain_them_by_files()
     {
         var capabilities = Spec(uid: 1000).Process.Capabilities!;
         Assert.Empty(capabilities.Effective);

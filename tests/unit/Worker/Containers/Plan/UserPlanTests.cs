@@ -25,7 +25,7 @@ public sealed class UserPlanTests
     public void Users_are_found_in_the_images_files_and_their_own_group_is_among_their_groups(
         string user, uint uid, uint gid, string home, string groups)
     {
-        var found = UserPlan.Of(user, [], Passwd, Group);
+        var found = UserPlan.Resolve(user, [], Passwd, Group);
         Assert.Equal((uid, gid, home, groups), (found.Ids.Uid, found.Ids.Gid, found.Home, string.Join(',', found.Ids.AdditionalGids)));
     }
 
@@ -33,13 +33,13 @@ public sealed class UserPlanTests
     [InlineData("nobody", "unable to find user nobody: no matching entries in passwd file")]
     [InlineData("web:none", "unable to find group none: no matching entries in group file")]
     public void A_missing_name_is_refused(string user, string message) =>
-        Assert.Contains(message, Assert.Throws<InvalidContainerException>(() => UserPlan.Of(user, [], Passwd, Group)).Message,
+        Assert.Contains(message, Assert.Throws<InvalidContainerException>(() => UserPlan.Resolve(user, [], Passwd, Group)).Message,
             StringComparison.Ordinal);
 
     [Fact]
     public void An_image_without_files_knows_numbers_only()
     {
-        Assert.Equal([0u, 7u], UserPlan.Of("5", ["7"], "", "").Ids.AdditionalGids);
-        Assert.Throws<InvalidContainerException>(() => UserPlan.Of("web", [], "", ""));
+        Assert.Equal([0u, 7u], UserPlan.Resolve("5", ["7"], "", "").Ids.AdditionalGids);
+        Assert.Throws<InvalidContainerException>(() => UserPlan.Resolve("web", [], "", ""));
     }
 }

@@ -13,12 +13,12 @@ public sealed class VolumePlanTests
     [InlineData("data:/d/:ro,nocopy", "data|/d|ro|nocopy|ro,nocopy")]
     [InlineData("/d", "new1|/d|rw|copy|")]
     public void Bind_strings_ask_for_volumes_as_docker_reads_them(string bind, string wanted) =>
-        Assert.Equal(wanted, Words(Assert.Single(Of(new HostConfig { Binds = [bind] }, []))));
+        Assert.Equal(wanted, Words(Assert.Single(Plan(new HostConfig { Binds = [bind] }, []))));
 
     [Fact]
     public void A_volume_mount_keeps_its_subpath_labels_and_options()
     {
-        var made = Assert.Single(Of(new HostConfig
+        var made = Assert.Single(Plan(new HostConfig
         {
             Mounts =
             [
@@ -44,13 +44,13 @@ public sealed class VolumePlanTests
     public void A_path_that_the_image_declares_is_an_anonymous_volume_unless_something_else_is_mounted_there()
     {
         var host = new HostConfig { Binds = ["data:/a", "/host:/b"], Mounts = [new Mount { Type = "tmpfs", Target = "/c" }] };
-        var all = Of(host, ["/a", "/b/", "/c", "/d", "/d/"]);
+        var all = Plan(host, ["/a", "/b/", "/c", "/d", "/d/"]);
         Assert.Equal(["data|/a|rw|copy|z", "new1|/d|rw|copy|"], all.Select(Words));
         Assert.Equal([false, true], all.Select(v => v.Anonymous));
     }
 
     [Fact]
-    public void Lent_mounts_yield_to_own_ones_and_can_only_become_read_only()
+    public void Inherited_mounts_yield_to_own_ones_and_can_only_become_read_only()
     {
         var lender = new StoredContainer
         {
@@ -58,8 +58,8 @@ public sealed class VolumePlanTests
             HostConfig = new HostConfig { Binds = ["/host:/bind:ro", "/other:/own"] },
             Volumes = [new StoredMount { Type = "volume", Name = "v", Source = "/v/_data", Destination = "/vol", Anonymous = true }],
         };
-        var lent = new List<LentMounts> { new(VolumePlan.Lent(lender), ReadOnly: true) };
-        var all = VolumePlan.Of(MountPlan.Of(new HostConfig { Binds = ["mine:/own"] }, []), ["/vol"], lent, () => "never", n => $"/{n}");
+        var inherited = new List<InheritedMounts> { new(VolumePlan.Inheritable(lender), ReadOnly: true) };
+        var all = VolumePlan.Build(MountPlan.Build(new HostConfig { Binds = ["mine:/own"] }, []), ["/vol"], inherited, () => "never", n => $"/{n}");
         Assert.Equal(["|/bind|ro|nocopy|ro", "mine|/own|rw|copy|z", "v|/vol|ro|nocopy|"], all.Select(Words));
         Assert.True(all[2].Anonymous);
     }
@@ -82,7 +82,7 @@ public sealed class VolumePlanTests
     {
         var problems = new List<Problem>();
         var options = option is null ? [] : new Dictionary<string, string> { [option.Split('=')[0]] = option.Split('=')[1] };
-        MountPlan.Of(new HostConfig
+        MountPlan.Build(new HostConfig
         {
             Mounts = [new Mount
             {
@@ -95,12 +95,12 @@ public sealed class VolumePlanTests
         Assert.Contains(problems, p => p.Message.StartsWith(problem, StringComparison.Ordinal));
     }
 
-    private IReadOnlyList<StoredMount> Of(HostConfig host, IReadOnlyList<string> anonymous)
+    private IReadOnlyList<StoredMount> Plan(HostConfig host, IReadOnlyList<string> anonymous)
     {
         var problems = new List<Problem>();
-        var own = MountPlan.Of(host, problems);
+        var own = MountPlan.Build(host, problems);
         Assert.Empty(problems);
-        return VolumePlan.Of(own, anonymous, [], () => $"new{++names}", n => $"/volumes/{n}/_data");
+        return VolumePlan.Build(own, anonymous, [], () => $"new{++names}", n => $"/volumes/{n}/_data");
     }
 
     private static string Words(StoredMount m) =>

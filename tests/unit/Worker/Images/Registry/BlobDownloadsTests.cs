@@ -8,14 +8,14 @@ public sealed class BlobDownloadsTests
     [Fact]
     public async Task The_number_at_the_same_time_can_grow_and_shrink_while_downloads_run()
     {
-        using var downloads = new BlobDownloads(most: 1);
+        using var downloads = new BlobDownloads(maxConcurrent: 1);
         var running = new ConcurrentDictionary<string, TaskCompletionSource>(StringComparer.Ordinal);
         var here = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
         var all = new[] { "a", "b", "c", "d" }.Select(Begin).ToList();
         Assert.Equal(["a"], running.Keys);
-        downloads.Allow(3);
+        downloads.SetLimit(3);
         await Until(3);
-        downloads.Allow(1);
+        downloads.SetLimit(1);
         await EndAsync("a");
         await EndAsync("b");
         Assert.Equal(["c"], running.Keys);

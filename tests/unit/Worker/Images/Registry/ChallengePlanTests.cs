@@ -8,7 +8,7 @@ public sealed class ChallengePlanTests
     [Fact]
     public void A_token_is_asked_for_where_the_registry_says_and_for_what_is_wanted()
     {
-        var challenge = ChallengePlan.Of(
+        var challenge = ChallengePlan.Parse(
             [new("Basic", "realm=\"x\""),
                 new("Bearer", "realm=\"https://auth.lab/token?a=1\",service=\"registry, main\",scope=\"repository:x:pull\"")])!;
         Assert.Equal(new Challenge(new("https://auth.lab/token?a=1"), "registry, main", "repository:x:pull"), challenge);
@@ -23,6 +23,6 @@ public sealed class ChallengePlanTests
     [InlineData("Bearer", "realm=", false)]
     [InlineData("Bearer", null, false)]
     [InlineData("Negotiate", null, false)]
-    public void What_cannot_be_met_is_no_challenge(string scheme, string? parameter, bool met) =>
-        Assert.Equal(met, ChallengePlan.Of([new AuthenticationHeaderValue(scheme, parameter)]) is not null);
+    public void An_unusable_challenge_is_ignored(string scheme, string? parameter, bool met) =>
+        Assert.Equal(met, ChallengePlan.Parse([new AuthenticationHeaderValue(scheme, parameter)]) is not null);
 }

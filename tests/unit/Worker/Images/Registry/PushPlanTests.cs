@@ -36,8 +36,8 @@ public sealed class PushPlanTests
             Images = CatalogState.Empty.Images.Add("id", image),
             Names = CatalogState.Empty.Names.AddRange(names.Select(n => KeyValuePair.Create(n, "id"))),
         };
-        Assert.Equal(["a"], PushPlan.Neighbours(state, ImageReference.Parse("r.lab/web:1"), "layer").AsEnumerable());
-        Assert.Empty(PushPlan.Neighbours(state, ImageReference.Parse("r.lab/web:1"), "another"));
+        Assert.Equal(["a"], PushPlan.MountSources(state, ImageReference.Parse("r.lab/web:1"), "layer").AsEnumerable());
+        Assert.Empty(PushPlan.MountSources(state, ImageReference.Parse("r.lab/web:1"), "another"));
     }
 
     private static StoredImage Image(string mediaType, params Descriptor[] layers) =>

@@ -16,7 +16,7 @@ public sealed class RegistryPlanTests
     [InlineData("port.lab:8", "https://port.lab:8/ verified")]
     [InlineData("10.1.2.3:5000", "https://10.1.2.3:5000/", "http://10.1.2.3:5000/")]
     [InlineData("11.1.2.3:5000", "https://11.1.2.3:5000/ verified")]
-    public void Only_this_host_and_who_is_named_insecure_may_do_without_a_certificate(string registry, params string[] asked)
+    public void Only_this_host_and_insecure_registries_may_do_without_a_certificate(string registry, params string[] asked)
     {
         var options = new RegistryOptions { Insecure = ["named.lab", "port.lab:7", "10.0.0.0/8"] };
         Assert.Equal(asked, RegistryPlan.ForPull(registry, options).Select(Words));

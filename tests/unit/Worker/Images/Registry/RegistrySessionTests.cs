@@ -44,7 +44,7 @@ public sealed class RegistrySessionTests : IDisposable
             new(name, new($"https://{name}/"), Verified: true), [], new RegistryAuth { Username = "ann", Password = "secret" },
             new() { Options = new() { CertificateRoots = [folder] } });
 
-        var failure = await Assert.ThrowsAsync<ImageException>(() => session.ReachAsync(Stop));
+        var failure = await Assert.ThrowsAsync<ImageException>(() => session.PingAsync(Stop));
 
         await serving;
         return failure.Message;

@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Unit.Worker.Network.Drivers;
 /// <summary>The endpoints that plugins hold for containers, with a plugin that is a program of its own.</summary>
 public sealed class PluginEndpointTests : IAsyncLifetime
 {
-    private static readonly Hold Lan = new()
+    private static readonly PluginHold Lan = new()
     {
         Id = "lan", NetworkId = "lan", Network = "lan", Driver = "pets", AddressDriver = "pets",
         Pools = [new("pool", IPNetwork.Parse("10.5.0.0/24"))],
@@ -41,11 +41,11 @@ public sealed class PluginEndpointTests : IAsyncLifetime
         Assert.Contains("\"SandboxKey\":\"/run/ns\"", plugin.Requests["Join"], StringComparison.Ordinal);
         Assert.Contains("\"com.docker.network.endpoint.name\":\"web\"", plugin.Requests["RequestAddress"], StringComparison.Ordinal);
 
-        await endpoints.GiveUpAsync(container.Endpoints);
+        await endpoints.ReleaseAsync(container.Endpoints);
         Assert.Equal(
             ["RequestAddress", "CreateEndpoint 10.5.0.9", "Join 10.5.0.9", "Leave 10.5.0.9", "DeleteEndpoint 10.5.0.9",
                 "ReleaseAddress 10.5.0.9"], plugin.Done);
-        Assert.Null(holds.Of(wanted.HoldId));
+        Assert.Null(holds.Find(wanted.HoldId));
     }
 
     [Fact]
@@ -56,17 +56,17 @@ public sealed class PluginEndpointTests : IAsyncLifetime
         var ended = await endpoints.OpenAsync(Container("ended", "10.5.0.9"));
         await endpoints.JoinAsync(ended, [Chosen(ended.Endpoints[0])], "/run/ns");
         await plugin.DisposeAsync();
-        await endpoints.GiveUpAsync(ended.Endpoints);
+        await endpoints.ReleaseAsync(ended.Endpoints);
 
         var (_, returns, holds) = Start(hold => hold.IsNetwork || hold.Id == kept.Endpoints[0].HoldId);
-        await returns.GiveUpLeftAsync();
-        Assert.Single(holds.Left);
+        await returns.ReleaseUnusedAsync();
+        Assert.Single(holds.Unused);
         plugin.Done.Clear();
         await plugin.ListenAsync(Socket);
-        await returns.GiveUpLeftAsync();
+        await returns.ReleaseUnusedAsync();
         Assert.Equal(["Leave 10.5.0.9", "DeleteEndpoint 10.5.0.9", "ReleaseAddress 10.5.0.9"], plugin.Done);
-        Assert.Empty(holds.Left);
-        Assert.NotNull(holds.Of(kept.Endpoints[0].HoldId));
+        Assert.Empty(holds.Unused);
+        Assert.NotNull(holds.Find(kept.Endpoints[0].HoldId));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class PluginEndpointTests : IAsyncLifetime
     public async Task Drivers_that_span_hosts_learn_the_cluster_s_nodes_and_others_do_not()
     {
         var (_, _, holds) = Start();
-        using var plugins = new PluginHost(new PluginFolders(root, []), TimeProvider.System, NullLogger.Instance);
+        using var plugins = new PluginHost(new PluginDiscovery(root, []), TimeProvider.System, NullLogger.Instance);
         var (self, peer) = (IPAddress.Parse("192.0.2.1"), IPAddress.Parse("192.0.2.2"));
         await new NodeDiscovery(plugins, holds).FollowAsync(new() { Local = self, Peers = [peer] });
         Assert.Empty(plugin.Done);
@@ -126,7 +126,7 @@ public sealed class PluginEndpointTests : IAsyncLifetime
         refused = await Assert.ThrowsAsync<NetworkException>(
             () => endpoints.JoinAsync(container, [Chosen(container.Endpoints[0])], "/run/ns"));
         Assert.Equal("container web: network lan: driver pets: NetworkDriver.CreateEndpoint: the switch is off", refused.Message);
-        await endpoints.GiveUpAsync(container.Endpoints);
+        await endpoints.ReleaseAsync(container.Endpoints);
         Assert.Equal(["RequestAddress", "ReleaseAddress 10.5.0.1"], plugin.Done); // there is no endpoint to delete
     }
 
@@ -140,12 +140,12 @@ public sealed class PluginEndpointTests : IAsyncLifetime
             """[{"Proto":6,"IP":"10.5.0.1","Port":80,"HostIP":"0.0.0.0","HostPort":8080,"HostPortEnd":8080},{"Port":"odd"}]""";
         var port = Assert.Single(await endpoints.PublishAsync(container, Chosen(container.Endpoints[0])));
         Assert.Equal((80, 8080), (port.ContainerPort, port.HostPort));
-        await endpoints.GiveUpAsync(container.Endpoints);
+        await endpoints.ReleaseAsync(container.Endpoints);
         Assert.Contains("RevokeExternalConnectivity 10.5.0.1", plugin.Done);
     }
 
     [Fact]
-    public async Task Ports_are_refused_if_the_driver_of_the_way_out_cannot_publish_them()
+    public async Task Ports_are_refused_if_the_driver_of_the_default_route_cannot_publish_them()
     {
         var (endpoints, _, _) = Start();
         var container = await endpoints.OpenAsync(Container("web", null));
@@ -169,18 +169,18 @@ public sealed class PluginEndpointTests : IAsyncLifetime
     };
 
     /// <param name="isUsed">Null: the network is new.</param>
-    private (PluginEndpoints Endpoints, HoldReturns Returns, HoldStore Holds) Start(Func<Hold, bool>? isUsed = null)
+    private (PluginEndpoints Endpoints, PluginHoldReleaser Returns, PluginHoldStore Holds) Start(Func<PluginHold, bool>? isUsed = null)
     {
-        var plugins = new PluginHost(new PluginFolders(root, []), TimeProvider.System, NullLogger.Instance);
-        var holds = new HoldStore(Path.Combine(root, "holds"), new SetAside(Path.Combine(root, "unreadable"), NullLogger.Instance));
+        var plugins = new PluginHost(new PluginDiscovery(root, []), TimeProvider.System, NullLogger.Instance);
+        var holds = new PluginHoldStore(Path.Combine(root, "holds"), new CorruptRecordStore(Path.Combine(root, "unreadable"), NullLogger.Instance));
         if (isUsed is null)
             holds.Keep(Lan);
         else
             holds.Recover(isUsed);
-        var returns = new HoldReturns(holds, plugins, NullLogger.Instance);
+        var returns = new PluginHoldReleaser(holds, plugins, NullLogger.Instance);
         var replay = new AddressReplay(plugins, NullLogger.Instance);
         if (isUsed is not null)
-            replay.Recover(holds.Kept);
+            replay.Recover(holds.InUse);
         return (new PluginEndpoints(plugins, holds, returns, replay), returns, holds);
     }
 }

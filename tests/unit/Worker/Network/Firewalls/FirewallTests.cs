@@ -15,7 +15,7 @@ public sealed class FirewallTests
     [Fact]
     public void A_policy_of_an_inet_table_drops_what_no_rule_accepts()
     {
-        var firewall = Of(Base("filter", "forward", NftVerdict.Drop, Rule(1, NftVerdict.Accept, Bits(NftField.ConnectionState, 2 | 4))));
+        var firewall = Build(Base("filter", "forward", NftVerdict.Drop, Rule(1, NftVerdict.Accept, Bits(NftField.ConnectionState, 2 | 4))));
         var drop = Assert.Single(firewall.Drops(NftHook.Forward, Out));
         Assert.Equal(("forward", null, true), (drop.Chain.Name, drop.Rule, drop.IsSure));
         Assert.Equal(
@@ -28,13 +28,13 @@ public sealed class FirewallTests
     public void An_accept_of_one_table_does_not_help_in_another()
     {
         var open = Base("open", "forward", NftVerdict.Accept, Rule(1, NftVerdict.Accept));
-        Assert.Equal("shut", Assert.Single(Of(open, Base("shut", "forward", NftVerdict.Drop)).Drops(NftHook.Forward, Out)).Chain.Table);
+        Assert.Equal("shut", Assert.Single(Build(open, Base("shut", "forward", NftVerdict.Drop)).Drops(NftHook.Forward, Out)).Chain.Table);
     }
 
     [Fact]
     public void Firewalld_refuses_at_the_end_of_a_chain_whose_policy_accepts()
     {
-        var firewall = Of(
+        var firewall = Build(
             Base(
                 "firewalld", "filter_FORWARD", NftVerdict.Accept,
                 Rule(2, NftVerdict.Accept, Bits(NftField.ConnectionStatus, 32)),
@@ -66,7 +66,7 @@ public sealed class FirewallTests
     [InlineData(NftVerdict.Accept, false)]
     public void A_jump_for_certain_packets_makes_a_drop_unsure_only_if_its_chain_can_accept(NftVerdict below, bool isSure) => Assert.Equal(
         isSure,
-        Assert.Single(Of(
+        Assert.Single(Build(
             Base("filter", "forward", NftVerdict.Drop, Jump(1, NftVerdict.Jump, "below", NftCondition.Unknown)),
             Chain("filter", "below", Rule(2, below))).Drops(NftHook.Forward, Out)).IsSure);
 
@@ -89,9 +89,9 @@ public sealed class FirewallTests
     }
 
     private static IReadOnlyList<FirewallDrop> Drops(NftVerdict policy, params ImmutableArray<NftRuleInfo> rules) =>
-        Of(Base("filter", "forward", policy, rules)).Drops(NftHook.Forward, Out);
+        Build(Base("filter", "forward", policy, rules)).Drops(NftHook.Forward, Out);
 
-    private static Firewall Of(params ImmutableArray<(NftChainInfo Chain, IReadOnlyList<NftRuleInfo> Rules)> chains) =>
+    private static Firewall Build(params ImmutableArray<(NftChainInfo Chain, IReadOnlyList<NftRuleInfo> Rules)> chains) =>
         new(chains.Select(one => one.Chain), chain => chains.First(one => one.Chain == chain).Rules, (_, _) => null);
 
     private static (NftChainInfo, IReadOnlyList<NftRuleInfo>) Base(

@@ -15,8 +15,8 @@ public sealed class IpsecStateTests
     [InlineData("2 3", "2", "2", false)] // an association is lost that nobody needs
     [InlineData("2 3", "2", "2 3", true)] // another program has deleted one
     [InlineData("2", "2", "", true)] // the last encrypted network is gone
-    public void A_key_pair_ends_when_an_association_would_be_created_again(string made, string have, string want, bool ends) =>
-        Assert.Equal(ends, IpsecState.NeedsNewKey(With(made), With(have), With(want)));
+    public void A_key_pair_ends_when_an_association_would_be_created_again(string made, string have, string desired, bool ends) =>
+        Assert.Equal(ends, IpsecState.NeedsNewKey(With(made), With(have), With(desired)));
 
     [Fact]
     public void A_policy_of_an_earlier_release_goes_only_after_those_that_replace_it()

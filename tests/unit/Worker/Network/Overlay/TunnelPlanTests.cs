@@ -9,7 +9,7 @@ public sealed class TunnelPlanTests
     private static readonly IPAddress Task = IPAddress.Parse("10.0.1.7");
     private static readonly IPAddress Second = IPAddress.Parse("192.0.2.2");
     private static readonly IPAddress Third = IPAddress.Parse("192.0.2.3");
-    private static readonly Dictionary<string, string> Standing = new() { ["front"] = "bridge1", ["back"] = "bridge2" };
+    private static readonly Dictionary<string, string> Existing = new() { ["front"] = "bridge1", ["back"] = "bridge2" };
 
     private static readonly TunnelTable Table = new()
     {
@@ -21,45 +21,45 @@ public sealed class TunnelPlanTests
     [Fact]
     public void Only_a_network_with_tasks_elsewhere_gets_a_tunnel()
     {
-        var want = Want(Table, Standing);
-        Assert.Equal([TunnelEntries.Mesh, new Tunnel(4097, "bridge1")], want.Tunnels.OrderBy(t => t.Vxlan));
-        Assert.Equal([new TunnelNeighbour(4097, Task, Second)], want.Neighbours);
-        Assert.Equal([new TunnelRoute(Task, Second)], want.Routes);
+        var desired = Desired(Table, Existing);
+        Assert.Equal([TunnelEntries.Mesh, new Tunnel(4097, "bridge1")], desired.Tunnels.OrderBy(t => t.Vxlan));
+        Assert.Equal([new TunnelNeighbour(4097, Task, Second)], desired.Neighbours);
+        Assert.Equal([new TunnelRoute(Task, Second)], desired.Routes);
     }
 
     [Fact]
-    public void A_task_on_a_network_that_does_not_stand_here_is_reached_by_the_host_alone()
+    public void A_task_on_a_network_that_does_not_exist_here_is_reached_by_the_host_alone()
     {
-        var want = Want(Table, []);
-        Assert.Equal([TunnelEntries.Mesh], want.Tunnels);
-        Assert.Empty(want.Neighbours);
-        Assert.Single(want.Routes);
+        var desired = Desired(Table, []);
+        Assert.Equal([TunnelEntries.Mesh], desired.Tunnels);
+        Assert.Empty(desired.Neighbours);
+        Assert.Single(desired.Routes);
     }
 
     [Fact]
     public void Without_other_hosts_nothing_is_wanted()
     {
-        Assert.Empty(Want(Table with { Peers = [] }, Standing).Tunnels);
-        Assert.Empty(Want(Table with { Local = null }, Standing).Tunnels);
+        Assert.Empty(Desired(Table with { Peers = [] }, Existing).Tunnels);
+        Assert.Empty(Desired(Table with { Local = null }, Existing).Tunnels);
     }
 
     [Fact]
-    public void A_tunnel_stays_while_its_network_stands_and_there_are_other_hosts()
+    public void A_tunnel_stays_while_its_network_exists_and_there_are_other_hosts()
     {
-        var have = Want(Table, Standing);
+        var have = Desired(Table, Existing);
         var idle = Table with { Endpoints = [] };
-        var plan = TunnelPlan.Diff(have, TunnelEntries.Want(idle, Standing, have));
+        var plan = TunnelPlan.Diff(have, TunnelEntries.Desired(idle, Existing, have));
         Assert.Empty(plan.Remove.Tunnels);
         Assert.Single(plan.Remove.Neighbours);
         Assert.Equal([new Tunnel(4097, "bridge1")],
-            TunnelPlan.Diff(have, TunnelEntries.Want(idle, new Dictionary<string, string>(), have)).Remove.Tunnels);
+            TunnelPlan.Diff(have, TunnelEntries.Desired(idle, new Dictionary<string, string>(), have)).Remove.Tunnels);
     }
 
     [Fact]
     public void An_address_that_moved_is_taken_from_one_host_and_given_to_the_other()
     {
-        var have = Want(Table, Standing);
-        var plan = TunnelPlan.Diff(have, Want(Table with { Endpoints = [new("front", Task, Third)] }, Standing));
+        var have = Desired(Table, Existing);
+        var plan = TunnelPlan.Diff(have, Desired(Table with { Endpoints = [new("front", Task, Third)] }, Existing));
         Assert.Equal([new TunnelNeighbour(4097, Task, Second)], plan.Remove.Neighbours);
         Assert.Equal([new TunnelNeighbour(4097, Task, Third)], plan.Add.Neighbours);
         Assert.Empty(plan.Add.Peers.Concat(plan.Remove.Peers));
@@ -76,6 +76,6 @@ public sealed class TunnelPlanTests
         Assert.Equal(Task, LinkNames.AddressOf(LinkNames.Mac(Task)));
     }
 
-    private static TunnelEntries Want(TunnelTable table, Dictionary<string, string> bridges) =>
-        TunnelEntries.Want(table, bridges, TunnelEntries.None);
+    private static TunnelEntries Desired(TunnelTable table, Dictionary<string, string> bridges) =>
+        TunnelEntries.Desired(table, bridges, TunnelEntries.None);
 }

@@ -1,0 +1,78 @@
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Stacks;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Dashboard;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Dashboards;
+
+/// <summary>
+/// The dashboard's routes for stack files: the file of a stack that runs, the changes that another file would make, and its deploy. The
+/// files are read as <c>orch stack deploy</c> reads them, but without this machine's files and variables, which are not the browser's.
+/// </summary>
+internal sealed class DashboardStackRoutes(Invocation call)
+{
+    /// <summary>The name of the text in locations such as <c>stack.yml:3:5</c>.</summary>
+    private const string FileName = "stack.yml";
+
+    internal void Map(DashboardRoutes routes)
+    {
+        routes.Map("GET /own/stacks/{name}/file", SendFileAsync);
+        routes.Map("POST /own/stacks/{name}/preview", async request =>
+            await request.ReplyAsync(await SendToManagerAsync<StackPreview>(request, HttpMethod.Post, "/preview")));
+        routes.Map("PUT /own/stacks/{name}", async request =>
+            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, HttpMethod.Put, "")));
+    }
+
+    private async Task SendFileAsync(ApiRequest request)
+    {
+        var name = request.Argument("name");
+        var spec = await call.Client.GetAsync<StackSpec>($"/orch/stacks/{EngineClient.Name(name)}", request.Stop);
+        var networks = await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", request.Stop);
+        var names = networks.ToDictionary(n => n.Id.Value, n => n.Name, StringComparer.Ordinal);
+        request.Http.Response.ContentType = "application/yaml; charset=utf-8";
+        await request.Http.Response.Body.WriteAsync(
+            Encoding.UTF8.GetBytes(RecoveredFile.Write(spec, name, names.GetValueOrDefault)), request.Stop);
+    }
+
+    /// <summary>Sends the stack that the browser's file describes to the manager.</summary>
+    /// <param name="what">The end of the path.</param>
+    private async Task<T> SendToManagerAsync<T>(ApiRequest request, HttpMethod method, string what)
+    {
+        try
+        {
+            var stack = StackDeploy.Name(request.Argument("name"));
+            using var text = new MemoryStream();
+            await request.Http.Request.Body.CopyToAsync(text, request.Stop);
+            var file = Read(text.ToArray());
+            var images = new StackImages(call, "changed", request.Query("auth") == "1");
+            var spec = await images.ResolveAsync(
+                StackConversion.Convert(file, stack, request.Query("prune") == "1"), file, stack, request.Stop);
+            var credentials = await images.CredentialsAsync(spec, request.Stop);
+            return await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, T>(
+                method, $"/orch/stacks/{EngineClient.Name(stack)}{what}", spec, request.Stop, credentials));
+        }
+        catch (CommandException wrong)
+        {
+            throw new ApiException(StatusCodes.Status400BadRequest, wrong.Message, inner: wrong);
+        }
+    }
+
+    /// <exception cref="ApiException">Has every problem of the file, with its location.</exception>
+    private static ComposeFile Read(byte[] text)
+    {
+        var result = ComposeReader.Read(new ComposeInputs { Files = [new ComposeText(FileName, text, null)], Folder = "/" });
+        var problems = result.Problems.Concat((result.File?.Services ?? []).Where(s => s.Build is not null)
+            .Select(s => new Problem(s.Build!.At.ToString(),
+                $"service {s.Name}: the dashboard builds no images: build it with \"orch build\", and name the image here")))
+            .ToList();
+        return problems.Count == 0 ? result.File! : throw new ApiException(
+            StatusCodes.Status400BadRequest,
+            problems.Count == 1 ? "The file has a problem." : $"The file has {problems.Count} problems.",
+            problems);
+    }
+}

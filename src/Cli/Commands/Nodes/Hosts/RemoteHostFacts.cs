@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace Orchestrator.Cli.Commands.Nodes.Hosts;
+
+/// <summary>The facts that <c>look.sh</c> collected on a remote host.</summary>
+internal sealed record RemoteHostFacts
+{
+    /// <summary><c>yes</c>, <c>sudo</c> (root without a password) or <c>no</c>.</summary>
+    internal required string Root { get; init; }
+
+    internal required string Kernel { get; init; }
+
+    /// <summary>The CPU architecture as uname(1) names it, such as <c>x86_64</c>.</summary>
+    internal required string Machine { get; init; }
+
+    internal bool Systemd { get; init; }
+    internal long FreeBytes { get; init; }
+
+    /// <summary>The version of the installed orch; null if orch is not installed.</summary>
+    internal string? Version { get; init; }
+
+    /// <summary>The SHA-256 of the installed program, in hexadecimal.</summary>
+    internal string? Digest { get; init; }
+
+    /// <summary>It belongs to a Debian package.</summary>
+    internal bool Packaged { get; init; }
+
+    /// <summary>Its daemon runs.</summary>
+    internal bool Active { get; init; }
+
+    /// <summary>Ports that another program uses and that a node needs, such as <c>2377/tcp</c>.</summary>
+    internal ImmutableArray<string> Busy { get; init; } = [];
+
+    /// <summary>The prefix of a command that needs root.</summary>
+    internal string Sudo => Root == "sudo" ? "sudo -n " : "";
+
+    /// <exception cref="FormatException">The text is not the output of the script.</exception>
+    internal static RemoteHostFacts Parse(string text)
+    {
+        // A login script may print lines of its own.
+        var lines = text.Split('\n').Select(l => l.TrimEnd('\r').Split('=', 2)).Where(l => l.Length == 2)
+            .ToLookup(l => l[0], l => l[1], StringComparer.Ordinal);
+        return new RemoteHostFacts
+        {
+            Root = Needed("root"),
+            Kernel = Needed("kernel"),
+            Machine = Needed("machine"),
+            Systemd = lines.Contains("systemd"),
+            FreeBytes = long.TryParse(Needed("free"), NumberStyles.None, CultureInfo.InvariantCulture, out var kibibytes)
+                ? kibibytes << 10
+                : throw new FormatException("the free space cannot be read"),
+            Version = lines["version"].FirstOrDefault()?.Split(' ')[^1],
+            Digest = lines["digest"].FirstOrDefault(),
+            Packaged = lines.Contains("package"),
+            Active = lines.Contains("active"),
+            Busy = [.. lines["busy"]],
+        };
+
+        string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not say its '{key}'");
+    }
+}

@@ -1,0 +1,60 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Services;
+
+/// <summary><c>orch service create</c></summary>
+internal static class ServiceCreateCommand
+{
+    internal const string NoGenericResources = "orch has no generic resources: label the nodes, and place the service with --constraint";
+
+    internal static Command Create(Shell shell)
+    {
+        var flags = new ServiceFlags(add: "");
+        var refused = new RefusedFlags(("--generic-resource", NoGenericResources));
+        var payloads = PayloadFlags.ForCreate();
+        var name = Flags.Text("--name", "Service name");
+        var mode = Flags.Text("--mode", "Service mode (replicated, global, replicated-job, global-job)");
+        var envFile = Flags.List("--env-file", "Read in a file of environment variables", "list");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
+        var quiet = Flags.Quiet("Suppress progress output");
+        var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
+        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to swarm agents");
+        var image = Flags.One("IMAGE");
+        var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
+        return new Command("create", "Create a new service").WithAction(
+            shell, [name, mode, envFile, detach, quiet, resolve, auth, .. flags.All, .. payloads.All, .. refused.All,
+                .. NoOpFlags.ForServices, image, words], async (call, stop) =>
+        {
+            refused.Refuse(call);
+            var spec = new ServiceSpec
+            {
+                Name = call.Get(name) ?? "",
+                Mode = FlagValues.OneOf(call, mode, "replicated", "global", "replicated-job", "global-job") switch
+                {
+                    "global" => new ServiceMode { Global = new GlobalMode() },
+                    "replicated-job" => new ServiceMode { ReplicatedJob = new ReplicatedJobMode() },
+                    "global-job" => new ServiceMode { GlobalJob = new GlobalMode() },
+                    _ => new ServiceMode { Replicated = new ReplicatedMode() },
+                },
+                TaskTemplate = new TaskSpec { ContainerSpec = new ContainerSpec { Image = call.Get(image), Args = call.Get(words) } },
+            };
+            spec = payloads.Apply(call, flags.Apply(call, spec, EnvFileFlag.Read(call, call.Get(envFile))));
+            if (!call.Get(resolve))
+                spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
+            var asked = call.Get(auth) ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop)) : null;
+            var reply = await call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, "/services/create", spec, stop, asked);
+            foreach (var warning in reply.Warnings ?? [])
+                await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+            await call.Shell.Out.WriteLineAsync(reply.Id);
+            await call.Shell.Out.FlushAsync(stop);
+            if (call.Get(detach))
+                return 0;
+            return await new ServiceWaiter(call) { Quiet = call.Get(quiet) }.WaitAsync([reply.Id],
+                $"orch service ps {(spec.Name.Length > 0 ? spec.Name : reply.Id)}", stop);
+        });
+    }
+}

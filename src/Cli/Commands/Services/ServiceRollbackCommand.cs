@@ -1,0 +1,34 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Services;
+
+/// <summary><c>orch service rollback</c>, and <c>service update --rollback</c>.</summary>
+internal static class ServiceRollbackCommand
+{
+    internal static Command Create(Shell shell)
+    {
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
+        var quiet = Flags.Quiet("Suppress progress output");
+        var name = Flags.One("SERVICE");
+        return new Command("rollback", "Revert changes to a service's configuration").WithAction(shell, [detach, quiet, name], (call, stop) =>
+            RunAsync(call, call.Get(name), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true }, call.Get(detach), stop));
+    }
+
+    internal static async Task<int> RunAsync(Invocation call, string name, ServiceWaiter wait, bool detach, CancellationToken stop)
+    {
+        var service = await call.ServiceAsync(name, stop);
+        await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
+        var reply = await call.Client.SendAsync<ServiceSpec, ServiceUpdateReply>(
+            HttpMethod.Post,
+            EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}"), ("rollback", "previous")),
+            service.Spec,
+            stop);
+        foreach (var warning in reply.Warnings ?? [])
+            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+        await call.Shell.Out.WriteLineAsync(name);
+        return detach ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {service.Spec.Name}", stop);
+    }
+}

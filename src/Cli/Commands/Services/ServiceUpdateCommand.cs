@@ -1,0 +1,95 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Services;
+
+/// <summary><c>orch service update</c></summary>
+internal static class ServiceUpdateCommand
+{
+    internal static Command Create(Shell shell)
+    {
+        var flags = new ServiceFlags(add: "-add");
+        var removals = new RemovalFlags();
+        var refused = new RefusedFlags(
+            ("--generic-resource-add", ServiceCreateCommand.NoGenericResources), ("--generic-resource-rm", ServiceCreateCommand.NoGenericResources));
+        var payloads = PayloadFlags.ForUpdate();
+        var image = Flags.Text("--image", "Service image tag");
+        var args = Flags.Text("--args", "Service command args", "command");
+        var force = Flags.Switch("--force", "Force update even if no changes require it");
+        var rollback = Flags.Switch("--rollback", "Rollback to previous specification");
+        var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
+        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to swarm agents");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
+        var quiet = Flags.Quiet("Suppress progress output");
+        var name = Flags.One("SERVICE");
+        Option[] changes = [image, args, force, resolve, auth, .. removals.All, .. flags.All, .. payloads.All];
+        return new Command("update", "Update a service")
+            .WithAction(shell, [rollback, detach, quiet, .. changes, .. refused.All, .. NoOpFlags.ForServices, name], async (call, stop) =>
+        {
+            refused.Refuse(call);
+            if (call.Get(rollback))
+            {
+                return changes.Any(call.Has)
+                    ? throw new CommandException("other flags may not be combined with --rollback")
+                    : await ServiceRollbackCommand.RunAsync(
+                        call, call.Get(name), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true }, call.Get(detach), stop);
+            }
+
+            var service = await call.ServiceAsync(call.Get(name), stop);
+            var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet) };
+            await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
+            var spec = await removals.ApplyAsync(call, service.Spec, stop);
+            var task = spec.TaskTemplate;
+            var container = task.ContainerSpec ?? new ContainerSpec();
+            spec = payloads.Apply(call, flags.Apply(call, spec with
+            {
+                TaskTemplate = task with
+                {
+                    ForceUpdate = task.ForceUpdate + (call.Get(force) ? 1UL : 0),
+                    ContainerSpec = container with
+                    {
+                        Image = call.Get(image) ?? container.Image,
+                        Args = call.Get(args) is { } text ? Words(text) : container.Args,
+                    },
+                },
+            }, []));
+            if (call.Get(image) is { } wanted && !call.Get(resolve))
+                spec = spec.WithImage(await call.ResolveAsync(wanted, stop));
+            var asked = call.Get(auth)
+                ? RegistryHeader.From(await call.CredentialsAsync(spec.TaskTemplate.ContainerSpec!.Image, stop))
+                : null;
+            await SendAsync(call, service, spec, stop, asked);
+            await call.Shell.Out.WriteLineAsync(call.Get(name));
+            return call.Get(detach) ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {spec.Name}", stop);
+        });
+    }
+
+    /// <summary>Replaces the service's spec. The daemon rejects the change if the service has been changed since it was read.</summary>
+    internal static async Task SendAsync(
+        Invocation call, Service service, ServiceSpec spec, CancellationToken stop, RegistryHeader? asked = null)
+    {
+        // An empty address removes the old one. Without an address, the port would keep it.
+        if (spec.EndpointSpec is { Ports.Count: > 0 } endpoint)
+            spec = spec with
+            {
+                EndpointSpec = endpoint with { Ports = [.. endpoint.Ports.Select(p => p with { HostIp = p.HostIp ?? "" })] },
+            };
+        var reply = await call.Client.SendAsync<ServiceSpec, ServiceUpdateReply>(
+            HttpMethod.Post,
+            EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}")),
+            spec,
+            stop,
+            asked);
+        foreach (var warning in reply.Warnings ?? [])
+            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+    }
+
+    private static IReadOnlyList<string> Words(string text)
+    {
+        var words = Compose.Values.ShellWords.Split(text);
+        return words.Error is null ? words.Value : throw new CommandException($"--args: {words.Error}");
+    }
+}

@@ -1,0 +1,16 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Top;
+
+/// <summary>A snapshot of the cluster, as the API's watch reports it.</summary>
+internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<Service> Services, IReadOnlyList<ServiceTask> Tasks)
+{
+    private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NameOf);
+
+    internal ILookup<ServiceId, ServiceTask> TasksOf { get; } = Tasks.ToLookup(t => t.ServiceId);
+
+    internal static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } host ? host : node.Id.Value;
+
+    /// <summary>The name of a task's node; empty before the task has one.</summary>
+    internal string NodeName(NodeId id) => names.GetValueOrDefault(id) ?? id.Value ?? "";
+}

@@ -1,0 +1,14 @@
+namespace Orchestrator.Cli.Commands.Top;
+
+/// <summary>The cause of a <see cref="ClusterFailure"/>. The dashboard chooses its advice by these names.</summary>
+internal enum FailureCause
+{
+    /// <summary>A task fails or waits. Only its error text says why.</summary>
+    Task,
+    NodeLeft,
+    NodeUnreachable,
+    ManagerUnreachable,
+    NodeCondition,
+    UpdatePaused,
+    Rollback,
+}

@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Top;
+
+/// <summary>The overview of <c>orch top</c>: the cluster's tables, unfiltered, and the snapshot that they were built from.</summary>
+internal sealed record Overview(ClusterSnapshot Snapshot, string Summary, TopTable Failing, TopTable Nodes, TopTable Services);
+
+/// <summary>Builds the tables of the first page from a snapshot of the cluster.</summary>
+internal static class OverviewPlan
+{
+    private const decimal Billion = 1_000_000_000;
+
+    /// <param name="loads">The resource usage of tasks, by node, as far as it is known.</param>
+    internal static Overview Build(ClusterSnapshot snapshot, IReadOnlyDictionary<NodeId, NodeLoad> loads, DateTimeOffset now)
+    {
+        var failures = ClusterFailurePlan.Find(snapshot, now);
+        var failing = failures.Select(t => t.OwnerId).ToHashSet(StringComparer.Ordinal);
+        var live = snapshot.Tasks.Where(t => t.Status.State == TaskState.Running).ToLookup(t => t.NodeId);
+        return new(
+            snapshot,
+            Summary(snapshot, failures),
+            new(["FAILING", "SINCE", "REASON"], [.. failures.Select((t, i) => RowForFailure(t, i, now))], "Nothing fails."),
+            new(
+                ["NODES", "STATE", "ROLE", "TASKS", "CPU", "MEMORY", "CPU RESERVED", "MEMORY RESERVED"],
+                [.. snapshot.Nodes.Select(
+                    n => RowForNode(
+                        n, [.. live[n.Id]], loads.TryGetValue(n.Id, out var load) ? load : live.Contains(n.Id) ? null : new NodeLoad()))],
+                "No node matches."),
+            new(
+                ["SERVICES", "REPLICAS", "UPDATE", "PORTS", "IMAGE"],
+                [.. snapshot.Services.Select(s => RowForService(s, snapshot, failing.Contains(s.Id.Value)))],
+                snapshot.Services.Count > 0
+                    ? "No service matches."
+                    : "There are no services yet: run 'orch stack deploy' or 'orch service create'."));
+    }
+
+    private static string Summary(ClusterSnapshot snapshot, ImmutableArray<ClusterFailure> failures)
+    {
+        var up = snapshot.Nodes.Count(n => n.Status.State == NodeState.Ready);
+        var failing = failures.Where(t => !t.IsNode).DistinctBy(t => t.OwnerId).Count();
+        var running = snapshot.Services.Aggregate(0UL, (sum, s) => sum + (s.ServiceStatus?.RunningTasks ?? 0));
+        var wanted = snapshot.Services.Aggregate(0UL, (sum, s) => sum + DesiredCount(s.ServiceStatus ?? new()));
+        return $"{up}/{snapshot.Nodes.Count} nodes ready   {running}/{wanted} tasks running   {snapshot.Services.Count} services, {failing} failing";
+    }
+
+    /// <summary>Tasks that should run now: those that have completed need not.</summary>
+    private static ulong DesiredCount(ServiceStatus status) =>
+        Math.Max(status.RunningTasks, status.DesiredTasks - Math.Min(status.DesiredTasks, status.CompletedTasks));
+
+    private static TopRow RowForFailure(ClusterFailure failure, int index, DateTimeOffset now) => new(
+        $"trouble {failure.Name} {index}",
+        new(failure.IsNode ? SubjectKind.Node : SubjectKind.Service, failure.OwnerId, failure.Owner),
+        [
+            DisplayText.Clean(failure.Tasks.Count > 1 ? $"{failure.Name} ({failure.Tasks.Count} tasks)" : failure.Name),
+            Age(failure.Since, now),
+            DisplayText.Clean(failure.Describe(now)),
+        ])
+    {
+        Severity = Severity.Bad,
+    };
+
+    private static TopRow RowForNode(Node node, ServiceTask[] tasks, NodeLoad? load)
+    {
+        var (total, name) = (node.Description?.Resources ?? new(), ClusterSnapshot.NameOf(node));
+        var reserved = tasks.Select(t => t.Spec.Resources?.Reservations).OfType<ResourceAmounts>().ToList();
+        var isReady = node.Status.State == NodeState.Ready;
+        var state = node.Status.State.ToString().ToLowerInvariant();
+        return new(
+            $"node {node.Id.Value}",
+            new(SubjectKind.Node, node.Id.Value, name),
+            [
+                DisplayText.Clean(name),
+                node.Spec.Availability == NodeAvailability.Active
+                    ? state
+                    : $"{state}, {(node.Spec.Availability == NodeAvailability.Drain ? "drained" : "paused")}",
+                node.ManagerStatus is { Leader: true } ? "leader" : node.Spec.Role == NodeRole.Manager ? "manager" : "worker",
+                tasks.Length.ToString(CultureInfo.InvariantCulture),
+                Share((decimal?)load?.Cpus * Billion, total.NanoCpus),
+                Share(load?.Memory, total.MemoryBytes),
+                $"{Cpus(reserved.Sum(r => r.NanoCpus))} of {Cpus(total.NanoCpus)}",
+                $"{Humanized.BinarySize(reserved.Sum(r => r.MemoryBytes))} of {Humanized.BinarySize(total.MemoryBytes)}",
+            ])
+        {
+            Severity = !isReady || node.Status.Conditions.Count > 0 ? Severity.Bad
+                : node.Spec.Availability != NodeAvailability.Active ? Severity.Busy : Severity.Good,
+            Search = string.Join('\n', tasks.Select(t => t.ServiceName).Distinct(StringComparer.Ordinal)),
+            Tasks = tasks.Length,
+            Changed = node.UpdatedAt,
+        };
+    }
+
+    private static TopRow RowForService(Service service, ClusterSnapshot snapshot, bool isFailing)
+    {
+        var tasks = snapshot.TasksOf[service.Id].Where(t => t.Status.State == TaskState.Running).ToList();
+        var isFull = service.ServiceStatus is not { } status || status.RunningTasks + status.CompletedTasks >= status.DesiredTasks;
+        return new(
+            $"service {service.Id.Value}",
+            new(SubjectKind.Service, service.Id.Value, service.Spec.Name),
+            [
+                DisplayText.Clean(service.Spec.Name),
+                ServiceRow.Replicas(service),
+                Update(service, tasks),
+                DisplayText.Clean(CellFormat.IngressPorts(service.Endpoint.Ports)),
+                DisplayText.Clean(CellFormat.Image(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc: false)),
+            ])
+        {
+            Severity = isFailing ? Severity.Bad : isFull && service.UpdateStatus?.State != UpdateState.Updating ? Severity.Good : Severity.Busy,
+            Search = string.Join('\n', tasks.Select(t => snapshot.NodeName(t.NodeId)).Distinct(StringComparer.Ordinal)),
+            Tasks = tasks.Count,
+            Changed = service.UpdatedAt,
+        };
+    }
+
+    private static string Update(Service service, List<ServiceTask> running) => service.UpdateStatus?.State switch
+    {
+        UpdateState.Updating => $"{running.Count(t => t.SpecVersion == service.SpecVersion)}/{service.ServiceStatus?.DesiredTasks} updated",
+        UpdateState.Paused or UpdateState.RollbackPaused => "paused",
+        UpdateState.RollbackStarted => "rolling back",
+        UpdateState.RollbackCompleted => "rolled back",
+        _ => "",
+    };
+
+    private static string Share(decimal? used, long total) =>
+        used is null || total == 0 ? "" : $"{Math.Round(100 * used.Value / total).ToString(CultureInfo.InvariantCulture)}%";
+
+    private static string Cpus(long nano) => Math.Round(nano / Billion, 1).ToString("0.#", CultureInfo.InvariantCulture);
+
+    /// <summary>In few columns: <c>40s</c>, <c>3m</c>, <c>2h</c>, <c>5d</c>.</summary>
+    internal static string Age(DateTimeOffset? then, DateTimeOffset now) => (now - then) switch
+    {
+        null => "",
+        { TotalSeconds: < 1 } => "now",
+        { TotalMinutes: < 1 } age => $"{(int)age.TotalSeconds}s",
+        { TotalHours: < 1 } age => $"{(int)age.TotalMinutes}m",
+        { TotalDays: < 1 } age => $"{(int)age.TotalHours}h",
+        { } age => $"{(int)age.TotalDays}d",
+    };
+}

@@ -1,0 +1,159 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Compose.Conversion;
+
+/// <summary>
+/// Finds the location in a stack file from which a field of the spec was made, so that a problem in the spec is reported where the user can
+/// fix it.
+/// </summary>
+internal sealed class SpecLocator(ComposeFile file, string stack)
+{
+    /// <summary>
+    /// The fields of a service's spec and the keys that set them, more specific fields first. Of several keys, the first that the service
+    /// has is used.
+    /// </summary>
+    private static readonly (string Member, string[] Keys)[] ServiceKeys =
+    [
+        ("TaskTemplate.ContainerSpec.Image", ["image", "build"]),
+        ("TaskTemplate.ContainerSpec.Env", ["environment", "env_file"]),
+        ("TaskTemplate.ContainerSpec.Dir", ["working_dir"]),
+        ("TaskTemplate.ContainerSpec.Hostname", ["hostname"]),
+        ("TaskTemplate.ContainerSpec.StopGracePeriod", ["stop_grace_period"]),
+        ("TaskTemplate.ContainerSpec.StopSignal", ["stop_signal"]),
+        ("TaskTemplate.ContainerSpec.Healthcheck", ["healthcheck"]),
+        ("TaskTemplate.ContainerSpec.Privileges.UserNamespace", ["userns_mode"]),
+        ("TaskTemplate.ContainerSpec.Privileges", ["security_opt"]),
+        ("TaskTemplate.ContainerSpec.Secrets", ["secrets"]),
+        ("TaskTemplate.ContainerSpec.Configs", ["configs"]),
+        ("TaskTemplate.ContainerSpec.Hooks.PostStart", ["post_start"]),
+        ("TaskTemplate.ContainerSpec.Hooks.PreStop", ["pre_stop"]),
+        ("TaskTemplate.ContainerSpec.CapabilityAdd", ["cap_add"]),
+        ("TaskTemplate.ContainerSpec.CapabilityDrop", ["cap_drop"]),
+        ("TaskTemplate.ContainerSpec.Ulimits", ["ulimits"]),
+        ("TaskTemplate.ContainerSpec.Sysctls", ["sysctls"]),
+        ("TaskTemplate.ContainerSpec.OomScoreAdj", ["oom_score_adj"]),
+        ("TaskTemplate.ContainerSpec.Hosts", ["extra_hosts"]),
+        ("TaskTemplate.ContainerSpec.DNSConfig", ["dns"]),
+        ("TaskTemplate.ContainerSpec.Mounts", ["volumes", "tmpfs"]),
+        ("TaskTemplate.ContainerSpec.Orch.Devices", ["devices"]),
+        ("TaskTemplate.ContainerSpec.Orch.DeviceCgroupRules", ["device_cgroup_rules"]),
+        ("TaskTemplate.ContainerSpec.Orch.CpusetCpus", ["cpuset"]),
+        ("TaskTemplate.ContainerSpec.Orch.CpuShares", ["cpu_shares"]),
+        ("TaskTemplate.ContainerSpec.Orch.MemorySwappiness", ["mem_swappiness"]),
+        ("TaskTemplate.ContainerSpec.Orch.MemorySwap", ["memswap_limit"]),
+        ("TaskTemplate.LogDriver", ["logging"]),
+        ("TaskTemplate.Resources.Limits.NanoCPUs", ["deploy.resources.limits.cpus", "cpus"]),
+        ("TaskTemplate.Resources.Limits.MemoryBytes", ["deploy.resources.limits.memory", "mem_limit"]),
+        ("TaskTemplate.Resources.Limits.Pids", ["deploy.resources.limits.pids", "pids_limit"]),
+        ("TaskTemplate.Resources.Reservations.NanoCPUs", ["deploy.resources.reservations.cpus"]),
+        ("TaskTemplate.Resources.Reservations.MemoryBytes", ["deploy.resources.reservations.memory", "mem_reservation"]),
+        ("TaskTemplate.Resources", ["deploy.resources"]),
+        ("TaskTemplate.RestartPolicy", ["deploy.restart_policy", "restart"]),
+        ("TaskTemplate.Placement.Constraints", ["deploy.placement.constraints"]),
+        ("TaskTemplate.Placement", ["deploy.placement", "platform"]),
+        ("TaskTemplate.Networks", ["networks", "network_mode"]),
+        ("Mode.Replicated", ["deploy.replicas", "scale", "deploy.mode"]),
+        ("Mode.ReplicatedJob", ["deploy.replicas", "scale", "deploy.mode"]),
+        ("Mode", ["deploy.mode"]),
+        ("UpdateConfig", ["deploy.update_config"]),
+        ("RollbackConfig", ["deploy.rollback_config"]),
+        ("EndpointSpec.Mode", ["deploy.endpoint_mode"]),
+        ("EndpointSpec.Ports", ["ports"]),
+        ("Orch.DependsOn", ["depends_on"]),
+    ];
+
+    private static readonly (string Member, string[] Keys)[] NetworkKeys =
+    [
+        ("Name", ["name"]),
+        ("Driver", ["driver"]),
+        ("Options", ["driver_opts"]),
+        ("EnableIPv4", ["enable_ipv4"]),
+        ("EnableIPv6", ["enable_ipv6"]),
+        ("IPAM", ["ipam.config", "ipam"]),
+    ];
+
+    private static readonly (string Member, string[] Keys)[] PayloadKeys =
+    [
+        ("Name", ["name"]),
+        ("Data", ["file", "environment", "content"]),
+        ("Templating", ["template_driver"]),
+    ];
+
+    /// <summary>The keys of the file's objects, by <c>SECTION.NAME</c> as problems begin.</summary>
+    private readonly ILookup<string, string> keys = file.Services.Select(s => ($"services.{StackConversion.NameOf(s, stack)}", Key: s.Name))
+        .Concat(file.Networks.Select(n => ($"networks.{StackConversion.Name(n, stack)}", n.Key)))
+        .Concat(file.Secrets.Select(s => ($"secrets.{StackConversion.Name(s, stack)}", s.Key)))
+        .Concat(file.Configs.Select(c => ($"configs.{StackConversion.Name(c, stack)}", c.Key)))
+        .ToLookup(o => o.Item1, o => o.Key, StringComparer.Ordinal);
+
+    private readonly Dictionary<string, string> networks =
+        file.Networks.ToDictionary(n => n.Key, n => StackConversion.Name(n, stack), StringComparer.Ordinal);
+
+    /// <summary>
+    /// Adds the location and the key of the file to the problem. Returns the problem unchanged if the file says nothing about its subject.
+    /// </summary>
+    /// <param name="problem">
+    /// Its field begins with <c>services.NAME</c>, <c>networks.NAME</c>, <c>secrets.NAME</c> or <c>configs.NAME</c>.
+    /// </param>
+    internal Problem Locate(Problem problem) =>
+        Find(problem) is { } found ? new Problem(found.At.ToString(), $"{found.Subject}: {problem.Message}") : problem;
+
+    internal SpecLocation? Find(Problem problem)
+    {
+        var where = problem.Where;
+        var section = where.Split('.', 2)[0];
+        var members = section switch { "services" => ServiceKeys, "networks" => NetworkKeys, _ => PayloadKeys };
+        // A name may have dots, so the longest one counts.
+        for (var end = where.Length; end > section.Length; end = where.LastIndexOf('.', end - 1))
+        {
+            foreach (var key in keys[where[..end]])
+            {
+                if ((file.Source.Find(section)?.Value as MappingNode)?.Find(key) is not { } entry)
+                    continue;
+                var member = end + 1 < where.Length ? where[(end + 1)..] : problem.Member ?? "";
+                var paths = members.FirstOrDefault(m => Below(m.Member, member) is not null).Keys;
+                return Within(entry, $"{section}.{key}", paths ?? [], problem.Message);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The rest of the second path after the first; null if the second is not inside the first.</summary>
+    private static string? Below(string path, string fullPath) =>
+        fullPath == path ? "" : fullPath.StartsWith(path + ".", StringComparison.Ordinal) ? fullPath[(path.Length + 1)..] : null;
+
+    private SpecLocation Within(MappingEntry entry, string subject, string[] paths, string message)
+    {
+        foreach (var path in paths)
+        {
+            var found = entry;
+            foreach (var key in path.Split('.'))
+                found = (found?.Value as MappingNode)?.Find(key);
+            if (found is not null)
+                return new SpecLocation(Named(found.Value, message) ?? found.At, $"{subject}.{path}", found);
+        }
+
+        return new SpecLocation(entry.At, subject, null);
+    }
+
+    /// <summary>The location of the item or key in the value that the message names.</summary>
+    private SourceLocation? Named(ComposeNode value, string message) => value switch
+    {
+        SequenceNode list => list.Items.OfType<ScalarNode>().FirstOrDefault(i => IsNamed(i.Text, message))?.At,
+        MappingNode map => map.Entries.FirstOrDefault(e => IsNamed(e.Key, message))?.At,
+        _ => null,
+    };
+
+    private bool IsNamed(string text, string message) =>
+        (text.Length > 0 && message.Contains(text, StringComparison.Ordinal)
+            && (message.Contains($"'{text}'", StringComparison.Ordinal) || message.Contains($"\"{text}\"", StringComparison.Ordinal)))
+        || (networks.TryGetValue(text, out var network) && message.StartsWith($"network {network} ", StringComparison.Ordinal));
+}
+
+/// <summary>A location in a stack file.</summary>
+/// <param name="At">The location of the key, or of an item in its list.</param>
+/// <param name="Subject">The path of the key, as in <c>services.web.logging</c>.</param>
+/// <param name="Entry">The key with its value; null if the file has no such key.</param>
+internal sealed record SpecLocation(SourceLocation At, string Subject, MappingEntry? Entry);

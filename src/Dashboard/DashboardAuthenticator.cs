@@ -1,0 +1,83 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Http;
+
+namespace Orchestrator.Dashboard;
+
+/// <summary>
+/// Authenticates the dashboard's users. A one-time key is exchanged for a session cookie of the browser that presents it. Keys and cookies
+/// are valid as long as the command runs.
+/// </summary>
+internal sealed class DashboardAuthenticator(string? password, TimeProvider time)
+{
+    private readonly Lock guard = new();
+    private readonly HashSet<string> sessions = new(StringComparer.Ordinal);
+    private readonly byte[]? expected = password is null ? null : Digest(password);
+    private readonly LoginThrottle throttle = new(time);
+    private string? key;
+
+    /// <summary>Whether users log in with a password.</summary>
+    internal bool HasPassword => expected is not null;
+
+    /// <summary>A new one-time key. The previous key becomes invalid.</summary>
+    internal string NewKey()
+    {
+        lock (guard)
+            return key = Secret();
+    }
+
+    /// <summary>The browser's new cookie; null if the key is wrong or was used before.</summary>
+    internal string? Redeem(string given)
+    {
+        lock (guard)
+        {
+            if (key is null || !CryptographicOperations.FixedTimeEquals(Digest(given), Digest(key)))
+                return null;
+            key = null;
+            return CreateSession();
+        }
+    }
+
+    /// <summary>The browser's new cookie.</summary>
+    /// <param name="from">The browser's address.</param>
+    /// <exception cref="ApiException">The password is wrong, or comes too soon after a wrong one.</exception>
+    internal string LogIn(string given, IPAddress? from)
+    {
+        lock (guard)
+        {
+            if (throttle.RemainingDelay(from) is { Ticks: > 0 } wait)
+                throw new ApiException(StatusCodes.Status429TooManyRequests, $"A wrong password came from your address. {RetryMessage(wait)}");
+            if (expected is not null && CryptographicOperations.FixedTimeEquals(Digest(given), expected))
+                return CreateSession();
+            throw new ApiException(StatusCodes.Status403Forbidden, $"This is not the password. {RetryMessage(throttle.RecordFailure(from))}");
+        }
+    }
+
+    internal bool HasSession(string? cookie)
+    {
+        lock (guard)
+            return cookie is not null && sessions.Contains(cookie);
+    }
+
+    internal void EndSession(string cookie)
+    {
+        lock (guard)
+            sessions.Remove(cookie);
+    }
+
+    private string CreateSession()
+    {
+        var cookie = Secret();
+        sessions.Add(cookie);
+        return cookie;
+    }
+
+    private static string RetryMessage(TimeSpan wait) =>
+        (int)Math.Ceiling(wait.TotalSeconds) is > 1 and var seconds ? $"Try again in {seconds} seconds." : "Try again in a second.";
+
+    private static string Secret() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(24));
+
+    private static byte[] Digest(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
+}

@@ -1,0 +1,34 @@
+namespace Orchestrator.Linux;
+
+/// <summary>
+/// Returns memory to the host after a burst of work. Without this the garbage collector keeps a burst's memory until the next burst, which
+/// an idle process may never have. The collection takes tens of milliseconds, but the process is idle then.
+/// </summary>
+public static class IdleMemoryTrimmer
+{
+    /// <summary>The allocated bytes that count as a burst in the daemon. Heartbeats alone add up to this in minutes.</summary>
+    public const long DaemonBurst = 4 << 20;
+
+    /// <summary>
+    /// The same for the shim, which allocates nothing while idle and little when busy. Starting containers costs it memory of the C heap,
+    /// which is trimmed at the same time.
+    /// </summary>
+    public const long ShimBurst = 1 << 20;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+
+    /// <summary>Checks every two seconds until cancelled.</summary>
+    public static async Task RunAsync(long burst, TimeProvider time, CancellationToken stop)
+    {
+        var detector = new IdleDetector(burst);
+        using var timer = new PeriodicTimer(Period, time);
+        while (await timer.WaitForNextTickAsync(stop))
+        {
+            if (!detector.HasBurstEnded(GC.GetTotalAllocatedBytes()))
+                continue;
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            CurrentProcess.TrimHeap();
+            ProgramPages.Release();
+        }
+    }
+}

@@ -1,0 +1,134 @@
+namespace Orchestrator.Linux.Netlink;
+
+/// <summary>Expressions that track whether a backend replies to TCP connections.</summary>
+public readonly partial struct NftExpressions
+{
+    public const byte Syn = 2;
+    public const byte Reset = 4;
+    public const byte Ack = 16;
+
+    private const uint SetAdd = 0;
+    private const uint SetUpdate = 1;
+    private const uint SetDelete = 2;
+
+    /// <summary>The frame carries an IPv4 packet with a TCP segment. For rules of a bridge, which sees all frames.</summary>
+    public void IsTcpOverIpv4()
+    {
+        Meta(1, Register);
+        Compare(Equal, [8, 0]);
+        Payload(NetworkHeader, 9, 1, Register);
+        Compare(Equal, [Tcp]);
+    }
+
+    /// <summary>
+    /// Exactly these of the TCP flags are set: <see cref="Syn"/>, <see cref="Ack"/>, <see cref="Reset"/>. Those of congestion control do
+    /// not matter.
+    /// </summary>
+    public void TcpFlags(byte flags)
+    {
+        Payload(TransportHeader, 13, 1, Register);
+        using (Expression("bitwise"))
+        {
+            batch.AttributeBig32(1, Register);
+            batch.AttributeBig32(2, Register);
+            batch.AttributeBig32(3, 1);
+            using (batch.Open(4, flagged: true))
+                batch.Attribute8(1, 0x3f);
+            using (batch.Open(5, flagged: true))
+                batch.Attribute8(1, 0);
+        }
+
+        Compare(Equal, [flags]);
+    }
+
+    /// <summary>
+    /// A reset that answers the first segment of a connection: nobody listens there. Only such a reset has the sequence number 0 (RFC 9293,
+    /// section 3.10.7.1).
+    /// </summary>
+    public void RefusesConnection()
+    {
+        TcpFlags(Reset | Ack);
+        Payload(TransportHeader, 4, 4, Register);
+        Compare(Equal, [0, 0, 0, 0]);
+    }
+
+    /// <summary>The protocol and the connection's original destination port are in the set.</summary>
+    public void OriginalPortIn(string set)
+    {
+        Meta(16, Register);
+        Original(12, SecondWord);
+        Lookup(set);
+    }
+
+    /// <summary>The connection's original destination address is in the set.</summary>
+    public void OriginalAddressIn(string set)
+    {
+        Original(20, Register);
+        Lookup(set);
+    }
+
+    /// <summary>The destination's address and port are in the set.</summary>
+    public void DestinationIn(string set)
+    {
+        LoadDestination();
+        Lookup(set);
+    }
+
+    /// <summary>Adds the destination's address and port to the set. An element that exists keeps its time.</summary>
+    public void RememberDestination(string set)
+    {
+        LoadDestination();
+        Change(set, SetAdd);
+    }
+
+    /// <summary>Adds the destination's address to the set. An element that exists keeps its time.</summary>
+    public void RememberDestinationAddress(string set)
+    {
+        Payload(NetworkHeader, 16, 4, Register);
+        Change(set, SetAdd);
+    }
+
+    /// <summary>Removes the source's address from the set.</summary>
+    public void ForgetSourceAddress(string set)
+    {
+        Payload(NetworkHeader, 12, 4, Register);
+        Change(set, SetDelete);
+    }
+
+    /// <summary>Gives a new connection the timeouts of this object. See <see cref="NftBatch.AddTimeouts"/>.</summary>
+    public void UseTimeouts(string name)
+    {
+        using (Expression("objref"))
+        {
+            batch.AttributeBig32(1, NftBatch.TimeoutObject);
+            batch.Attribute(2, name);
+        }
+    }
+
+    private void LoadDestination()
+    {
+        Payload(NetworkHeader, 16, 4, Register);
+        Payload(TransportHeader, 2, 2, SecondWord);
+    }
+
+    private void Change(string set, uint operation)
+    {
+        using (Expression("dynset"))
+        {
+            batch.Attribute(1, set);
+            batch.AttributeBig32(3, operation);
+            batch.AttributeBig32(4, Register);
+        }
+    }
+
+    /// <summary>Loads a value of the connection as its client sees it.</summary>
+    private void Original(uint key, uint register)
+    {
+        using (Expression("ct"))
+        {
+            batch.AttributeBig32(1, register);
+            batch.AttributeBig32(2, key);
+            batch.Attribute8(3, 0);
+        }
+    }
+}

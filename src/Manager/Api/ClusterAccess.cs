@@ -1,0 +1,73 @@
+using System.Security.Cryptography;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>The API's access to the cluster. Turns a missing manager and refused commands into the matching HTTP status.</summary>
+public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
+{
+    public const string NoManager =
+        "This node is not a swarm manager. Use \"orch swarm init\" or \"orch swarm join\" (or docker's) to connect this node to a swarm and try again.";
+
+    /// <summary>The time to write into commands.</summary>
+    internal DateTimeOffset Now => time.GetUtcNow();
+
+    /// <summary>The manager that runs here, else 503.</summary>
+    internal RunningManager Manager => node.Manager ?? throw new ApiException(503, node.NoManagerReason);
+
+    /// <summary>Whether this manager still runs here: a demotion ends it.</summary>
+    internal bool Runs(RunningManager manager) => ReferenceEquals(node.Manager?.Cluster, manager.Cluster);
+
+    /// <summary>The newest state, else 503.</summary>
+    internal ClusterState State => Manager.Cluster.Current;
+
+    /// <summary>The newest state, or null when this node is not a manager.</summary>
+    internal ClusterState? StateOrNone => node.Manager?.Cluster.Current;
+
+    /// <summary>
+    /// Waits until this manager's state holds every change that was acknowledged before the call; 503 on a node that is not a manager.
+    /// </summary>
+    /// <exception cref="ClusterUnavailableException">There is no leader.</exception>
+    internal Task FreshAsync(CancellationToken stop) => Manager.Cluster.FreshAsync(stop);
+
+    /// <summary>Has the cluster carry out a command of the request's client.</summary>
+    internal async Task<Outcome> ProposeAsync(Command command, ApiRequest request)
+    {
+        var manager = Manager;
+        manager.SpaceGuard?.RequireSpace(command);
+        // From three managers on, the others are a majority without this one's journal.
+        if (manager.JournalProblem() is { } problem && manager.Managers.View.Members.Count(m => m.Votes) < 3)
+            throw new ApiException(503, $"{problem}. Nothing was changed");
+        try
+        {
+            var outcome = await manager.Cluster.ProposeAsync(
+                command with { By = request.Http.Features.Get<ICallerFeature>()?.Name }, request.Stop);
+            return outcome.Refusal is { } refusal ? throw Refused(refusal) : outcome;
+        }
+        catch (ClusterUnavailableException lost) when (manager.JournalProblem() is { } cause)
+        {
+            // The exception's own message would blame the other managers, and suggest a new cluster.
+            throw new ApiException(503, $"{cause}.{LeaderForwarder.Unsure}", inner: lost);
+        }
+    }
+
+    internal static string NewId() => IdText.Cluster(RandomNumberGenerator.GetBytes(17));
+
+    public static ApiException Refused(Refusal refusal) => new(
+        refusal.Kind switch
+        {
+            RefusalKind.Invalid => 400,
+            RefusalKind.NotFound => 404,
+            RefusalKind.Conflict => 409,
+            RefusalKind.OutOfSequence => 500, // as Docker responds
+            _ => throw new System.Diagnostics.UnreachableException(),
+        },
+        refusal.Message,
+        refusal.Problems);
+
+    /// <summary>Returns 503 when the cluster has no leader: the request itself was right.</summary>
+    internal static ApiException? Translate(Exception failure) =>
+        failure is ClusterUnavailableException unavailable ? new ApiException(503, unavailable.Message, inner: unavailable) : null;
+}

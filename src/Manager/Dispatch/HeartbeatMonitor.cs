@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>Marks silent nodes as down.</summary>
+internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, TimeProvider time, ILogger log)
+{
+    /// <summary>The status message of a node that is down, in Swarm's words.</summary>
+    private const string Silent = "heartbeat failure for node in \"ready\" state";
+
+    /// <summary>
+    /// If the monitor wakes this much too late, the nodes are not the cause: the machine did not run, or had no time for this process.
+    /// </summary>
+    private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(500);
+
+    internal async Task RunAsync(CancellationToken stop)
+    {
+        TimeSpan? awake = null;
+        while (true)
+        {
+            var now = sessions.Now;
+            var asleep = awake is { } planned && now - planned > Stall ? now - planned : TimeSpan.Zero;
+            if (asleep > TimeSpan.Zero)
+                log.Stalled(asleep.TotalSeconds);
+            var late = sessions.TakeLate(now, asleep);
+            foreach (var node in late)
+                log.NodeDown(node);
+            if (late.Count > 0 && !await DownAsync(late, stop))
+                sessions.Expect(late, now + sessions.Period); // not stored, so it is tried again
+
+            // No new deadline can be closer than one period: that of a new session is three periods away.
+            var (next, period) = (sessions.NextDeadline, sessions.Period);
+            now = sessions.Now;
+            var wait = (next is { } due && due - now < period ? due - now : period).RoundedUp();
+            awake = now + wait;
+            await Task.Delay(wait, time, stop);
+        }
+    }
+
+    /// <summary>
+    /// Marks nodes that were lost at the same time, such as a whole rack, in one entry, so that their tasks are placed together.
+    /// </summary>
+    private async Task<bool> DownAsync(IReadOnlyList<NodeId> nodes, CancellationToken stop)
+    {
+        var at = time.GetUtcNow();
+        var heard = at - (sessions.Period * Heartbeats.MaxMissed);
+        try
+        {
+            var left = await Batch.ProposeAsync(
+                cluster, [.. nodes],
+                some => new Turn([.. some.Select(n => new SetNodeState(n, NodeState.Down, Silent, heard) { At = at })]) { At = at }, stop);
+            return left.IsEmpty;
+        }
+        catch (ClusterUnavailableException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>
+/// Writes node descriptions to the log: when a session begins, and when a description changes, for example when a host gets or loses a
+/// route. The node's conditions are written with it.
+/// </summary>
+internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, TimeProvider time)
+{
+    private readonly Mailbox<bool> descriptionChanges = new(1, OverflowPolicy.DropNewest);
+
+    /// <summary>A node's description has changed.</summary>
+    internal void Changed() => descriptionChanges.TrySend(true);
+
+    /// <summary>Stores the changes. Runs apart from the heartbeats, which must not wait for the log.</summary>
+    internal async Task RunAsync(CancellationToken stop)
+    {
+        while (await descriptionChanges.Reader.WaitToReadAsync(stop))
+        {
+            while (descriptionChanges.Reader.TryRead(out _))
+            {
+            }
+
+            foreach (var session in sessions.TakeChangedDescriptions())
+            {
+                try
+                {
+                    await RegisterAsync(session, stop);
+                }
+                catch (RpcException)
+                {
+                    // The session has ended: the next one starts with the whole description.
+                }
+            }
+        }
+    }
+
+    /// <summary>Records that the node is ready, with its description and addresses, unless the state says so already.</summary>
+    internal async Task RegisterAsync(Session session, CancellationToken caller)
+    {
+        var (request, state) = (session.Request, cluster.Current);
+        if (request.Conditions.Count > 0 && !StoresConditions(state))
+            request = request with { Conditions = [] };
+        if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)))
+            return;
+        var offered = request.Description with { TlsInfo = null };
+        var register = new RegisterNode(request.NodeId, offered, request.Address, request.DataAddress)
+        {
+            At = time.GetUtcNow(), Conditions = request.Conditions,
+        };
+        await session.BeginAsync(WriteAsync, caller);
+
+        async Task WriteAsync()
+        {
+            if ((await cluster.ProposeAsync(register, session.Ended)).Refusal is { IsFault: true } refusal)
+                throw new RpcException(RpcStatus.Internal, refusal.Message); // the agent tries again after growing delays
+        }
+    }
+
+    /// <summary>Whether all managers know conditions.</summary>
+    internal static bool StoresConditions(ClusterState state) => ClusterCapabilities.NodeConditions.IsAvailable(state.Nodes.Values);
+
+    private static bool IsStored(SessionRequest request, Node? node) =>
+        node is { Status.State: NodeState.Ready, Description: { } known }
+        && (request.Address.Length == 0 || request.Address == node.ClusterAddr || request.Address == node.Status.Addr)
+        && request.DataAddress == (node.DataPathAddr ?? "") && request.Conditions.SequenceEqual(node.Status.Conditions)
+        && ModelJson.Write(known with { TlsInfo = null }).AsSpan()
+            .SequenceEqual(ModelJson.Write(request.Description with { TlsInfo = null }));
+}

@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>The result of applying one entry.</summary>
+internal sealed record Applied(ClusterState State, Outcome Outcome, ImmutableArray<ObjectChange> Changes)
+{
+    /// <summary>The exception that the command threw, if any. The command is then refused, and the state is as it was.</summary>
+    internal Exception? Fault { get; init; }
+}
+
+/// <summary>Applies one command to the draft. Only a stack returns a reply.</summary>
+internal delegate StackReply? ApplyStep(Draft draft, Command command);
+
+/// <summary>
+/// The state machine: the same state, index and command give the same result on every manager and in every replay. It handles every
+/// command: one that throws is refused, because an entry that stopped one manager would stop all of them, at every start.
+/// </summary>
+internal static class CommandApplier
+{
+    /// <param name="step">Applies the command; by default <see cref="Step"/>.</param>
+    internal static Applied Run(ClusterState state, ulong index, Command command, ApplyStep? step = null)
+    {
+        if (command.RequestId is { Length: > 0 } known && state.Requests.Outcomes.TryGetValue(known, out var earlier))
+            return new(state with { Index = index }, earlier, []);
+        try
+        {
+            return RunAtomic(state, index, command, step ?? Step);
+        }
+        catch (Exception fault) when (!IsOfThisProcess(fault))
+        {
+            var refused = Refuse(state, index, command.GetType().Name, fault);
+            return refused with { State = Remember(refused.State, command, refused.Outcome) };
+        }
+    }
+
+    /// <summary>Computes what the command would do if it were the next entry.</summary>
+    internal static Applied DryRun(ClusterState state, Command command) =>
+        Run(state, state.Index + 1, command with { RequestId = null, Rules = ApplyRules.InForce(state) });
+
+    /// <summary>The entry has no effect. Its outcome contains no text of the exception, because that may differ between machines.</summary>
+    internal static Applied Refuse(ClusterState state, ulong index, string what, Exception fault) => new(
+        state with { Index = index },
+        new(index,
+            new(RefusalKind.OutOfSequence,
+                [new("", $"{what} failed inside orch and changed nothing: the managers' logs have the reason under entry {index}")])
+            {
+                IsFault = true,
+            }),
+        [])
+    {
+        Fault = fault,
+    };
+
+    private static Applied RunAtomic(ClusterState state, ulong index, Command command, ApplyStep step)
+    {
+        var draft = new Draft(state, index, command);
+        var stack = step(draft, command);
+        var refused = draft.Refused is not null;
+        ImmutableArray<ObjectChange> changes = refused ? [] : [.. draft.Changes()];
+        var outcome = new Outcome(index, draft.Refused is { } why ? new(why, [.. draft.Problems]) : null, refused ? null : stack);
+        return new(Remember(refused ? state with { Index = index } : AuditPlan.Record(draft.Finish(), command, changes), command, outcome),
+            outcome, changes);
+    }
+
+    private static ClusterState Remember(ClusterState state, Command command, Outcome outcome) =>
+        command.RequestId is { Length: > 0 } id ? state with { Requests = state.Requests.Remember(id, outcome) } : state;
+
+    /// <summary>
+    /// Failures that depend on this process and not on the entry. If the entry were refused for them, this manager's state would differ
+    /// from the others'.
+    /// </summary>
+    private static bool IsOfThisProcess(Exception failure) =>
+        LoopWork.EndsProcess(failure)
+            || failure is InsufficientExecutionStackException or TypeInitializationException or TypeLoadException or FileNotFoundException;
+
+    internal static StackReply? Step(Draft draft, Command command)
+    {
+        if (draft.Swarm is null && command is not InitSwarm)
+        {
+            draft.Refuse(RefusalKind.Conflict, "this node is not part of a cluster: run \"orch swarm init\" first");
+            return null;
+        }
+
+        switch (command)
+        {
+            case InitSwarm init: SwarmSteps.Init(draft, init); break;
+            case UpdateSwarm update: SwarmSteps.Update(draft, update); break;
+            case SetSecurity set: SwarmSteps.SetSecurity(draft, set); break;
+            case UpdateNode update: NodeSteps.Update(draft, update); break;
+            case RemoveNode remove: NodeSteps.Remove(draft, remove); break;
+            case JoinNode join: NodeSteps.Join(draft, join); break;
+            case RegisterNode register: NodeSteps.Register(draft, register); break;
+            case SetNodeState set: NodeSteps.SetState(draft, set); break;
+            case ConfirmNodeTls confirm: NodeSteps.ConfirmTls(draft, confirm); break;
+            case SetManager set: NodeSteps.SetManager(draft, set); break;
+            case LeaveNode leave: NodeSteps.Leave(draft, leave); break;
+            case ForceNewCluster force: NodeSteps.ForceNewCluster(draft, force); break;
+            case CreateService create: ServiceSteps.Create(draft, create); break;
+            case UpdateService update: ServiceSteps.Update(draft, update); break;
+            case RemoveService remove: ServiceSteps.Remove(draft, remove); break;
+            case SetUpdateStatus set: ServiceSteps.SetUpdateStatus(draft, set); break;
+            case RollBackService back: ServiceSteps.RollBack(draft, back); break;
+            case SetServicePorts set: ServiceSteps.SetPorts(draft, set); break;
+            case SetVirtualAddresses set: ServiceSteps.SetAddresses(draft, set); break;
+            case DeleteServices delete: ServiceSteps.Delete(draft, delete); break;
+            case CreateNetwork create: NetworkSteps.Create(draft, create.Id, create.Spec); break;
+            case RemoveNetwork remove: NetworkSteps.Remove(draft, remove); break;
+            case AllocateNetwork allocate: NetworkSteps.Allocate(draft, allocate); break;
+            case DeleteNetworks delete: NetworkSteps.Delete(draft, delete); break;
+            case AttachContainers attach: AttachmentSteps.Attach(draft, attach); break;
+            case AddressContainers address: AttachmentSteps.Address(draft, address); break;
+            case CreateTasks create: TaskSteps.Create(draft, create); break;
+            case SetDesiredStates set: TaskSteps.SetDesired(draft, set); break;
+            case AttachTasks attach: TaskSteps.Attach(draft, attach); break;
+            case PlaceTasks place: TaskSteps.Place(draft, place); break;
+            case ExplainTasks explain: TaskSteps.Explain(draft, explain); break;
+            case DeleteTasks delete: TaskSteps.Delete(draft, delete); break;
+            case ReportTasks report: TaskSteps.Report(draft, report); break;
+            case CreateSecret create: PayloadSteps.Create(draft, new Secret { Id = create.Id, Spec = create.Spec }, ""); break;
+            case UpdateSecret update: PayloadSteps.Update(
+                draft, PayloadSteps.Secrets(draft), update.Id, update.Version, update.Spec); break;
+            case RemoveSecret remove: PayloadSteps.Remove(draft, PayloadSteps.Secrets(draft), remove.Id); break;
+            case CreateConfig create: PayloadSteps.Create(draft, new Config { Id = create.Id, Spec = create.Spec }, ""); break;
+            case UpdateConfigLabels update: PayloadSteps.Update(
+                draft, PayloadSteps.Configs(draft), update.Id, update.Version, update.Spec); break;
+            case RemoveConfig remove: PayloadSteps.Remove(draft, PayloadSteps.Configs(draft), remove.Id); break;
+            case SetRegistry set: RegistrySteps.Set(draft, set); break;
+            case CreateRegistryToken create: RegistrySteps.Create(draft, create); break;
+            case RemoveRegistryToken remove: RegistrySteps.Remove(draft, remove); break;
+            case PutManifest put: RegistrySteps.Put(draft, put); break;
+            case RemoveManifest remove: RegistrySteps.Remove(draft, remove); break;
+            case DeployStack deploy: return StackSteps.Deploy(draft, deploy);
+            case Turn turn:
+                foreach (var step in turn.Steps)
+                    Step(draft, step);
+                break;
+            default: throw new UnreachableException($"no step for a {command.GetType().Name}");
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,22 @@
+namespace Orchestrator.Runtime.Wire;
+
+/// <summary>The paths of a host's shim, and the environment variables for the daemon that starts it.</summary>
+public static class ShimPaths
+{
+    public const string ReadyVariable = "ORCH_SHIM_READY_FD";
+
+    /// <summary>The variable with the cgroup that contains only this instance's containers and its shim.</summary>
+    public const string GroupVariable = "ORCH_SHIM_INSTANCE_GROUP";
+
+    /// <summary>The name of the shim's own cgroup in the instance's.</summary>
+    public const string GroupName = "shim";
+
+    /// <summary>The socket on which the shim of an exec root listens.</summary>
+    public static string SocketPath(string execRoot) => Path.Combine(execRoot, "shim.sock");
+
+    /// <summary>The log of the shim of an exec root.</summary>
+    public static string LogPath(string execRoot) => Path.Combine(execRoot, "shim.log");
+
+    /// <summary>The directory with the containers' FIFOs.</summary>
+    public static string ContainersPath(string execRoot) => Path.Combine(execRoot, "containers");
+}

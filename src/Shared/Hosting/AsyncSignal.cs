@@ -1,0 +1,73 @@
+namespace Orchestrator.Shared.Hosting;
+
+/// <summary>Wakes every task that waits for a change. The tasks check for themselves what has changed.</summary>
+/// <remarks>
+/// Each waiter has its own completion source, which is cancelled directly. Waiting on a shared one would go through the thread pool, and a
+/// simulation could not replay it.
+/// </remarks>
+public sealed class AsyncSignal
+{
+    private readonly Lock guard = new();
+    private List<TaskCompletionSource> waiters = [];
+
+    public void NotifyAll()
+    {
+        List<TaskCompletionSource> woken;
+        lock (guard)
+        {
+            if (waiters.Count == 0)
+                return;
+            (woken, waiters) = (waiters, []);
+        }
+
+        foreach (var waiter in woken)
+            waiter.TrySetResult();
+    }
+
+    /// <summary>
+    /// Waits for the next notification after this call. Call it first, then check the state, then await the task: no change is missed in
+    /// between.
+    /// </summary>
+    /// <exception cref="OperationCanceledException"><paramref name="stop"/> was cancelled first.</exception>
+    public async Task NextAsync(CancellationToken stop)
+    {
+        var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (guard)
+            waiters.Add(waiter);
+        try
+        {
+            using var cancel = stop.UnsafeRegister(static (w, token) => ((TaskCompletionSource)w!).TrySetCanceled(token), waiter);
+            await waiter.Task;
+        }
+        finally
+        {
+            Forget(waiter);
+        }
+    }
+
+    /// <summary>Calls <paramref name="check"/> now and after every notification, until it returns an object.</summary>
+    public async Task<T> UntilAsync<T>(Func<T?> check, CancellationToken stop) where T : class
+    {
+        while (true)
+        {
+            using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var next = NextAsync(ends.Token);
+            try
+            {
+                if (check() is { } seen)
+                    return seen;
+                await next;
+            }
+            finally
+            {
+                ends.Cancel();
+            }
+        }
+    }
+
+    private void Forget(TaskCompletionSource waiter)
+    {
+        lock (guard)
+            waiters.Remove(waiter);
+    }
+}

@@ -1,0 +1,91 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Agent;
+
+/// <summary>
+/// Sends one session's heartbeats. Each also says which endpoint table is in force on this node: the managers wait for that before they
+/// stop a task on another node.
+/// </summary>
+/// <param name="describer">Changes to it are sent with the next heartbeat; a new tunnel key at once, because traffic waits for it.</param>
+/// <param name="conditions">Changes to them are sent at once, so that a waiting deploy sees a port that cannot be opened.</param>
+internal sealed class HeartbeatSender(
+    IDispatcher dispatcher, AgentOptions options, NodeDescriber describer, ConditionReporter conditions, TimeProvider time)
+{
+    private static readonly TimeSpan FirstPeriod = TimeSpan.FromSeconds(1);
+
+    private readonly Lock guard = new();
+    private readonly AsyncSignal signal = new();
+    private ulong inForce;
+    private bool isDue;
+
+    /// <param name="sequence">The message that brought the endpoints.</param>
+    /// <param name="awaited">Other nodes wait for it: the next heartbeat is sent at once.</param>
+    internal void InForce(ulong sequence, bool awaited)
+    {
+        lock (guard)
+            inForce = Math.Max(inForce, sequence);
+        if (awaited)
+            SendNow();
+    }
+
+    /// <summary>Sends heartbeats until the session is cancelled, and cancels the session when a heartbeat fails.</summary>
+    /// <param name="request">The request with which the session began.</param>
+    internal async Task SendAsync(string id, SessionRequest request, CancellationTokenSource session)
+    {
+        var (known, reported) = (request.Description, request.Conditions);
+        var watching = Task.WhenAll(
+            conditions.WatchAsync(reported, SendNow, session.Token),
+            options.TunnelKey?.WatchAsync(known.TunnelKey, SendNow, session.Token) ?? Task.CompletedTask);
+        var period = FirstPeriod * (1 - (options.Jitter() / 2)); // spread out: after a change of leader all nodes begin at the same time
+        try
+        {
+            while (true)
+            {
+                await DueAsync(period, session.Token);
+                ulong endpoints;
+                lock (guard)
+                    (endpoints, isDue) = (inForce, false);
+                var (now, current, sent) = (describer.Current, conditions.Current, time.GetUtcNow());
+                var heartbeat = new HeartbeatRequest
+                {
+                    NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
+                    Conditions = ReferenceEquals(current, reported) ? null : current,
+                };
+                var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
+                (known, reported) = (now, current);
+                conditions.CompareClocks(sent, reply.Time);
+                period = reply.Period > TimeSpan.Zero ? reply.Period : FirstPeriod;
+            }
+        }
+        catch (Exception) when (!session.IsCancellationRequested)
+        {
+            session.Cancel();
+            throw;
+        }
+        finally
+        {
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    private void SendNow()
+    {
+        lock (guard)
+            isDue = true;
+        signal.NotifyAll();
+    }
+
+    /// <summary>The timer sets the signal: a cancellation would cost an idle node an exception for each heartbeat.</summary>
+    private async Task DueAsync(TimeSpan period, CancellationToken stop)
+    {
+        var next = signal.NextAsync(stop);
+        using var over = time.CreateTimer(static state => ((AsyncSignal)state!).NotifyAll(), signal, period.Clamp(), Timeout.InfiniteTimeSpan);
+        bool due;
+        lock (guard)
+            due = isDue;
+        if (due)
+            signal.NotifyAll();
+        await next;
+    }
+}

@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Worker.Agent;
+
+/// <summary>
+/// Keeps the node's description up to date while the daemon runs. The host's routes change, which the cluster's networks must avoid; its
+/// plugins change, and tasks must go where their volumes' driver is; the operator changes the engine's labels; and the host replaces its
+/// key for encrypted tunnels.
+/// </summary>
+internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILogger log)
+{
+    /// <summary>Not shorter: a host has a route for each task on another host, and listing thousands takes milliseconds.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    private volatile NodeDescription known = options.Description;
+
+    /// <summary>The same object while nothing changed.</summary>
+    internal NodeDescription Current
+    {
+        get
+        {
+            if (options.Labels?.Invoke() is { } labels && !Same(labels, known.Engine.Labels))
+                known = known with { Engine = known.Engine with { Labels = labels } };
+            if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)
+                known = known with { TunnelKey = key };
+            return known;
+        }
+    }
+
+    /// <summary>Checks the host until cancelled.</summary>
+    internal async Task WatchAsync(CancellationToken stop)
+    {
+        while (options.UsedRanges is { } usedRanges)
+        {
+            try
+            {
+                var found = await usedRanges();
+                if (!found.SequenceEqual(known.UsedRanges))
+                    known = known with { UsedRanges = found };
+                if (options.VolumeDrivers is { } drivers)
+                    SetVolumeDrivers(await drivers());
+            }
+            catch (Exception failure) when (!stop.IsCancellationRequested)
+            {
+                log.RangesNotListed(failure.Message);
+            }
+
+            await Task.Delay(PollInterval, time, stop);
+        }
+    }
+
+    private void SetVolumeDrivers(IReadOnlyList<string> drivers)
+    {
+        var next = NodeFacts.WithVolumeDrivers(known, drivers);
+        if (!next.Engine.Plugins.SequenceEqual(known.Engine.Plugins))
+            known = next;
+    }
+
+    private static bool Same(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>
+        a.Count == b.Count && a.All(label => b.TryGetValue(label.Key, out var value) && value == label.Value);
+}

@@ -1,0 +1,92 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Worker.Api;
+
+/// <summary>Settings of a network that the kernel does not keep.</summary>
+internal sealed record HostNetworkMetadata
+{
+    public DateTimeOffset Created { get; init; }
+    public bool Attachable { get; init; }
+    public Dictionary<string, string> Labels { get => field ?? []; init; } = [];
+    public Dictionary<string, string> Options { get => field ?? []; init; } = [];
+
+    /// <summary>
+    /// The request's addresses: the names of auxiliary addresses, and options of the address management, have no effect but are shown.
+    /// </summary>
+    public Ipam? Ipam { get; init; }
+
+    /// <summary>The configuration-only network that this one was made from.</summary>
+    public string? ConfigFrom { get; init; }
+
+    /// <summary>The request for a configuration-only network, which exists only as this metadata.</summary>
+    public NetworkCreateRequest? Template { get; init; }
+}
+
+/// <summary>
+/// Stores the metadata of all networks in one file, which each change replaces. Networks work without metadata, also when the file is
+/// damaged.
+/// </summary>
+internal sealed class HostNetworkMetadataStore(string path, CorruptRecordStore unreadable)
+{
+    private readonly Lock guard = new();
+    private Dictionary<string, HostNetworkMetadata> entries = Read(path, unreadable);
+
+    internal HostNetworkMetadata? Find(string id)
+    {
+        lock (guard)
+            return entries.GetValueOrDefault(id);
+    }
+
+    internal IReadOnlyDictionary<string, HostNetworkMetadata> All
+    {
+        get
+        {
+            lock (guard)
+                return entries;
+        }
+    }
+
+    internal void Set(string id, HostNetworkMetadata metadata)
+    {
+        lock (guard)
+            Save(new Dictionary<string, HostNetworkMetadata>(entries, StringComparer.Ordinal) { [id] = metadata });
+    }
+
+    internal void Remove(string id)
+    {
+        lock (guard)
+            Save(entries.Where(n => n.Key != id).ToDictionary(StringComparer.Ordinal));
+    }
+
+    private static Dictionary<string, HostNetworkMetadata> Read(string path, CorruptRecordStore unreadable)
+    {
+        if (!File.Exists(path))
+            return [];
+        try
+        {
+            var read = JsonSerializer.Deserialize(File.ReadAllBytes(path), HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata)
+                ?? [];
+            return read.Where(n => n.Value is not null).ToDictionary(StringComparer.Ordinal);
+        }
+        catch (Exception damage) when (!LoopWork.EndsProcess(damage))
+        {
+            unreadable.Move(path, "the networks' labels and options", damage.Message);
+            return [];
+        }
+    }
+
+    private void Save(Dictionary<string, HostNetworkMetadata> entries)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        AtomicFile.ReplaceUnsynced(
+            path, JsonSerializer.SerializeToUtf8Bytes(entries, HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata));
+        this.entries = entries;
+    }
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(Dictionary<string, HostNetworkMetadata>))]
+internal sealed partial class HostNetworkMetadataJson : JsonSerializerContext;

@@ -1,0 +1,193 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Orchestrator.Runtime;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.Plan;
+
+namespace Orchestrator.Worker.Containers.Execs;
+
+/// <summary>Creates and runs execs: additional programs in running containers.</summary>
+internal sealed class ExecService : IAsyncDisposable
+{
+    private const int NoProgram = 126;
+
+    /// <summary>
+    /// The time for which output is still read after a program has ended. A process that it left behind may keep the output open.
+    /// </summary>
+    private static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// The maximum time that a resize waits for the program to start: clients send the size as soon as they have asked for the start.
+    /// Docker waits as long.
+    /// </summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly ContainerServices services;
+    private readonly ContainerIndex index;
+    private readonly ExecRegistry registry;
+    private readonly ExecWatches watches;
+
+    internal ExecService(ContainerServices services, ContainerIndex index)
+    {
+        (this.services, this.index) = (services, index);
+        registry = new ExecRegistry(services.Time);
+        watches = new ExecWatches(
+            services.Time, services.Log, exec =>
+                Publish(exec, "exec_die", ("exitCode", exec.State.ExitCode!.Value.ToString(CultureInfo.InvariantCulture))));
+    }
+
+    /// <summary>Creates an exec, without starting it, and returns its id.</summary>
+    /// <exception cref="ContainerConflictException">The container is not running.</exception>
+    /// <exception cref="InvalidContainerException">The request is invalid; the exception lists all problems.</exception>
+    internal string Create(string reference, ExecCreateRequest request)
+    {
+        var snapshot = index.Find(reference).Snapshot;
+        var problems = new List<Problem>();
+        ExecProcessPlan.Check(request, problems);
+        if (problems.Count > 0)
+            throw new InvalidContainerException(problems);
+        snapshot.RefuseUnlessUsable("exec");
+        var exec = new Exec(IdText.Host(RandomNumberGenerator.GetBytes(32)), snapshot.Id, request);
+        registry.Add(exec);
+        Publish(exec, $"exec_create: {string.Join(' ', request.Cmd)}");
+        return exec.Id;
+    }
+
+    /// <exception cref="ExecNotFoundException">There is no such exec.</exception>
+    internal Exec Find(string id) => registry.Find(id);
+
+    internal bool Has(string id) => registry.Has(id);
+
+    /// <summary>The container's execs that have not ended; null when there are none.</summary>
+    internal IReadOnlyList<string>? ActiveIdsFor(string containerId) => registry.ActiveIdsFor(containerId);
+
+    internal void Forget(string containerId) => registry.Forget(containerId);
+
+    /// <summary>Reserves the start of an exec, which can be started only once.</summary>
+    /// <exception cref="ContainerConflictException">The exec was started already, or its container is no longer running.</exception>
+    internal Exec Begin(string id)
+    {
+        var exec = registry.Find(id);
+        index.Find(exec.ContainerId).Snapshot.RefuseUnlessUsable("exec");
+        return exec.TryBegin() ? exec : throw new ContainerConflictException($"Exec command {exec.Id} was started already");
+    }
+
+    /// <summary>Starts an exec that <see cref="Begin"/> returned. The caller reads its output until <see cref="Exec.Release"/>.</summary>
+    /// <exception cref="ContainerStartException">The program could not be started; the exec has then ended.</exception>
+    internal async Task<IExecSession> StartAsync(Exec exec, IReadOnlyList<int> size, bool detached, CancellationToken stop)
+    {
+        Publish(exec, $"exec_start: {string.Join(' ', exec.Request.Cmd)}");
+        IExecSession session;
+        try
+        {
+            var launch = await LaunchAsync(exec, size, detached, stop);
+            session = await services.Runtime.ExecAsync(exec.ContainerId, launch, CancellationToken.None);
+        }
+        catch (Exception e) when (e is RuntimeException or InvalidContainerException or ContainerNotFoundException or ImageException
+            or IOException)
+        {
+            var code = e is RuntimeException { ExitCode: 126 or 127 } runtime ? runtime.ExitCode : NoProgram;
+            exec.Ended(code, services.Time.GetUtcNow());
+            throw new ContainerStartException(e.Message, code, e);
+        }
+
+        exec.Started(session);
+        if (detached)
+            exec.Release();
+        watches.Add(exec, session);
+        return session;
+    }
+
+    /// <summary>Runs a program in a container and waits for its end. When the wait is cancelled, the program is killed.</summary>
+    /// <exception cref="ContainerNotFoundException">There is no such container.</exception>
+    /// <exception cref="ContainerConflictException">The container is not running.</exception>
+    internal async Task<ExecResult> RunAsync(string reference, ExecCreateRequest request, CancellationToken stop)
+    {
+        var exec = Begin(Create(reference, request with { AttachStdout = true, AttachStderr = true }));
+        var output = new OutputTail();
+        using var reads = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            var session = await StartAsync(exec, [], detached: false, stop);
+            var reading = Task.WhenAll(output.ReadAsync(session.Output, reads.Token), output.ReadAsync(session.Error, reads.Token));
+            try
+            {
+                await exec.Done.WaitAsync(stop);
+                reads.CancelAfter(OutputGrace);
+            }
+            catch (OperationCanceledException)
+            {
+                await session.SignalAsync(Signals.Kill);
+                throw;
+            }
+            finally
+            {
+                await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            return new ExecResult(exec.State.ExitCode ?? NoProgram, output.ToString());
+        }
+        catch (ContainerStartException e)
+        {
+            return new ExecResult(e.ExitCode, e.Message);
+        }
+        finally
+        {
+            exec.Release();
+        }
+    }
+
+    /// <exception cref="ContainerConflictException">The program has ended, or nobody starts it.</exception>
+    internal async Task ResizeAsync(string id, int rows, int columns, CancellationToken stop)
+    {
+        var exec = registry.Find(id);
+        await exec.StartTried.WaitAsync(StartTimeout, services.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (exec.State.Stage != ExecStage.Running || exec.Session is not { } session)
+            throw new ContainerConflictException($"exec {id} is not running");
+        await session.ResizeAsync(rows, columns);
+    }
+
+    /// <summary>A client detached from an exec's terminal; the program keeps running.</summary>
+    internal void Detached(Exec exec) => Publish(exec, "exec_detach");
+
+    /// <summary>Stops watching the execs. Their programs keep running.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await watches.DisposeAsync();
+        registry.Dispose();
+    }
+
+    private async Task<ExecLaunch> LaunchAsync(Exec exec, IReadOnlyList<int> size, bool detached, CancellationToken stop)
+    {
+        var snapshot = index.Find(exec.ContainerId).Snapshot;
+        var (request, container) = (exec.Request, snapshot.Container);
+        var directory = new ContainerDirectory(services.Root, container.Id);
+        var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
+        var asked = string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User;
+        var user = ContainerUser.Find([directory.Upper, .. layers.LowerDirs], asked, container.HostConfig.GroupAdd);
+        var process = SpecPlan.Process(container.Config, container.HostConfig, user.Ids, services.Facts) with
+        {
+            ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),
+        };
+        var hostname = SpecPlan.Hostname(container.Id, container.Config, container.HostConfig, services.Facts);
+        var config = container.Config with
+        {
+            Env = [.. LinkPlan.Variables(container, reference => index.TryFind(reference)?.Snapshot), .. container.Config.Env],
+        };
+        return new ExecLaunch
+        {
+            ExecId = exec.Id,
+            Process = ExecProcessPlan.Build(request, process, config, hostname, user.Home),
+            Stdin = request.AttachStdin && !detached,
+            Stdout = (request.AttachStdout || request.Tty) && !detached,
+            Stderr = request.AttachStderr && !detached,
+            Console = ConsoleSizes.From(size) ?? ConsoleSizes.From(request.ConsoleSize),
+        };
+    }
+
+    private void Publish(Exec exec, string action, params ReadOnlySpan<(string Name, string Value)> more)
+    {
+        if (index.TryGet(exec.ContainerId) is { } supervisor) // else the container was removed
+            services.Events.Publish(supervisor.Snapshot.Container, action, [("execID", exec.Id), .. more]);
+    }
+}

@@ -1,0 +1,283 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
+using System.Net.NetworkInformation;
+using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Containers.Plan;
+
+/// <summary>The networks that a container joins and the ports that it publishes.</summary>
+internal sealed record ContainerNetworkPlan
+{
+    internal const string DefaultNetwork = "bridge";
+
+    private static readonly IPNetwork LinkLocalRange = new(new IPAddress([169, 254, 0, 0]), 16);
+
+    /// <summary>The container uses the host's own network and gets no sandbox.</summary>
+    public bool HostNetwork { get; init; }
+
+    /// <summary>The container whose network this one uses, so that it gets no sandbox.</summary>
+    public string? Joins { get; init; }
+
+    public ImmutableArray<EndpointRequest> Endpoints { get; init; } = [];
+    public ImmutableArray<PortRequest> Ports { get; init; } = [];
+
+    /// <summary>Warnings for the user about settings that have no effect.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>The network that a mode or a name in a request means. Stock clients send <c>default</c> when the user names none.</summary>
+    internal static string NameOf(string? mode) => string.IsNullOrEmpty(mode) || mode == "default" ? DefaultNetwork : mode;
+
+    /// <summary>
+    /// The names by which other containers find this one, except on the default network: its name, the first 12 digits of its id, and its
+    /// hostname.
+    /// </summary>
+    internal static IReadOnlyList<string> NamesOf(string name, string id, string? hostname) =>
+        [.. new[] { name, id.Length > 12 ? id[..12] : id, hostname ?? "" }.Where(n => n.Length > 0).Distinct(StringComparer.Ordinal)];
+
+    /// <summary>The networks that a container joins when it is started.</summary>
+    internal static ContainerNetworkPlan Build(StoredContainer container, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
+    {
+        var host = PublishAllPlan.Apply(container.Config, container.HostConfig);
+        var names = NamesOf(container.Name, container.Id, container.Config.Hostname);
+        return container.LeftMode
+            ? Joined(
+                Requested((container.Networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>()).Select(g => (g.Key, g.Value)),
+                    names, networks, problems),
+                host, networks, problems)
+            : Build(host, container.Networking, names, networks, problems);
+    }
+
+    /// <param name="networking">The endpoint settings of the request. The network that is also the mode comes first.</param>
+    /// <param name="names">The container's <see cref="NamesOf"/>.</param>
+    internal static ContainerNetworkPlan Build(
+        HostConfig host, NetworkingConfig? networking, IReadOnlyList<string> names, IReadOnlyList<HostNetwork> networks,
+        List<Problem> problems)
+    {
+        var mode = NameOf(host.NetworkMode);
+        if (NamespaceModes.ContainerOf(mode) is { } other)
+        {
+            if (networking?.EndpointsConfig.Count > 0)
+                problems.Add(
+                    new Problem("NetworkingConfig",
+                        $"conflicting options: cannot attach both user-defined and non-user-defined network-modes ({mode})"));
+            Published(host.PortBindings, null, problems);
+            return new ContainerNetworkPlan { Joins = other };
+        }
+
+        if (mode is "host" or "none")
+        {
+            if (networking?.EndpointsConfig.Keys.Any(k => k != mode) ?? false)
+                problems.Add(new Problem("NetworkingConfig", $"conflicting options: cannot attach both user-defined and non-user-defined network-modes ({mode})"));
+            return new ContainerNetworkPlan
+            {
+                HostNetwork = mode == "host",
+                Warnings = Published(host.PortBindings, null, problems).IsEmpty
+                    ? []
+                    : [$"Published ports are discarded when using {mode} network mode"],
+            };
+        }
+
+        var asked = new List<(string Reference, EndpointSettings? Settings)>();
+        var given = networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>();
+        var first = Find(mode, networks);
+        var firstKey = given.Keys.FirstOrDefault(
+            k => k == mode || (k == "default" && mode == DefaultNetwork) || (first is not null && (k == first.Id || k == first.Name)));
+        var settings = firstKey is null ? null : given[firstKey];
+        // SDKs name the links of a container in its host config also on networks where the endpoint has them.
+        if (mode != DefaultNetwork && host.Links.Count > 0 && settings is not { Links.Count: > 0 })
+            settings = (settings ?? new EndpointSettings()) with { Links = host.Links };
+        asked.Add((mode, settings));
+        asked.AddRange(given.Where(g => g.Key != firstKey).Select(g => (g.Key, g.Value)));
+
+        return Joined(Requested(asked, names, networks, problems), host, networks, problems);
+    }
+
+    /// <summary>Asks for the ports that the host chose for the container's last run, so that others find it there again.</summary>
+    internal static ImmutableArray<PortRequest> PreferPreviousPorts(ImmutableArray<PortRequest> wanted, IReadOnlyList<StoredPort> had)
+    {
+        var left = had.GroupBy(p => (p.ContainerPort, p.HostIp, p.Protocol), p => p.HostPort)
+            .ToDictionary(g => g.Key, g => new Queue<int>(g));
+        return [.. wanted.Select(port =>
+        {
+            var key = (port.ContainerPort, port.HostIp?.ToString(), port.Protocol == PortProtocol.Udp ? "udp" : "tcp");
+            return port.HostPort <= 0 && left.TryGetValue(key, out var ports) && ports.TryDequeue(out var former)
+                ? port with { Former = former }
+                : port;
+        })];
+    }
+
+    /// <summary>The endpoint that a container asks for on a network.</summary>
+    internal static EndpointRequest Endpoint(
+        HostNetwork network, EndpointSettings? settings, IReadOnlyList<string> names, List<Problem> problems)
+    {
+        if (network.Name == DefaultNetwork && settings is { Aliases.Count: > 0 })
+            problems.Add(new Problem("NetworkingConfig", "network-scoped alias is supported only for containers in user defined networks"));
+        if (network.Name == DefaultNetwork && settings is { Links.Count: > 0 })
+            problems.Add(
+                new Problem("NetworkingConfig", "links on the default network are set when the container is created, in HostConfig.Links"));
+        foreach (var option in network.IsOfPlugin ? [] : settings?.DriverOpts.Keys ?? [])
+            problems.Add(new Problem("NetworkingConfig", $"driver option '{option}' is not supported for an endpoint: leave it out"));
+        if (!string.IsNullOrEmpty(settings?.IpamConfig?.Ipv6Address))
+            problems.Add(
+                new Problem(
+                    "NetworkingConfig", $"IPv6 address {settings.IpamConfig.Ipv6Address}: network {network.Name} has no IPv6 subnet"));
+        problems.AddRange(ResolverValidation.Check("NetworkingConfig.Aliases", settings?.Aliases ?? []));
+        var address = Address(settings, problems);
+        if (address is not null && !network.Subnets.IsEmpty && !network.Subnets.Any(subnet => subnet.Prefix.Contains(address)))
+            problems.Add(new Problem("NetworkingConfig", $"address {address} is not in {string.Join(" or ", network.Subnets.Select(subnet => subnet.Prefix))}, the subnet of network {network.Name}"));
+        return new EndpointRequest
+        {
+            NetworkId = network.Id,
+            Address = address,
+            Mac = Mac(settings, problems),
+            Links = Links(settings, problems),
+            LinkLocal = LinkLocal(settings, problems),
+            // The container's own name comes first: a reverse DNS query for the address returns it.
+            Aliases = network.Name == DefaultNetwork
+                ? []
+                : [.. names.Take(1).Concat(settings?.Aliases ?? []).Concat(names).Distinct(StringComparer.Ordinal)],
+            GatewayPriority = settings?.GwPriority ?? 0,
+            DriverOptions = network.IsOfPlugin ? settings?.DriverOpts : null,
+        };
+    }
+
+    private static ContainerNetworkPlan Joined(
+        ImmutableArray<EndpointRequest> endpoints, HostConfig host, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
+    {
+        var first = DefaultRoutePlan.Choose(endpoints.Select(e => (e, e, networks.FirstOrDefault(n => n.Id == e.NetworkId))));
+        var address = networks.FirstOrDefault(n => n.Id == first?.NetworkId)?.Bridge.HostAddress;
+        return new ContainerNetworkPlan { Endpoints = endpoints, Ports = Published(host.PortBindings, address, problems) };
+    }
+
+    private static ImmutableArray<EndpointRequest> Requested(
+        IEnumerable<(string Reference, EndpointSettings? Settings)> asked, IReadOnlyList<string> names, IReadOnlyList<HostNetwork> networks,
+        List<Problem> problems)
+    {
+        var endpoints = ImmutableArray.CreateBuilder<EndpointRequest>();
+        foreach (var (reference, settings) in asked)
+        {
+            if (Find(reference, networks) is { } network)
+                endpoints.Add(Endpoint(network, settings, names, problems));
+            else
+                problems.Add(new Problem("NetworkingConfig", $"network {reference} not found"));
+        }
+
+        return endpoints.ToImmutable();
+    }
+
+    internal static HostNetwork? Find(string reference, IReadOnlyList<HostNetwork> networks) =>
+        networks.FirstOrDefault(n => n.Id == reference)
+        ?? networks.FirstOrDefault(n => n.Name == reference)
+        ?? (reference.Length >= 12 ? networks.FirstOrDefault(n => n.Id.StartsWith(reference, StringComparison.Ordinal)) : null);
+
+    private static IPAddress? Address(EndpointSettings? settings, List<Problem> problems)
+    {
+        var text = settings?.IpamConfig?.Ipv4Address;
+        if (string.IsNullOrEmpty(text))
+            return null;
+        if (AddressText.TryRead(text, out var address))
+            return address;
+        problems.Add(new Problem("NetworkingConfig", $"invalid IPv4 address: {text}"));
+        return null;
+    }
+
+    private static ImmutableArray<LinkName> Links(EndpointSettings? settings, List<Problem> problems)
+    {
+        var links = ImmutableArray.CreateBuilder<LinkName>();
+        foreach (var text in settings?.Links ?? [])
+        {
+            if (LinkPlan.Parse(text) is var (name, alias))
+                links.Add(new LinkName(name, alias));
+            else
+                problems.Add(new Problem("NetworkingConfig", LinkPlan.Malformed(text)));
+        }
+
+        return links.ToImmutable();
+    }
+
+    private static ImmutableArray<IPAddress> LinkLocal(EndpointSettings? settings, List<Problem> problems)
+    {
+        var addresses = ImmutableArray.CreateBuilder<IPAddress>();
+        foreach (var text in settings?.IpamConfig?.LinkLocalIps ?? [])
+        {
+            if (AddressText.TryRead(text, out var address) && LinkLocalRange.Contains(address))
+                addresses.Add(address);
+            else
+                problems.Add(new Problem("NetworkingConfig", $"invalid link-local address: '{text}': it must be in {LinkLocalRange}"));
+        }
+
+        return addresses.ToImmutable();
+    }
+
+    private static PhysicalAddress? Mac(EndpointSettings? settings, List<Problem> problems)
+    {
+        if (string.IsNullOrEmpty(settings?.MacAddress))
+            return null;
+        if (PhysicalAddress.TryParse(settings.MacAddress, out var mac))
+            return mac;
+        problems.Add(new Problem("NetworkingConfig", $"invalid MAC address: {settings.MacAddress}"));
+        return null;
+    }
+
+    /// <param name="usual">The host's address for ports that name none; null: every address.</param>
+    private static ImmutableArray<PortRequest> Published(
+        IReadOnlyDictionary<string, IReadOnlyList<PortBinding>> bindings, IPAddress? usual, List<Problem> problems)
+    {
+        var ports = ImmutableArray.CreateBuilder<PortRequest>();
+        foreach (var (key, hosts) in bindings)
+        {
+            var parts = key.Split('/');
+            var protocol = parts.Length == 1 ? "tcp" : parts[1].ToLowerInvariant();
+            if (parts.Length > 2 || !TryPort(parts[0], out var inside) || inside == 0)
+            {
+                problems.Add(new Problem("HostConfig.PortBindings", $"invalid port specification: \"{key}\""));
+                continue;
+            }
+
+            if (protocol is not ("tcp" or "udp"))
+            {
+                problems.Add(new Problem("HostConfig.PortBindings", $"port {key}: only tcp and udp can be published"));
+                continue;
+            }
+
+            foreach (var binding in hosts is { Count: > 0 } ? hosts : [new PortBinding()])
+            {
+                var address = string.IsNullOrEmpty(binding.HostIp) ? usual : null;
+                if (!string.IsNullOrEmpty(binding.HostIp) && binding.HostIp is not ("0.0.0.0" or "::")
+                    && !AddressText.TryRead(binding.HostIp, out address))
+                    problems.Add(new Problem("HostConfig.PortBindings", $"invalid IP address: {binding.HostIp}"));
+                else if (!TryRange(binding.HostPort, out var outside, out var last))
+                    problems.Add(new Problem("HostConfig.PortBindings", $"invalid port specification: \"{binding.HostPort}\""));
+                else
+                    ports.Add(new PortRequest(protocol == "tcp" ? PortProtocol.Tcp : PortProtocol.Udp, address, outside, inside, last));
+            }
+        }
+
+        if (ports.Count > PortSet.MaxPorts)
+            problems.Add(new Problem("HostConfig.PortBindings", $"{ports.Count} ports are more than the {PortSet.MaxPorts} that a container can have"));
+        return ports.ToImmutable();
+    }
+
+    /// <summary>
+    /// Reads a port, a range <c>FIRST-LAST</c> from which a free port is taken, or an empty text. <paramref name="last"/> is 0 except for a
+    /// range.
+    /// </summary>
+    private static bool TryRange(string? text, out int first, out int last)
+    {
+        (first, last) = (0, 0);
+        if (string.IsNullOrEmpty(text))
+            return true;
+        var dash = text.IndexOf('-');
+        return dash < 0
+            ? TryPort(text, out first)
+            : TryPort(text[..dash], out first) && TryPort(text[(dash + 1)..], out last) && first > 0 && first <= last;
+    }
+
+    private static bool TryPort(string text, out int port) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port <= 65535;
+}

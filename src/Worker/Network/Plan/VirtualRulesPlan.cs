@@ -1,0 +1,40 @@
+using System.Collections.Immutable;
+using System.Net;
+using Orchestrator.Shared.Hosting;
+
+namespace Orchestrator.Worker.Network.Plan;
+
+/// <summary>The changes to the virtual addresses in a container's rules.</summary>
+/// <param name="Gone">Addresses to remove.</param>
+/// <param name="Changed">Existing addresses whose backends have changed.</param>
+/// <param name="Fresh">New addresses.</param>
+internal sealed record VirtualRulesPlan(
+    ImmutableArray<IPAddress> Gone, ImmutableArray<VirtualAddress> Changed, ImmutableArray<VirtualAddress> Fresh)
+{
+    internal static bool Same(ImmutableArray<VirtualAddress> a, ImmutableArray<VirtualAddress> b) =>
+        a.AsSpan().SequenceEqual(b.AsSpan(), Comparer);
+
+    internal static VirtualRulesPlan Diff(ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
+    {
+        var before = actual.ToDictionary(address => address.Address);
+        var after = desired.Select(address => address.Address).ToHashSet();
+        return new(
+            [.. before.Keys.Where(address => !after.Contains(address))],
+            [.. desired.Where(address => before.TryGetValue(address.Address, out var old) && !Comparer.Equals(old, address))],
+            [.. desired.Where(address => !before.ContainsKey(address.Address))]);
+    }
+
+    /// <summary>The backends that no address leads to any more.</summary>
+    internal static ImmutableArray<IPAddress> Lost(ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired) =>
+        [.. actual.SelectMany(address => address.Backends).Except(desired.SelectMany(address => address.Backends))];
+
+    /// <summary>
+    /// Rotates the backends, so that each container begins with another one: many containers that send one request each must not all use
+    /// the first.
+    /// </summary>
+    internal static IReadOnlyList<IPAddress> Rotate(ImmutableArray<IPAddress> backends, int turn) =>
+        [.. backends.Select((_, i) => backends[(int)(((uint)turn + (uint)i) % (uint)backends.Length)])];
+
+    private static readonly EqualityBy<VirtualAddress> Comparer = new(static (a, b) =>
+        a.Address.Equals(b.Address) && a.Backends.SequenceEqual(b.Backends));
+}

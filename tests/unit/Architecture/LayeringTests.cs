@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+
+namespace Orchestrator.Tests.Unit.Architecture;
+
+/// <summary>ARCHITECTURE.md, "Who may know whom", held against the compiled assemblies.</summary>
+public sealed class LayeringTests
+{
+    private static readonly ImmutableArray<Mention> Manager = CompiledReferences.Load("Orchestrator.Manager");
+    private static readonly ImmutableArray<Mention> Worker = CompiledReferences.Load("Orchestrator.Worker");
+    private static readonly ImmutableArray<Mention> Shared = CompiledReferences.Load("Orchestrator.Shared");
+    private static readonly ImmutableArray<Mention> Runtime = CompiledReferences.Load("Orchestrator.Runtime");
+    private static readonly ImmutableArray<Mention> Shim = CompiledReferences.Load("Orchestrator.Shim");
+    private static readonly ImmutableArray<Mention> Daemon = CompiledReferences.Load("Orchestrator.Daemon");
+    private static readonly ImmutableArray<Mention> Lab = CompiledReferences.Load("Orchestrator.Lab");
+    private static readonly ImmutableArray<Mention> Files = CompiledReferences.Load("Orchestrator.Files");
+    private static readonly ImmutableArray<Mention> Dashboard = CompiledReferences.Load("Orchestrator.Dashboard");
+    private static readonly ImmutableArray<Mention> Client = CompiledReferences.Load("orch");
+
+    private static IEnumerable<Mention> BesideLinux =>
+        [.. Manager, .. Worker, .. Shared, .. Runtime, .. Shim, .. Daemon, .. Lab, .. Files, .. Dashboard, .. Client];
+
+    [Theory]
+    [InlineData("Orchestrator.Worker.Shim")]
+    [InlineData("Orchestrator.Worker.Network", "Orchestrator.Worker.Plugins", "Orchestrator.Worker.Shim")]
+    [InlineData("Orchestrator.Worker.Images")]
+    [InlineData("Orchestrator.Worker.BuildKit", "Orchestrator.Worker.Images")]
+    [InlineData("Orchestrator.Worker.ClusterRegistry", "Orchestrator.Worker.Images")]
+    [InlineData("Orchestrator.Worker.Plugins")]
+    [InlineData("Orchestrator.Worker.Volumes", "Orchestrator.Worker.Plugins")]
+    [InlineData("Orchestrator.Worker.Agent", "Orchestrator.Worker.Containers", "Orchestrator.Worker.Network", "Orchestrator.Worker.Images",
+        "Orchestrator.Worker.Events")]
+    public void A_worker_module_depends_only_on(string module, params string[] known) => Knows(Worker, "Orchestrator.Worker", module, known);
+
+    /// <summary>
+    /// In this order, so there are no cycles. The model's serialiser alone also names the messages between nodes: a second one for them
+    /// would hold the contracts of all model types once more.
+    /// </summary>
+    [Theory]
+    [InlineData("Orchestrator.Shared.Metrics")]
+    [InlineData("Orchestrator.Shared.Streams")]
+    [InlineData("Orchestrator.Shared.Model")]
+    [InlineData("Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model")]
+    [InlineData("Orchestrator.Shared.Security", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
+    [InlineData("Orchestrator.Shared.Http", "Orchestrator.Shared.Metrics", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security",
+        "Orchestrator.Shared.Streams")]
+    [InlineData("Orchestrator.Shared.Rpc", "Orchestrator.Shared.Http", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security")]
+    [InlineData("Orchestrator.Shared.Protocol", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Rpc",
+        "Orchestrator.Shared.Security")]
+    public void A_shared_module_depends_only_on(string module, params string[] known) =>
+        Knows([.. Shared.Where(m => !m.From.StartsWith("Orchestrator.Shared.Model.ModelJson", StringComparison.Ordinal))],
+            "Orchestrator.Shared", module, known);
+
+    [Theory]
+    [InlineData("Orchestrator.Manager.Raft")]
+    [InlineData("Orchestrator.Manager.State", "Orchestrator.Manager.Raft")]
+    [InlineData("Orchestrator.Manager.Orchestration", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Allocation", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Scheduling", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Roles", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Presence", "Orchestrator.Manager.State")]
+    public void A_manager_module_depends_only_on(string module, params string[] known) => Knows(Manager, "Orchestrator.Manager", module, known);
+
+    [Fact]
+    public void Raft_core_knows_nobody_and_touches_no_clock_disk_socket_or_logger()
+    {
+        string[] forbidden =
+        [
+            "Orchestrator.Shared", "Orchestrator.Manager.State", "Orchestrator.Manager.Raft.Node", "Orchestrator.Manager.Raft.Storage",
+            "Orchestrator.Manager.Raft.Transport", "System.Threading.Tasks", "System.IO", "System.Net", "Microsoft.Extensions",
+        ];
+        var core = Manager.Where(m => m.In("Orchestrator.Manager.Raft.Core")).ToArray();
+        Assert.NotEmpty(core);
+        Assert.DoesNotContain(core, m => forbidden.Any(m.RefersTo));
+        Assert.DoesNotContain(
+            core, m => m.To is "System.TimeProvider" or "System.Random" or "System.Security.Cryptography.RandomNumberGenerator");
+    }
+
+    [Fact]
+    public void The_client_starts_daemon_and_shim_by_their_entries()
+    {
+        string[] entries =
+        [
+            "Orchestrator.Daemon.DaemonHost", "Orchestrator.Daemon.DaemonOptions", "Orchestrator.Daemon.DaemonException",
+            "Orchestrator.Daemon.Settings", "Orchestrator.Daemon.Offline", "Orchestrator.Daemon.Diagnosis",
+            "Orchestrator.Daemon.Roots.InstanceRoots", "Orchestrator.Shim.ShimHost", "Orchestrator.Shim.RuntimeHost",
+        ];
+        Assert.Empty(Client
+            .Where(m => (m.RefersTo("Orchestrator.Daemon") || m.RefersTo("Orchestrator.Shim"))
+                && !entries.Any(entry => m.To.Split("::")[0] == entry || m.RefersTo(entry)))
+            .Select(m => $"{m.From} -> {m.To}").Distinct());
+    }
+
+    [Fact]
+    public void Plans_are_values_to_values()
+    {
+        string[] forbidden = ["System.Threading", "System.IO", "System.Net.Sockets", "Microsoft.Extensions.Logging", "Orchestrator.Linux"];
+        var plans = BesideLinux.Where(m => IsPlan(m.From)).ToArray();
+        Assert.NotEmpty(plans);
+        // String hashing, interpolation and exceptions live in System.IO and System.Threading here and there: only what can act is named.
+        Assert.Equal("", string.Join("\n", plans.Where(m => forbidden.Any(m.RefersTo) && CanAct(m.To)).Select(m => $"{m.From} -> {m.To}")));
+        Assert.Empty(plans.Where(m => m.To is "System.TimeProvider").Select(m => m.From));
+    }
+
+    [Fact]
+    public void Native_imports_stand_in_the_Linux_project_only() =>
+        Assert.Empty(BesideLinux.Where(m => m.To == "(native import)").Select(m => m.From).Distinct());
+
+    [Theory]
+    [InlineData("System.Threading.Tasks.Task::Run")]
+    [InlineData("System.Threading.Tasks.Task::ConfigureAwait(bool)")]
+    [InlineData("System.Threading.Tasks.Task`1::ConfigureAwait(bool)")]
+    [InlineData("System.Threading.Tasks.ValueTask::ConfigureAwait(bool)")]
+    public void Loops_that_a_seed_replays_never_leave_their_context(string member) =>
+        Assert.Empty(Manager.Concat(Worker.Where(m => m.In("Orchestrator.Worker.Agent"))).Where(m => m.To == member).Select(m => m.From));
+
+    private static bool IsPlan(string type) =>
+        type.Contains(".Plan.", StringComparison.Ordinal) || type.Split('`')[0].EndsWith("Plan", StringComparison.Ordinal);
+
+    private static bool CanAct(string name) =>
+        !name.StartsWith("System.IO.Path", StringComparison.Ordinal) && !name.StartsWith("System.IO.IOException", StringComparison.Ordinal)
+        && !name.StartsWith("System.IO.InvalidDataException", StringComparison.Ordinal)
+        && !name.StartsWith("System.Threading.Interlocked", StringComparison.Ordinal);
+
+    private static void Knows(ImmutableArray<Mention> mentions, string project, string module, string[] known)
+    {
+        Assert.Contains(mentions, m => m.In(module));
+        Assert.Empty(mentions
+            .Where(m => m.In(module) && m.RefersTo(project) && !m.RefersTo(module) && !known.Any(m.RefersTo))
+            .Select(m => $"{m.From} -> {m.To}").Distinct().Order());
+    }
+}

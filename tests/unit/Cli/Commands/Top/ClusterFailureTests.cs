@@ -1,0 +1,118 @@
+using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Shared.Model;
+using static Orchestrator.Tests.Unit.Cli.Commands.Top.SnapshotBuilder;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Top;
+
+public sealed class ClusterFailureTests
+{
+    private static string Describe(ClusterSnapshot snapshot) =>
+        string.Join(
+            '\n', ClusterFailurePlan.Find(snapshot, Now).Select(t => $"{t.Name}{(t.Tasks.Count > 1 ? $" x{t.Tasks.Count}" : "")}: {t.Describe(Now)}"));
+
+    [Fact]
+    public void Nothing_fails_where_all_runs() =>
+        Assert.Equal("", Describe(Snapshot(services: [Service("web", 1, 1)], tasks: Task("web", 1, TaskState.Running))));
+
+    [Fact]
+    public void Nodes_come_before_services_and_services_without_a_running_task_before_others() => Assert.Equal(
+        """
+        two: the node is down: the managers no longer hear from it
+        web.1: no suitable node
+        api.2: exit code 1
+        """,
+        Describe(Snapshot(
+            [Node("one"), Node("two", NodeState.Down)],
+            [Service("api", 1, 2), Service("web", 0, 1)],
+            Task("web", 1, TaskState.Pending, error: "no suitable node"),
+            Task("api", 1, TaskState.Running),
+            Task("api", 2, TaskState.Failed, error: "exit code 1"))));
+
+    [Fact]
+    public void Tasks_that_fail_for_the_same_reason_are_one_line() => Assert.Equal(
+        "web x2: no suitable node\nweb.3: exit code 1",
+        Describe(Snapshot(services: [Service("web", 0, 3)], tasks:
+        [
+            Task("web", 1, TaskState.Pending, error: "no suitable node"), Task("web", 2, TaskState.Pending, error: "no suitable node"),
+            Task("web", 3, TaskState.Failed, error: "exit code 1"),
+        ])));
+
+    [Fact]
+    public void Tasks_that_wait_for_the_same_image_are_one_line_whenever_each_is_tried_again() => Assert.Equal(
+        "web x2: No such image: web:2; next attempt in 7 seconds",
+        Describe(Snapshot(services: [Service("web", 0, 2)], tasks: [Waiting(1, 7), Waiting(2, 9)])));
+
+    private static ServiceTask Waiting(int slot, int seconds) => Task("web", slot, TaskState.Preparing) with
+    {
+        Status = new()
+        {
+            State = TaskState.Preparing, Err = $"No such image: web:2; next attempt at 12:00:0{seconds} UTC",
+            NextAttempt = Now.AddSeconds(seconds), Timestamp = Now.AddSeconds(-20),
+        },
+    };
+
+    [Fact]
+    public void A_task_that_runs_after_one_failure_is_well_and_after_several_it_is_not()
+    {
+        var once = new[] { Task("web", 1, TaskState.Running, 5), Task("web", 1, TaskState.Failed, 20, "exit code 1") };
+        Assert.Equal("", Describe(Snapshot(services: [Service("web", 1, 1)], tasks: once)));
+        Assert.Equal("web.1: exit code 1 (2 times)",
+            Describe(Snapshot(services: [Service("web", 1, 1)], tasks: [.. once, Task("web", 1, TaskState.Failed, 40, "exit code 1")])));
+        Assert.Equal(
+            "", Describe(Snapshot(services: [Service("web", 1, 1)], tasks: [.. once, Task("web", 1, TaskState.Failed, 4000, "exit code 1")])));
+    }
+
+    [Fact]
+    public void Failures_of_an_older_spec_do_not_count()
+    {
+        var old = Task("web", 1, TaskState.Failed, 20, "exit code 1") with { SpecVersion = new(1) };
+        var present = Task("web", 1, TaskState.Starting, 2) with { SpecVersion = new(2) };
+        Assert.Equal("", Describe(Snapshot(services: [Service("web", 0, 1)], tasks: [old, present])));
+        Assert.Equal(
+            "web.1: exit code 1", Describe(Snapshot(services: [Service("web", 0, 1)], tasks: [old, present with { SpecVersion = new(1) }])));
+    }
+
+    [Fact]
+    public void A_task_that_was_asked_to_stop_has_not_failed() =>
+        Assert.Equal(
+            "", Describe(Snapshot(services: [Service("web", 0, 0)],
+                tasks: [Task("web", 1, TaskState.Shutdown), Task("web", 1, TaskState.Failed, 90, "exit code 1")])));
+
+    [Fact]
+    public void The_next_attempt_or_its_absence_is_reported()
+    {
+        var task = Task("web", 1, TaskState.Failed, error: "exit code 1");
+        Assert.Equal(
+            "web.1: exit code 1; next attempt in 5 seconds",
+            Describe(Snapshot(services: [Service("web", 0, 1)],
+                tasks: task with { Status = task.Status with { NextAttempt = Now.AddSeconds(5) } })));
+        Assert.Equal(
+            "web.1: exit code 1; not tried again: the restart condition is none",
+            Describe(Snapshot(services: [Service("web", 0, 1)],
+                tasks: task with { Status = task.Status with { GivenUp = "the restart condition is none" } })));
+    }
+
+    [Fact]
+    public void A_program_that_ends_by_itself_fails_a_service_but_not_a_job()
+    {
+        var task = Task("web", 1, TaskState.Complete);
+        Assert.Equal("web.1: the program ends by itself, but the service must keep running",
+            Describe(Snapshot(services: [Service("web", 0, 1)], tasks: task)));
+        var job = Service("web", 0, 0) with
+        {
+            Spec = new() { Name = "web", Mode = new() { ReplicatedJob = new() } }, JobStatus = new() { JobIteration = new(1) },
+        };
+        Assert.Equal("", Describe(Snapshot(services: [job], tasks: task with { JobIteration = new(1) })));
+    }
+
+    [Theory]
+    [InlineData(UpdateState.Paused, "the update is paused: too many tasks failed")]
+    [InlineData(UpdateState.RollbackCompleted, "the update was rolled back")]
+    [InlineData(UpdateState.Updating, null)]
+    [InlineData(UpdateState.Completed, null)]
+    public void An_update_that_failed_is_reported(UpdateState state, string? reason) => Assert.Equal(
+        reason is null ? "" : $"web: {reason}",
+        Describe(Snapshot(
+            services: [Service(
+                "web", 1, 1, new() { State = state, Message = "too many tasks failed", CompletedAt = Now.AddMinutes(-1) })])));
+}

@@ -1,0 +1,85 @@
+using System.Net;
+using Microsoft.Extensions.Time.Testing;
+using Orchestrator.Dashboard;
+using Orchestrator.Shared.Http;
+
+namespace Orchestrator.Tests.Unit.Dashboard;
+
+public sealed class DashboardAuthenticatorTests
+{
+    private const string Password = "correct horse battery";
+
+    private static readonly IPAddress User = new([10, 0, 0, 1]);
+    private static readonly IPAddress Guesser = new([10, 0, 0, 2]);
+
+    private readonly FakeTimeProvider clock = new();
+
+    [Fact]
+    public void A_key_admits_one_browser_once()
+    {
+        var admission = new DashboardAuthenticator(null, clock);
+        var key = admission.NewKey();
+
+        var cookie = admission.Redeem(key);
+
+        Assert.NotEqual(key, cookie);
+        Assert.True(admission.HasSession(cookie));
+        Assert.Null(admission.Redeem(key));
+    }
+
+    [Fact]
+    public void A_new_key_voids_the_one_before_it_and_keeps_the_browsers()
+    {
+        var admission = new DashboardAuthenticator(null, clock);
+        var cookie = admission.Redeem(admission.NewKey());
+        var old = admission.NewKey();
+
+        admission.NewKey();
+
+        Assert.Null(admission.Redeem(old));
+        Assert.True(admission.HasSession(cookie));
+    }
+
+    [Fact]
+    public void A_wrong_password_delays_the_next_try_from_its_address_only()
+    {
+        var admission = new DashboardAuthenticator(Password, clock);
+
+        Assert.Contains("not the password", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
+        Assert.Contains("Try again in a second", Refusal(admission, Password, Guesser), StringComparison.Ordinal);
+        Assert.True(admission.HasSession(admission.LogIn(Password, User)));
+
+        clock.Advance(LoginThrottle.Delay);
+        Assert.True(admission.HasSession(admission.LogIn(Password, Guesser)));
+    }
+
+    [Fact]
+    public void Many_wrong_passwords_make_each_try_cost_a_minute_and_keep_the_right_one_from_nobody()
+    {
+        var admission = new DashboardAuthenticator(Password, clock);
+        for (var i = 1; i < LoginThrottle.AttackThreshold; i++)
+            Assert.Contains("in a second", Refusal(admission, "wrong", new([10, 0, 1, (byte)i])), StringComparison.Ordinal);
+
+        Assert.Contains("in 60 seconds", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
+        Assert.True(admission.HasSession(admission.LogIn(Password, User)));
+
+        clock.Advance(LoginThrottle.AttackDelay);
+        Assert.Contains("in a second", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_addresses_of_one_IPv6_network_are_one_sender()
+    {
+        var admission = new DashboardAuthenticator(Password, clock);
+        Refusal(admission, "wrong", IPAddress.Parse("2001:db8:1:2::1"));
+
+        Assert.Contains("your address", Refusal(admission, Password, IPAddress.Parse("2001:db8:1:2:ffff::9")), StringComparison.Ordinal);
+        Assert.NotNull(admission.LogIn(Password, IPAddress.Parse("2001:db8:1:3::1")));
+    }
+
+    [Fact]
+    public void Without_a_password_nobody_can_log_in() => Refusal(new(null, clock), "", User);
+
+    private static string Refusal(DashboardAuthenticator admission, string password, IPAddress from) =>
+        Assert.Throws<ApiException>(() => admission.LogIn(password, from)).Message;
+}
