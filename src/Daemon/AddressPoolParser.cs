@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Daemon;
 

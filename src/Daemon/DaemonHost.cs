@@ -7,7 +7,7 @@ using Orchestrator.Daemon.Conditions;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Settings;
@@ -17,7 +17,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker;
@@ -258,7 +258,8 @@ public sealed class DaemonHost
     /// that run the tasks.
     /// </summary>
     /// <param name="local">The dispatcher of this process's own manager.</param>
-    private (SwarmNode Node, ApiRouter Router) Map(WorkerHost worker, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
+    private (SwarmNode Node, ApiRouter Router) Map(
+        WorkerHost worker, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)

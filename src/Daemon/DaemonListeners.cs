@@ -4,6 +4,7 @@ using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -15,7 +16,8 @@ namespace Orchestrator.Daemon;
 /// The daemon's sockets for clients on this host and, with TLS, on others. The cluster port is opened by <see cref="ClusterListener"/>.
 /// </summary>
 /// <param name="parts">Receives what has to be stopped.</param>
-internal sealed class DaemonListeners(DaemonOptions options, TlsCertificates? tls, StartedParts parts, TimeProvider time, ILoggerFactory logs)
+internal sealed class DaemonListeners(
+    DaemonOptions options, TlsCertificates? tls, StartedParts parts, TimeProvider time, ILoggerFactory logs)
 {
     /// <summary>The time that open calls get to finish when the daemon stops. After that, streams are cut.</summary>
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);

@@ -74,7 +74,8 @@ internal static partial class DaemonLog
     public static partial void NodeProxyRefused(this ILogger log, string method, string path, string address, string reason);
 
     [LoggerMessage(23, LogLevel.Warning, "The connection of {Method} {Path} to {What} on node {Node} broke: {Reason}")]
-    public static partial void NodeProxyConnectionBroke(this ILogger log, string method, string path, string what, string node, string reason);
+    public static partial void NodeProxyConnectionBroke(
+        this ILogger log, string method, string path, string what, string node, string reason);
 
     [LoggerMessage(24, LogLevel.Error, "This node's membership in its swarm cannot be read, and the daemon runs without it: {Reason}")]
     public static partial void MembershipDamaged(this ILogger log, string reason);

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker;

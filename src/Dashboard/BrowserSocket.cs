@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.WebSockets;
-using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Dashboard;
 

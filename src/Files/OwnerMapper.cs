@@ -3,7 +3,7 @@ using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Files;
 

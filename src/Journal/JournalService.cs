@@ -1,5 +1,4 @@
-using Orchestrator.Manager.Raft.Storage;
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Journal;

@@ -3,6 +3,7 @@ using LinqToDB;
 using LinqToDB.DataProvider.MySql;
 using MySqlConnector;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Journal;

@@ -1,6 +1,6 @@
 using MySqlConnector;
 using Orchestrator.Manager.Raft.Storage;
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Journal;

@@ -27,7 +27,8 @@ public static class LabEnterPlan
     [
         .. groups.Select(g => new LaunchStep($"join cgroup {g}", SystemCall.write, SyscallArgument.File(g), "0", 1)),
         new LaunchStep("enter the host's namespaces", SystemCall.setns, SyscallArgument.File(Host), (long)AllNamespaces),
-        new LaunchStep("fork inside the host", SystemCall.clone3, SyscallArgument.InnerClone(0), SyscallArgument.CloneSize) { JumpWhenZero = Inside },
+        new LaunchStep(
+            "fork inside the host", SystemCall.clone3, SyscallArgument.InnerClone(0), SyscallArgument.CloneSize) { JumpWhenZero = Inside },
         new LaunchStep("leave", SystemCall.exit_group, 0),
         new LaunchStep("chdir /", SystemCall.chdir, "/") { Label = Inside },
         new LaunchStep($"chdir {entry.Folder}", SystemCall.chdir, entry.Folder) { Tolerate = [Errno.ENOENT, Errno.ENOTDIR, NotAllowed] },
@@ -44,7 +45,8 @@ public static class LabEnterPlan
     ];
 
     /// <summary>The same message and exit code (126, 127) as when a container's program cannot be started.</summary>
-    public static RuntimeException Explain(LabProcessSpec entry, LaunchFailedException failure) => ExecPlan.Explain(Process(entry), failure);
+    public static RuntimeException Explain(LabProcessSpec entry, LaunchFailedException failure) =>
+        ExecPlan.Explain(Process(entry), failure);
 
     private static OciProcess Process(LabProcessSpec entry) => new() { Args = entry.Arguments, Env = entry.Environment };
 }

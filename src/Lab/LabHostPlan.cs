@@ -59,7 +59,8 @@ public static class LabHostPlan
         new LaunchStep("ignore SIGCHLD", SystemCall.rt_sigaction, ChildSignal, SyscallArgument.Bytes([1, .. new byte[31]]), 0, MaskSize),
         new LaunchStep("close descriptors", SystemCall.close_range, 3, uint.MaxValue, CloseOnExec),
         new LaunchStep(
-            "execute the holder", SystemCall.execveat, SyscallArgument.File(Holder), "", SyscallArgument.Texts([spec.Title]), SyscallArgument.Texts([]), EmptyPath),
+            "execute the holder", SystemCall.execveat, SyscallArgument.File(Holder), "", SyscallArgument.Texts([spec.Title]),
+            SyscallArgument.Texts([]), EmptyPath),
     ];
 
     private static LaunchStep Join(string group) => new($"join cgroup {group}", SystemCall.write, SyscallArgument.File(group), "0", 1);

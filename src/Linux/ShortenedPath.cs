@@ -49,7 +49,9 @@ internal readonly struct ShortenedPath : IDisposable
     /// The index at which an overlong path can be split; 0: the path is short enough, or one of its names is too long itself.
     /// </summary>
     internal static int FindSplit(string path) =>
-        path.Length <= StepLength || FileNames.Bytes(path).Length <= MaxLength - PrefixLength ? 0 : Math.Max(0, path.LastIndexOf('/', StepLength));
+        path.Length <= StepLength || FileNames.Bytes(path).Length <= MaxLength - PrefixLength
+            ? 0
+            : Math.Max(0, path.LastIndexOf('/', StepLength));
 
     public void Dispose() => folder?.Dispose();
 }

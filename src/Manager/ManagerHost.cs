@@ -4,8 +4,8 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Leadership;
-using Orchestrator.Manager.Presence;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.Raft.Storage;
@@ -13,6 +13,8 @@ using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.Roles;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
@@ -310,7 +312,8 @@ public sealed class ManagerHost : IAsyncDisposable
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
         (string Name, Task Run)[] loops =
         [
-            ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's rooms", leaderLoops.RunAsync), Again("forwarding", forwarding.RunAsync),
+            ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's rooms", leaderLoops.RunAsync),
+            Again("forwarding", forwarding.RunAsync),
             Again("peers", WatchPeersAsync), Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
             Again("admission", AdmitAsync), Again("presence", RunGossipAsync),
         ];

@@ -3,7 +3,7 @@ using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Metrics;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager;
 
@@ -60,7 +60,8 @@ internal static class ManagerMetrics
     internal static void Dispatcher(MetricList to, SessionTable sessions)
     {
         to.Gauge("orch_dispatcher_sessions", "The nodes that have a session with this manager: all of them if it leads", sessions.Count);
-        to.Counter("orch_dispatcher_heartbeats_total", "The heartbeats of nodes that this manager has received", sessions.HeartbeatCount.Value);
+        to.Counter(
+            "orch_dispatcher_heartbeats_total", "The heartbeats of nodes that this manager has received", sessions.HeartbeatCount.Value);
     }
 
     /// <summary>Names every state, also without objects, so that a series does not vanish.</summary>

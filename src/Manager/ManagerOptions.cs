@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Leadership;
-using Orchestrator.Manager.Presence;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;

@@ -15,7 +15,8 @@ namespace Orchestrator.Manager;
 /// <param name="connect">
 /// Opens a connection to a manager's address. If a node is named, the manager has to be on that node. Null if this node is alone.
 /// </param>
-internal sealed class PeerDirectory(Func<ClusterState> state, Func<IReadOnlyList<ManagerPeer>> storedManagers, Func<ManagerPeer, RpcConnect>? connect,
+internal sealed class PeerDirectory(
+    Func<ClusterState> state, Func<IReadOnlyList<ManagerPeer>> storedManagers, Func<ManagerPeer, RpcConnect>? connect,
     TimeProvider time) : IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<(RpcChannel Channel, IControl Control)>> controls = new(StringComparer.Ordinal);

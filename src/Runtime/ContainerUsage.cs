@@ -30,7 +30,8 @@ public sealed record CpuCounters(long Total, long User, long Kernel, long Period
 /// <param name="Limit">Null: no limit.</param>
 /// <param name="Failures">How often the limit was reached.</param>
 /// <param name="Stat">The kernel's memory.stat, line by line.</param>
-public sealed record MemoryCounters(long Usage, [property: JsonPropertyName("most")] long Peak, long? Limit, long Failures, ImmutableDictionary<string, long> Stat)
+public sealed record MemoryCounters(
+    long Usage, [property: JsonPropertyName("most")] long Peak, long? Limit, long Failures, ImmutableDictionary<string, long> Stat)
 {
     public ImmutableDictionary<string, long> Stat { get; init => field = value ?? []; } = Stat ?? [];
 }

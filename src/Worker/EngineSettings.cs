@@ -1,4 +1,4 @@
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker;

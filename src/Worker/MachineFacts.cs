@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker;
 

@@ -7,11 +7,13 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Registry;
 using Orchestrator.Worker.ManagedPlugins;
 using Orchestrator.Worker.Network;
@@ -311,7 +313,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private ContainerTaskExecutor Executor(ILogger log, Func<ImmutableArray<RegistryEndpoint>> managers) => new(
         Containers, networks,
-        new TaskImages(new(Images.Has, (pullRequest, stop) => Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
+        new TaskImages(new(Images.Has, (pullRequest, stop) =>
+            Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
             pulls, log),
         epoch, log) { NodeHostname = Environment.MachineName };
 
@@ -341,7 +344,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
         loops.Start("host firewall", networks.Firewall.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, LoopFailurePolicy.Restart);
         loops.Start("build cache", TrimBuildCacheAsync, LoopFailurePolicy.Restart);
-        loops.Start("idle memory", token => IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);
+        loops.Start("idle memory", token =>
+            IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);
         await Containers.ResumeAsync();
     }
 

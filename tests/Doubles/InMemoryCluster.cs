@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Tests.Doubles;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Client;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Cli.Client;

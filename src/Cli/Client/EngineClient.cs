@@ -2,12 +2,14 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Client;
 
 /// <summary>
 /// Calls the daemon's Engine API with the types of the shared model. Calls with short responses block the caller's thread
-/// (<see cref="BlockingHttpClient"/>). Streams and parallel calls use the framework's HTTP client, which is created when it is first needed.
+/// (<see cref="BlockingHttpClient"/>). Streams and parallel calls use the framework's HTTP client, which is created when it is first
+/// needed.
 /// </summary>
 internal sealed class EngineClient : IDisposable
 {
@@ -169,7 +171,9 @@ internal sealed class EngineClient : IDisposable
         var wireResponse = TranslateErrors(
             () => wire.Send(method, path, body, stop, credentials?.Line ?? ""));
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
-        return wireResponse.Status is (>= 200 and < 300) or 304 ? wireResponse.Body : throw Error(wireResponse.Status, wireResponse.Reason, wireResponse.Body);
+        return wireResponse.Status is (>= 200 and < 300) or 304
+            ? wireResponse.Body
+            : throw Error(wireResponse.Status, wireResponse.Reason, wireResponse.Body);
     }
 
     private T TranslateErrors<T>(Func<T> call)

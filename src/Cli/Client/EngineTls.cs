@@ -54,7 +54,8 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     }
 
     /// <summary>The reason why the daemon's certificate is not accepted; null if it is.</summary>
-    internal static string? CertificateError(X509Certificate2 presented, X509Chain chain, string host, string authorityFile, DateTimeOffset now)
+    internal static string? CertificateError(
+        X509Certificate2 presented, X509Chain chain, string host, string authorityFile, DateTimeOffset now)
     {
         var faults = chain.ChainStatus.Select(s => s.Status).Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one);
         const X509ChainStatusFlags explained = X509ChainStatusFlags.NotTimeValid | X509ChainStatusFlags.NotValidForUsage;

@@ -22,7 +22,8 @@ internal sealed class StreamingResponse : ForwardStream
 
     /// <summary>Sends the request and waits for the response's header.</summary>
     /// <returns>The response, or the daemon's refusal.</returns>
-    internal static (StreamingResponse? Response, BufferedResponse Refusal) Open(DaemonConnection connection, byte[] request, CancellationToken stop)
+    internal static (StreamingResponse? Response, BufferedResponse Refusal) Open(
+        DaemonConnection connection, byte[] request, CancellationToken stop)
     {
         var (body, refusal) = connection.Exchange<(ResponseBodyStream?, BufferedResponse)>(
             c =>

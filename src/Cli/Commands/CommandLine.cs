@@ -5,7 +5,8 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
 using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Lab;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands;
 

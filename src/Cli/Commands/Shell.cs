@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Cli.Compose.Reading;
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Merging;
-using Orchestrator.Cli.Compose.Reading;
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 

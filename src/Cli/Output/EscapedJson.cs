@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Output;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Cli.Output.Templates;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Output;
 
@@ -21,7 +21,8 @@ internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyLis
 {
     /// <summary>Shows another column, too.</summary>
     /// <param name="position">The number of columns before it.</param>
-    internal Listing<T> Showing(string column, int position) => this with { Shown = [.. Shown.Take(position), column, .. Shown.Skip(position)] };
+    internal Listing<T> Showing(string column, int position) =>
+        this with { Shown = [.. Shown.Take(position), column, .. Shown.Skip(position)] };
 
     /// <summary>
     /// Renders the rows in the format of the flag <c>--format</c>. Null, an empty format and <c>table</c> give the default table.

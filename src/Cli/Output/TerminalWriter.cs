@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Output;
 

@@ -27,7 +27,8 @@ internal sealed record BackupFolderPlan(DateTimeOffset? Newest, ImmutableArray<s
         var all = names.ToList();
         var own = all.Select(name => (Name: name, At: TimeOf(name, host))).Where(f => f.At <= now).OrderByDescending(f => f.At).ToList();
         var unfinished = all.Where(
-            name => name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) && TimeOf(name[..^UnfinishedSuffix.Length], host) is not null);
+            name =>
+                name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) && TimeOf(name[..^UnfinishedSuffix.Length], host) is not null);
         return new(own.Count > 0 ? own[0].At : null, [.. own.Skip(keep).Select(f => f.Name), .. unfinished]);
     }
 

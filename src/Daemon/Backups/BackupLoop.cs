@@ -4,7 +4,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Daemon.Backups;
 

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Daemon.Builds;
 
@@ -16,7 +18,8 @@ internal sealed record BranchOperations(
 /// <summary>
 /// Polls the watched branches that this manager owns, and builds those that have a new commit. A few builds run at the same time.
 /// </summary>
-internal sealed class BuildWatchLoop(ICluster cluster, Func<ManagersView> managers, BranchOperations branches, TimeProvider time, ILogger log)
+internal sealed class BuildWatchLoop(
+    ICluster cluster, Func<ManagersView> managers, BranchOperations branches, TimeProvider time, ILogger log)
 {
     private const int MaxBuilds = 3;
 

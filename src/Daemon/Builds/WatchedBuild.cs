@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Daemon.Builds;
 

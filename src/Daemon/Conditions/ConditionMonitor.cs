@@ -4,6 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Daemon.Conditions;
 

@@ -2,8 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 

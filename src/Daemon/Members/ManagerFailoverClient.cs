@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orchestrator.Daemon.Members.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;

@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Members.Roles;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
-using Orchestrator.Manager.Presence;
+using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;

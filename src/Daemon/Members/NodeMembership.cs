@@ -1,6 +1,7 @@
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 

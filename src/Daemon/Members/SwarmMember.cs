@@ -1,7 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Builds;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Members.Roles;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;

@@ -1,12 +1,17 @@
 using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Members.Joining;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -14,8 +19,8 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Members;
 
 /// <summary>
-/// Changes this node's <see cref="NodeMembership"/>: it begins with init or join or is found on disk, and ends with leave. One change runs at a
-/// time. Each one writes its files in an order that lets the next start finish or undo it after a crash.
+/// Changes this node's <see cref="NodeMembership"/>: it begins with init or join or is found on disk, and ends with leave. One change runs
+/// at a time. Each one writes its files in an order that lets the next start finish or undo it after a crash.
 /// </summary>
 internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : ISwarmNode, IAsyncDisposable
 {

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker;
 

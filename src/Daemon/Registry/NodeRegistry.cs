@@ -94,7 +94,8 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
             },
             http => own.HandleAsync(http, isNode: true), parts.Logs, stop);
         File.SetUnixFileMode(Socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        await using var outer = new RegistryPort(catalog, credentials, http => own.HandleAsync(http, isNode: false), parts.Time, parts.Logs);
+        await using var outer =
+            new RegistryPort(catalog, credentials, http => own.HandleAsync(http, isNode: false), parts.Time, parts.Logs);
         (server, port, peers) = (own, outer, others);
         var connect = RpcConnects.Unix(Socket);
         Images.UseCluster(

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text.Json;
-using Orchestrator.Daemon.Members;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;

@@ -1,4 +1,5 @@
 using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Roles;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 
@@ -8,7 +9,8 @@ namespace Orchestrator.Daemon.Registry;
 internal sealed class RemoteCatalog(LocalManager own, ManagerLinks managers) : IRegistryCatalog, IDisposable
 {
     // One push or pull asks often.
-    private readonly ManagerFailoverClient<IRegistryCatalog> any = new(own, managers, manager => manager.Registry, RegistryRpc.Client, keep: true);
+    private readonly ManagerFailoverClient<IRegistryCatalog> any =
+        new(own, managers, manager => manager.Registry, RegistryRpc.Client, keep: true);
 
     public Task<ManifestReply> FindAsync(ManifestQuery query, CancellationToken stop) => any.AskAsync(b => b.FindAsync(query, stop), stop);
 

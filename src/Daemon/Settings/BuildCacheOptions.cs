@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build.Caches;
 
 namespace Orchestrator.Daemon.Settings;
 

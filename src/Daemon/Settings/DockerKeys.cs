@@ -7,7 +7,8 @@ namespace Orchestrator.Daemon.Settings;
 /// <param name="Defaults">The values, or a list's items, that say what orch does anyway. An empty value always does.</param>
 /// <param name="IsSecuritySetting">Whether another value promises protection that orch would not give. It is refused then, and not only
 /// named.</param>
-internal sealed record DockerKey(string Name, string Reason, ImmutableArray<string> Defaults, Func<FileValue, bool>? IsSecuritySetting = null)
+internal sealed record DockerKey(
+    string Name, string Reason, ImmutableArray<string> Defaults, Func<FileValue, bool>? IsSecuritySetting = null)
 {
     internal bool IsDefault(FileValue value) => value.Kind switch
     {

@@ -4,6 +4,7 @@ using Orchestrator.Daemon.Backups;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Containers.Plan;

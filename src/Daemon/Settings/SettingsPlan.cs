@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Settings;

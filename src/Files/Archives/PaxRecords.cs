@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Files.Archives;
 

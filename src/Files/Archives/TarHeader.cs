@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Files.Archives;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Files.Archives;
 

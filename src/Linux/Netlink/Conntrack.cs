@@ -70,7 +70,8 @@ public static class Conntrack
         return addresses.Where(address => listed.Contains($"src={address} ", StringComparison.Ordinal));
     }
 
-    private static void FlushTo(NetlinkSocket socket, byte protocol, IPAddress replySource, Predicate<Flow> pick, Action<NetlinkBatch> filter)
+    private static void FlushTo(
+        NetlinkSocket socket, byte protocol, IPAddress replySource, Predicate<Flow> pick, Action<NetlinkBatch> filter)
     {
         var forget = new NetlinkBatch();
         forget.Begin($"forget tracked connections to {replySource}", Delete, NetlinkFlags.Request);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Allocation;
 

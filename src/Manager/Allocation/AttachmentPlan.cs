@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Allocation;

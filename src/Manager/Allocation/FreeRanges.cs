@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Allocation;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.Api;
 

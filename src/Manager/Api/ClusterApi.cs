@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.Api;
 

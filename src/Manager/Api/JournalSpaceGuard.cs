@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Manager.Api;

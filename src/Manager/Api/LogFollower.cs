@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.Api;
 

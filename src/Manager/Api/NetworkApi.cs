@@ -1,6 +1,10 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -117,7 +121,8 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     {
         var wanted = await request.BodyAsync<NetworkCreateRequest>();
         var ofCluster = wanted.Driver == "overlay" || wanted.Scope == "swarm";
-        var state = ofCluster ? access.State : access.StateOrNone; // for a cluster's network a missing manager is reported before anything else
+        // for a cluster's network a missing manager is reported before anything else
+        var state = ofCluster ? access.State : access.StateOrNone;
         if (wanted.Name.Length == 0)
             throw new ApiException(400, "a network needs a name", [new Problem("Name", "a network needs a name")]);
         if (PredefinedNetworks.IsReserved(wanted.Name))

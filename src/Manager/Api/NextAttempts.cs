@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;

@@ -1,4 +1,6 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 

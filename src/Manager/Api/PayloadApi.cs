@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -72,7 +73,8 @@ internal sealed class PayloadApi(ClusterAccess access)
             await r.ReplyAsync(204);
         });
 
-        T Find(ApiRequest request) => ObjectLookup.Find(calls.All(access.State), request.Argument("id"), noun, p => p.Id, p => p.Content.Name);
+        T Find(ApiRequest request) =>
+            ObjectLookup.Find(calls.All(access.State), request.Argument("id"), noun, p => p.Id, p => p.Content.Name);
     }
 
     /// <summary>The operations that differ between secrets and configs.</summary>

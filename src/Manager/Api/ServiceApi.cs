@@ -1,7 +1,12 @@
 using System.Security.Cryptography;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 
@@ -139,7 +144,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         if (!rollback && spec.TaskTemplate.ForceUpdate != service.Spec.TaskTemplate.ForceUpdate)
             spec = await PinAsync(
                 spec, credentials ?? login?.For(service, spec.TaskTemplate)?.Credentials ?? RegistryAuth.Anonymous, request.Stop);
-        await access.ProposeAsync(new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials }, request);
+        await access.ProposeAsync(
+            new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials }, request);
         await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : Warnings(spec) });
     }
 

@@ -1,7 +1,12 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -23,7 +28,8 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
 
     internal static IReadOnlyList<StackSummary> List(ClusterState state)
     {
-        var services = ClusterLookup.VisibleServices(state).Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
+        var services = ClusterLookup.VisibleServices(state).Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n)
+            .ToDictionary();
         var networks = state.Networks.Values.Select(n => Stack(n.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var secrets = state.Secrets.Values.Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var configs = state.Configs.Values.Select(c => Stack(c.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();

@@ -1,6 +1,9 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 

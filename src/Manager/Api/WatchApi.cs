@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Json;
 
 namespace Orchestrator.Manager.Api;
 
@@ -42,7 +43,8 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         }
     }
 
-    private async Task SendAsync(ApiRequest request, RunningManager manager, WatchFilters filters, AsyncSignal changes, CancellationToken stop)
+    private async Task SendAsync(
+        ApiRequest request, RunningManager manager, WatchFilters filters, AsyncSignal changes, CancellationToken stop)
     {
         JsonLines? lines = null;
         WatchedState? known = null;

@@ -1,4 +1,6 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -39,7 +41,8 @@ internal static class AttachedPlan
         };
     }
 
-    internal static IEnumerable<Attachment> OnNode(ClusterState state, NodeId node) => state.Attachments.Values.Where(a => a.NodeId == node);
+    internal static IEnumerable<Attachment> OnNode(ClusterState state, NodeId node) =>
+        state.Attachments.Values.Where(a => a.NodeId == node);
 
     /// <summary>False for a container that was refused an address, so that it is tried again.</summary>
     private static bool IsKnown(Attachment? known, AttachedContainer container) =>

@@ -67,7 +67,8 @@ internal sealed record DeregistrationPlan(ImmutableDictionary<TaskId, DeferredSt
     internal DeregistrationPlan Next(IReadOnlyList<ServiceTask> leaving, IReadOnlyList<NodeProgress> others, TimeSpan now)
     {
         var waiting = leaving.Select(
-            t => KeyValuePair.Create(t.Id, new DeferredStop(Waiting.TryGetValue(t.Id, out var before) ? before.Since : now, t.Version.Index)))
+            t => KeyValuePair.Create(
+                t.Id, new DeferredStop(Waiting.TryGetValue(t.Id, out var before) ? before.Since : now, t.Version.Index)))
             .Where(w => w.Value.Waits(others, now)).ToImmutableDictionary();
         return waiting.IsEmpty ? None : new(waiting);
     }

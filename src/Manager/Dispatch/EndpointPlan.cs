@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 

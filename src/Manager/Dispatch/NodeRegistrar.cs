@@ -1,6 +1,9 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 

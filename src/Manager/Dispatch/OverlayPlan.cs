@@ -3,7 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;

@@ -1,5 +1,8 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;

@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 

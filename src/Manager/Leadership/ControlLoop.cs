@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Leadership;
@@ -9,7 +10,8 @@ namespace Orchestrator.Manager.Leadership;
 /// time has come.
 /// </summary>
 /// <param name="reconcilers">By default all reconcilers.</param>
-internal sealed class ControlLoop(Cluster cluster, TimeProvider time, IdSource ids, ILogger log, IReadOnlyList<Reconciler>? reconcilers = null)
+internal sealed class ControlLoop(
+    Cluster cluster, TimeProvider time, IdSource ids, ILogger log, IReadOnlyList<Reconciler>? reconcilers = null)
 {
     /// <summary>The pause after a proposal that was not accepted: leadership is about to change or to be confirmed.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);

@@ -1,17 +1,10 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.Allocation;
-using Orchestrator.Manager.Orchestration.Constraints;
-using Orchestrator.Manager.Orchestration.Drains;
-using Orchestrator.Manager.Orchestration.Global;
-using Orchestrator.Manager.Orchestration.Jobs;
-using Orchestrator.Manager.Orchestration.Losses;
-using Orchestrator.Manager.Orchestration.Reaping;
-using Orchestrator.Manager.Orchestration.Replicated;
-using Orchestrator.Manager.Orchestration.Restarts;
-using Orchestrator.Manager.Orchestration.Updates;
+using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -53,7 +46,8 @@ internal static class ControlTurn
         var placed = SchedulePlan.Plan(state, now);
         return placed.Commands.Count > 0
             ? placed
-            : UpdateEvictionPlan.Plan(state, now, ids, services => UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
+            : UpdateEvictionPlan.Plan(state, now, ids, services =>
+                UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
     }
 
     /// <param name="quarantine">Handles exceptions of reconcilers and of their commands. Without it the caller gets them.</param>

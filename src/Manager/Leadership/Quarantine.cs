@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;

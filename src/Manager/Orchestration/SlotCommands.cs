@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -109,5 +111,6 @@ internal sealed class RegistryCatalog(ICluster cluster, TimeProvider time) : IRe
         }
     }
 
-    private sealed record ContentList(ulong Version, ImmutableSortedDictionary<string, Repository> Repositories, IReadOnlyList<RegistryBlob> Blobs);
+    private sealed record ContentList(
+        ulong Version, ImmutableSortedDictionary<string, Repository> Repositories, IReadOnlyList<RegistryBlob> Blobs);
 }

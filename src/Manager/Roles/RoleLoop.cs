@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Manager.Roles;
 

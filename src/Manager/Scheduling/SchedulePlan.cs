@@ -1,5 +1,5 @@
-using Orchestrator.Manager.Scheduling.Filters;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;

@@ -1,6 +1,7 @@
-using Orchestrator.Manager.Scheduling.Filters;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
 

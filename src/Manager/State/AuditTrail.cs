@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Manager.State;
 

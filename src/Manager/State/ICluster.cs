@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;

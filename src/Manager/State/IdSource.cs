@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State;
 

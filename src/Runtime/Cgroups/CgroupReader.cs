@@ -37,7 +37,8 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
     }
 
     public PidsCounters? Processes() =>
-        CgroupStatParser.Number(Legacy("pids", "pids.current")) is { } legacy ? new(legacy, CgroupStatParser.Number(Legacy("pids", "pids.max")))
+        CgroupStatParser.Number(Legacy("pids", "pids.current")) is { } legacy
+            ? new(legacy, CgroupStatParser.Number(Legacy("pids", "pids.max")))
         : CgroupStatParser.Number(Unified("pids.current")) is { } unified ? new(unified, CgroupStatParser.Number(Unified("pids.max")))
         : null;
 

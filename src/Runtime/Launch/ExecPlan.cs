@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Runtime.Launch;
 

@@ -44,7 +44,8 @@ public readonly record struct SyscallArgument(SyscallArgumentKind Kind, long Val
     public static implicit operator SyscallArgument(long number) => new(SyscallArgumentKind.Number, number, null);
 
     /// <summary>Address of the text, zero-terminated; null is a null pointer.</summary>
-    public static implicit operator SyscallArgument(string? text) => text is null ? (SyscallArgument)0L : new SyscallArgument(SyscallArgumentKind.Text, 0, text);
+    public static implicit operator SyscallArgument(string? text) =>
+        text is null ? (SyscallArgument)0L : new SyscallArgument(SyscallArgumentKind.Text, 0, text);
 
     /// <summary>Address of these bytes; the kernel may write into them.</summary>
     public static SyscallArgument Bytes(ImmutableArray<byte> content) => new(SyscallArgumentKind.Bytes, 0, content);

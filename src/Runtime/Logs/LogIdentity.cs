@@ -18,7 +18,8 @@ public static class LogIdentity
 
     /// <summary>The first gzip member of a compressed log.</summary>
     public static byte[] Member(FileStream source) =>
-        [0x1f, 0x8b, 8, HasComment, 0, 0, 0, 0, 0, Unix, .. Encoding.ASCII.GetBytes(FromFile(source).ToString(CultureInfo.InvariantCulture)), 0,
+        [0x1f, 0x8b, 8, HasComment, 0, 0, 0, 0, 0, Unix,
+            .. Encoding.ASCII.GetBytes(FromFile(source).ToString(CultureInfo.InvariantCulture)), 0,
             .. EmptyBody];
 
     /// <summary>The number of an uncompressed file.</summary>

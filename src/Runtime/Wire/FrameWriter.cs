@@ -13,7 +13,8 @@ public sealed class FrameWriter
 {
     private const int Backlog = 256;
 
-    private readonly Channel<PendingFrame> frames = Channel.CreateBounded<PendingFrame>(new BoundedChannelOptions(Backlog) { SingleReader = true });
+    private readonly Channel<PendingFrame> frames =
+        Channel.CreateBounded<PendingFrame>(new BoundedChannelOptions(Backlog) { SingleReader = true });
     private readonly Lock gate = new();
     private ShimStream? idle; // the stream, from the start on while nothing waits
     private ShimStream? stream;

@@ -16,7 +16,8 @@ internal static partial class HostingLog
     [LoggerMessage(4, LogLevel.Error, "{Loop}: {Operation} failed; other work goes on")]
     public static partial void OperationFailed(this ILogger log, Exception failure, string loop, string operation);
 
-    [LoggerMessage(5, LogLevel.Error, "{Loop}: {Operation} still fails, {Repetitions} more times since the last such line; other work goes on")]
+    [LoggerMessage(
+        5, LogLevel.Error, "{Loop}: {Operation} still fails, {Repetitions} more times since the last such line; other work goes on")]
     public static partial void OperationStillFails(this ILogger log, Exception failure, string loop, string operation, int repetitions);
 
     [LoggerMessage(

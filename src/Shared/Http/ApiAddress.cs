@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Http;
 

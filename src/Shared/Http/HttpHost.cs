@@ -25,8 +25,8 @@ public sealed class HttpHost : IAsyncDisposable
 
     /// <summary>
     /// Like <see cref="StartAsync(Action{KestrelServerOptions}, RequestDelegate, ILoggerFactory, CancellationToken)"/>, for handlers that
-    /// never block their thread (see <see cref="ThreadPoolPipeExtensions"/> for those that do). A request is handled by the thread that received it,
-    /// and its response is sent by the thread that wrote it.
+    /// never block their thread (see <see cref="ThreadPoolPipeExtensions"/> for those that do). A request is handled by the thread that
+    /// received it, and its response is sent by the thread that wrote it.
     /// </summary>
     public static Task<HttpHost> StartInlineAsync(
         Action<KestrelServerOptions> configure, RequestDelegate handle, ILoggerFactory logs, CancellationToken stop) =>

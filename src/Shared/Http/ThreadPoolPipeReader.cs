@@ -39,8 +39,8 @@ internal sealed class ThreadPoolPipeReader(PipeReader inner) : PipeReader
 public static class ThreadPoolPipeExtensions
 {
     /// <summary>
-    /// Reads HTTP/1.1 connections through a <see cref="ThreadPoolPipeReader"/> and leaves HTTP/2 connections as they are. Add it after TLS, which
-    /// negotiates the protocol.
+    /// Reads HTTP/1.1 connections through a <see cref="ThreadPoolPipeReader"/> and leaves HTTP/2 connections as they are. Add it after TLS,
+    /// which negotiates the protocol.
     /// </summary>
     public static void UseThreadPoolForHttp11(this ListenOptions endpoint) => endpoint.Use(next => async connection =>
     {

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Shared.Http;

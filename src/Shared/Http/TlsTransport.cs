@@ -30,9 +30,10 @@ internal sealed class TlsTransport : DuplexStream
         (this.connection, this.socket) = (connection, socket);
 
     /// <summary>The connection as a stream. A transport without a socket is written through its pipe.</summary>
-    internal static Stream Create(ConnectionContext connection) => connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket }
-        ? new TlsTransport(connection, socket)
-        : new DuplexStream(connection.Transport);
+    internal static Stream Create(ConnectionContext connection) =>
+        connection.Features.Get<IConnectionSocketFeature>() is { Socket: var socket }
+            ? new TlsTransport(connection, socket)
+            : new DuplexStream(connection.Transport);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         length == 0 && buffer.Length < Long ? SendAsync(buffer, cancellationToken) : GatherAsync(buffer, cancellationToken);

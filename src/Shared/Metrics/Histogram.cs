@@ -16,7 +16,8 @@ public sealed class Histogram(ImmutableArray<double> limits)
     }
 
     /// <summary>Buckets for disk operations: 0.1 ms to 1.6 s.</summary>
-    public static ImmutableArray<double> DiskBuckets { get; } = [0.0001, 0.0002, 0.0004, 0.0008, 0.0016, 0.0032, 0.0064, 0.0128, 0.0256, 0.0512,
+    public static ImmutableArray<double> DiskBuckets { get; } =
+        [0.0001, 0.0002, 0.0004, 0.0008, 0.0016, 0.0032, 0.0064, 0.0128, 0.0256, 0.0512,
         0.1024, 0.2048, 0.4096, 0.8192, 1.6384];
 
     private static ImmutableArray<double> DefaultBuckets { get; } = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];

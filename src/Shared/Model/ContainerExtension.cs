@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Model;
 

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 
@@ -39,7 +39,8 @@ public static class CertificatesRpc
     public static ICertificates Client(RpcChannel channel) => new Caller(channel);
 
     private static RpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name) => new(
-        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()), new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
+        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()),
+        new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
     {
         MaxMessageBytes = 1 << 20,
     };

@@ -107,7 +107,8 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
                 {
                     if (Link(peer) is { } link)
                         asked.Add(
-                            new(peer, link, request, now + options.FirstMessageTimeout.Delay(1 + silences.GetValueOrDefault(peer.Address), 0), stop));
+                            new(peer, link, request,
+                                now + options.FirstMessageTimeout.Delay(1 + silences.GetValueOrDefault(peer.Address), 0), stop));
                     else
                         Refuse(peer, $"'{peer.Address}' is not a valid address", leader: null);
                 }

@@ -32,7 +32,8 @@ public sealed record ClusterDispatcherOptions
     } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The timeout for a manager's first message. It grows each time that it expires. A leader responds at once.</summary>
-    public Backoff FirstMessageTimeout { get; init; } = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(3), Factor = 1.5 };
+    public Backoff FirstMessageTimeout { get; init; } =
+        new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(3), Factor = 1.5 };
 
     /// <summary>The delay before a manager that refused is asked again.</summary>
     public Backoff RetryBackoff { get; init; } = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(1) };

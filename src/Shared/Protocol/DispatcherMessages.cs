@@ -1,5 +1,7 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Protocol;
 

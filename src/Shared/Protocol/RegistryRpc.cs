@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 
@@ -59,7 +59,8 @@ public static class RegistryRpc
     public static IRegistryCatalog Client(RpcChannel channel) => new Caller(channel);
 
     private static RpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name) => new(
-        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()), new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
+        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()),
+        new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
     {
         MaxMessageBytes = 64 << 20, // the list of all content
     };

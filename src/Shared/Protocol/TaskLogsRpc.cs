@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Shared.Protocol;

@@ -18,7 +18,8 @@ internal static class GrpcMethodAdapter
     /// </summary>
     internal static Method<object, object> ForClient<TRequest, TResponse>(RpcMethod<TRequest, TResponse> method) =>
         ClientMethods.GetValue(method,
-            static key => Create((RpcMethod<TRequest, TResponse>)key, KindOf(((RpcMethod<TRequest, TResponse>)key).Kind), RpcStatus.Internal));
+            static key =>
+                Create((RpcMethod<TRequest, TResponse>)key, KindOf(((RpcMethod<TRequest, TResponse>)key).Kind), RpcStatus.Internal));
 
     /// <summary>
     /// For the server. On the wire all kinds of calls look the same, and all are handled as duplex streams. Only then is the caller checked

@@ -132,7 +132,8 @@ public static class MutualTls
         return true;
     }
 
-    private static async ValueTask<Stream> HandshakeAsync(RpcConnect transport, SslClientAuthenticationOptions options, CancellationToken stop)
+    private static async ValueTask<Stream> HandshakeAsync(
+        RpcConnect transport, SslClientAuthenticationOptions options, CancellationToken stop)
     {
         var tls = new SslStream(await transport(stop), leaveInnerStreamOpen: false);
         try

@@ -117,7 +117,8 @@ public sealed class RpcChannel : IDisposable
         return RpcStreams.ReadAsync<TResponse>(
             over =>
             {
-                var made = InvokerOf(method).AsyncServerStreamingCall(GrpcMethodAdapter.ForClient(method), null, Options(call, over.Token), request!);
+                var made = InvokerOf(method)
+                    .AsyncServerStreamingCall(GrpcMethodAdapter.ForClient(method), null, Options(call, over.Token), request!);
                 return (made, made.ResponseStream, Task.FromResult<Exception?>(null));
             },
             stop);

@@ -43,7 +43,8 @@ public sealed record RenewalPlan(RenewalAction Action, DateTimeOffset At)
         var announced = Read(announcedRoots);
         if (now >= due || (announced.Count > 0 && CertificateIssuer.From(announced[0]) != own.Self.Issuer))
             return new(RenewalAction.Renew, now);
-        return announced.Count > 0 && !announced.Select(r => r.Thumbprint).SequenceEqual(own.Roots.Select(r => r.Thumbprint), StringComparer.Ordinal)
+        return announced.Count > 0
+            && !announced.Select(r => r.Thumbprint).SequenceEqual(own.Roots.Select(r => r.Thumbprint), StringComparer.Ordinal)
             ? new(RenewalAction.TakeRoots, now)
             : new(RenewalAction.Wait, due);
     }

@@ -1,7 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Consoles;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 
 namespace Orchestrator.Shim.Consoles;
 

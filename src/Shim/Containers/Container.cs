@@ -1,7 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 using Orchestrator.Shim.Consoles;
 
 namespace Orchestrator.Shim.Containers;

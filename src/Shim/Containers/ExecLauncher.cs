@@ -4,7 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Consoles;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Shim.Containers;

@@ -3,7 +3,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Consoles;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Shim.Containers;

@@ -2,8 +2,8 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Runtime.State;
 using Orchestrator.Shim.Consoles;
 using Orchestrator.Shim.Plan;
 
@@ -96,6 +96,7 @@ internal sealed partial class Launcher
     /// the container's capabilities.
     /// </summary>
     internal ProcessSettings SettingsOf(LaunchRecord launchRecord) =>
-        launchRecord.DefaultFilterFor is { IsDefault: false } capabilities ? launchRecord.Settings with { Filter = DefaultFilter(capabilities) }
+        launchRecord.DefaultFilterFor is { IsDefault: false } capabilities
+            ? launchRecord.Settings with { Filter = DefaultFilter(capabilities) }
         : launchRecord.Settings.Filter is { } own ? launchRecord.Settings with { Filter = Shared(own) } : launchRecord.Settings;
 }

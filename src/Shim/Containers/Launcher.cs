@@ -5,10 +5,10 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Runtime.State;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shim.Init;
 using Orchestrator.Shim.Plan;
 

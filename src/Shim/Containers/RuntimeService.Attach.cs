@@ -12,7 +12,8 @@ internal sealed partial class RuntimeService
         var session = await runtime.Sessions.OpenAsync(id, stop);
         try
         {
-            await respond(new RuntimeReply { Session = new SessionOpened(session.Id, session.Input is not null, session.Error is not null) },
+            await respond(
+                new RuntimeReply { Session = new SessionOpened(session.Id, session.Input is not null, session.Error is not null) },
                 session.All);
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
         }

@@ -32,7 +32,8 @@ internal sealed class SandboxResolver : IAsyncDisposable
     private volatile DnsListen listen;
     private uint turn;
 
-    internal SandboxResolver(DnsListen listen, ResolverSockets sockets, Func<NameIndex> names, DnsForwarder forwarder, LoopServices services)
+    internal SandboxResolver(
+        DnsListen listen, ResolverSockets sockets, Func<NameIndex> names, DnsForwarder forwarder, LoopServices services)
     {
         (this.listen, this.names, this.forwarder) = (listen, names, forwarder);
         (Port, datagrams, streams) = (sockets.Port, sockets.Datagrams, sockets.Streams);

@@ -3,7 +3,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 using Orchestrator.Shim.Containers;
 using Orchestrator.Shim.Plan;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Shim.Containers;
 

@@ -15,7 +15,8 @@ namespace Orchestrator.Shim.Oci;
 /// Creates a container whose process waits for <c>start</c>. It outlives this process, and then belongs to the nearest subreaper above it:
 /// conmon or containerd's shim.
 /// </summary>
-internal sealed class OciContainerCreator(ContainerFolder folder, Bundle bundle, HeldOptions options, RuncLogWriter report, TimeProvider time)
+internal sealed class OciContainerCreator(
+    ContainerFolder folder, Bundle bundle, HeldOptions options, RuncLogWriter report, TimeProvider time)
 {
     /// <summary>The cgroup above those of containers that name none.</summary>
     internal const string DefaultGroup = "/orch-runtime";

@@ -62,7 +62,8 @@ internal static class RuncEventFormatter
         json.WriteEndObject();
     }
 
-    private static void Devices(Utf8JsonWriter json, string name, ContainerUsage usage, Func<BlockIoCounters, (string Op, long Value)[]> read)
+    private static void Devices(
+        Utf8JsonWriter json, string name, ContainerUsage usage, Func<BlockIoCounters, (string Op, long Value)[]> read)
     {
         json.WriteStartArray(name);
         foreach (var device in usage.Devices)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shim.Plan;
 

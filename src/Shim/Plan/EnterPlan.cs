@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Runtime.State;
 
 namespace Orchestrator.Shim.Plan;
 

@@ -49,7 +49,8 @@ internal static class HeldPlan
             .. steps.Take(steps.IndexOf(ExecPlan.ResetSignals[0])).SelectMany(step => step.Call switch
             {
                 SystemCall.keyctl when !options.NewKeyring => Step.None,
-                SystemCall.pivot_root when options.HooksFirst => [.. Wait(Hooks, SyscallArgument.File(Progress), SyscallArgument.File(Gate)), step],
+                SystemCall.pivot_root when options.HooksFirst =>
+                    [.. Wait(Hooks, SyscallArgument.File(Progress), SyscallArgument.File(Gate)), step],
                 SystemCall.close_range =>
                 [
                     new LaunchStep("keep the pipe", SystemCall.dup3, SyscallArgument.File(Progress), progress, CloseOnExec),

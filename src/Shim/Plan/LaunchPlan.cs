@@ -101,7 +101,8 @@ internal sealed record LaunchPlan
             new LaunchStep("umask", SystemCall.umask, 0),
             .. StdioPlan.For(spec.Process.Terminal),
             .. root.Steps(),
-            .. ProcessPlan.For(spec.Process, new ProcessContext(namespaces.TakesTwoProcesses, namespaces.UserPath is not null, request.Init),
+            .. ProcessPlan.For(
+                spec.Process, new ProcessContext(namespaces.TakesTwoProcesses, namespaces.UserPath is not null, request.Init),
                 host, filter, warnings),
         ];
         if (spec.Process.Terminal && root.Terminal is null)

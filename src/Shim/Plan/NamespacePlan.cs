@@ -85,7 +85,8 @@ internal sealed class NamespacePlan
         return
         [
             .. namespaces.Where(n => n is { Path: not null, Type: Pid }).Concat(namespaces.Where(n => n.Type == User)).Select(Enter),
-            new LaunchStep("make the container's namespaces", SystemCall.clone3, SyscallArgument.InnerClone(NewFlags), SyscallArgument.CloneSize)
+            new LaunchStep(
+                "make the container's namespaces", SystemCall.clone3, SyscallArgument.InnerClone(NewFlags), SyscallArgument.CloneSize)
             {
                 JumpWhenZero = InsideLabel,
             },
@@ -107,7 +108,8 @@ internal sealed class NamespacePlan
         request[InterfaceFlagsOffset] = UpAndRunning;
         yield return new LaunchStep("open a socket", SystemCall.socket, Inet, DatagramCloseOnExec, 0) { Keep = "socket" };
         yield return new LaunchStep(
-            "set the loopback interface up", SystemCall.ioctl, SyscallArgument.Result("socket"), SetInterfaceFlags, SyscallArgument.Bytes([.. request]));
+            "set the loopback interface up", SystemCall.ioctl, SyscallArgument.Result("socket"), SetInterfaceFlags,
+            SyscallArgument.Bytes([.. request]));
     }
 
     private ulong NewFlags =>

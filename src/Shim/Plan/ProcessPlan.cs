@@ -5,7 +5,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shim.Plan;
 
@@ -53,12 +53,14 @@ internal static class ProcessPlan
         // it is loaded as late as possible.
         ImmutableArray<LaunchStep> load = filter is null ? [] :
             [new LaunchStep(
-                "load the seccomp filter", SystemCall.seccomp, SeccompSetFilter, filter.Flags, SyscallArgument.Filter(filter.Instructions))];
+                "load the seccomp filter", SystemCall.seccomp, SeccompSetFilter, filter.Flags,
+                SyscallArgument.Filter(filter.Instructions))];
         return
         [
             // Before the filter, which may not allow this call. If the former mask is not known, the operand is empty and the thread was
             // not restricted.
-            new LaunchStep("run on any processor", SystemCall.sched_setaffinity, 0, SyscallArgument.ProcessorsSize, SyscallArgument.Processors)
+            new LaunchStep(
+                "run on any processor", SystemCall.sched_setaffinity, 0, SyscallArgument.ProcessorsSize, SyscallArgument.Processors)
             {
                 Tolerate = [Errno.EINVAL],
             },

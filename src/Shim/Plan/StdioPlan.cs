@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 
 namespace Orchestrator.Shim.Plan;
 

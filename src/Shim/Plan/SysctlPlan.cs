@@ -1,7 +1,7 @@
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shim.Plan;
 

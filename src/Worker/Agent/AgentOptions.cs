@@ -66,8 +66,8 @@ internal sealed record AgentOptions
     } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// As <see cref="IdleDrainTimeout"/>, while a client waits for a response. A client that never gets one delays an update by this much for each
-    /// task.
+    /// As <see cref="IdleDrainTimeout"/>, while a client waits for a response. A client that never gets one delays an update by this much
+    /// for each task.
     /// </summary>
     public TimeSpan BusyDrainTimeout
     {

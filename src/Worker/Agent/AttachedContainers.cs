@@ -4,6 +4,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Network;
 

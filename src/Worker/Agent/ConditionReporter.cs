@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Agent;
 

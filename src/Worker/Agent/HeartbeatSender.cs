@@ -80,7 +80,8 @@ internal sealed class HeartbeatSender(
     private async Task DueAsync(TimeSpan period, CancellationToken stop)
     {
         var next = signal.NextAsync(stop);
-        using var over = time.CreateTimer(static state => ((AsyncSignal)state!).NotifyAll(), signal, period.Clamp(), Timeout.InfiniteTimeSpan);
+        using var over =
+            time.CreateTimer(static state => ((AsyncSignal)state!).NotifyAll(), signal, period.Clamp(), Timeout.InfiniteTimeSpan);
         bool due;
         lock (guard)
             due = isDue;

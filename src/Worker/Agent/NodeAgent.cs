@@ -4,6 +4,8 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Worker.Agent;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Api.Streams;
 
 namespace Orchestrator.Worker.Api;

@@ -1,7 +1,8 @@
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build.Caches;
+using Orchestrator.Worker.Build.Context;
 using Orchestrator.Worker.BuildKit;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.Api;
 

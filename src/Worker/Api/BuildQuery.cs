@@ -4,10 +4,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Remote;
+using Orchestrator.Worker.Build.Results;
 using Orchestrator.Worker.BuildKit;
-using Orchestrator.Worker.Images.Build;
-using Orchestrator.Worker.Images.Build.Remote;
-using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Api;

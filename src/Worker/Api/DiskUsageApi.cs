@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.Api;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Api;
@@ -98,7 +99,8 @@ internal sealed class DistributionApi(EngineDependencies parts)
         var response = await parts.Images.Registries.DescribeAsync(request.Argument("name"), request.RegistryCredentials(), request.Stop);
         var reply = new DistributionReply
         {
-            Descriptor = new() { MediaType = response.Manifest.MediaType, Digest = response.Manifest.Digest, Size = response.Manifest.Size },
+            Descriptor =
+                new() { MediaType = response.Manifest.MediaType, Digest = response.Manifest.Digest, Size = response.Manifest.Size },
             Platforms = [.. response.Platforms.Select(
                 p => new DistributionPlatform { Architecture = p.Architecture, Os = p.Os, Variant = p.Variant })],
         };

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Network;
 

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.ManagedPlugins;
 using Orchestrator.Worker.Volumes;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Api;
 

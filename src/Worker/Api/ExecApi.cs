@@ -1,7 +1,10 @@
 using System.Text;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Api.Streams;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Execs;
@@ -47,7 +50,8 @@ internal sealed class ExecApi(EngineDependencies parts)
         {
             var client = await request.HijackAsync(framing);
             var session = await StartAttachedAsync(exec, wanted, client, framing);
-            if (session is not null && await ServeAsync(exec, session, client, framing) is StdioEndReason.InputClosed or StdioEndReason.Aborted && hangsUp)
+            if (session is not null
+                && await ServeAsync(exec, session, client, framing) is StdioEndReason.InputClosed or StdioEndReason.Aborted && hangsUp)
                 await session.SignalAsync(Signals.HangUp);
         }
         finally

@@ -3,9 +3,10 @@ using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Files;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build.Dockerfile;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images.Archives;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.Api;
 

@@ -3,6 +3,7 @@ using System.Text;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Events;
@@ -11,7 +12,8 @@ using Orchestrator.Worker.Network;
 namespace Orchestrator.Worker.Api;
 
 /// <summary>This host's local networks, as the API shows and changes them.</summary>
-public sealed class HostNetworkList(INetworks networks, ContainerHost containers, string dataRoot, CorruptRecordStore unreadable, TimeProvider time)
+public sealed class HostNetworkList(
+    INetworks networks, ContainerHost containers, string dataRoot, CorruptRecordStore unreadable, TimeProvider time)
         : IHostNetworks
 {
     private readonly HostNetworkMetadataStore metadataStore = new(Path.Combine(dataRoot, "network", "notes.json"), unreadable);
@@ -59,7 +61,8 @@ public sealed class HostNetworkList(INetworks networks, ContainerHost containers
         var problems = new List<Problem>();
         var from = request.ConfigFrom is { Network.Length: > 0 } reference ? reference.Network : null;
         if (from is not null)
-            request = ConfigFromPlan.Fill(request, metadataStore.All.Values.FirstOrDefault(n => n.Template?.Name == from)?.Template, problems);
+            request =
+                ConfigFromPlan.Fill(request, metadataStore.All.Values.FirstOrDefault(n => n.Template?.Name == from)?.Template, problems);
         var network = HostNetworkRequest.Plan(IdText.Host(RandomNumberGenerator.GetBytes(32)), request, problems);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);

@@ -67,8 +67,9 @@ internal sealed class HostNetworkMetadataStore(string path, CorruptRecordStore u
             return [];
         try
         {
-            var read = JsonSerializer.Deserialize(File.ReadAllBytes(path), HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata)
-                ?? [];
+            var read =
+                JsonSerializer.Deserialize(File.ReadAllBytes(path), HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata)
+                    ?? [];
             return read.Where(n => n.Value is not null).ToDictionary(StringComparer.Ordinal);
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Api;

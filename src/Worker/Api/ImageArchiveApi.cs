@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Http;
+using Orchestrator.Worker.Build.Dockerfile;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.Api;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Api;
@@ -88,6 +89,6 @@ internal static class ImageResponses
 
     private static TimeSpan Nanoseconds(long? nanoseconds) => TimeSpan.FromTicks((nanoseconds ?? 0) / TimeSpan.NanosecondsPerTick);
 
-    private static Dictionary<string, Orchestrator.Shared.Model.EmptyObject> Keys(IEnumerable<string>? keys) =>
-        (keys ?? []).ToDictionary(k => k, _ => new Orchestrator.Shared.Model.EmptyObject(), StringComparer.Ordinal);
+    private static Dictionary<string, EmptyObject> Keys(IEnumerable<string>? keys) =>
+        (keys ?? []).ToDictionary(k => k, _ => new EmptyObject(), StringComparer.Ordinal);
 }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Json;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Api;

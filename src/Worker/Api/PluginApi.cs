@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.ManagedPlugins;
 

@@ -1,5 +1,6 @@
 using System.Net;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Api;

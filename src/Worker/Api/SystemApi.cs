@@ -3,6 +3,9 @@ using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Containers;
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Worker.BuildKit;

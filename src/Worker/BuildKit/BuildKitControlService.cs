@@ -1,8 +1,8 @@
 using Google.Protobuf.WellKnownTypes;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 
@@ -24,14 +24,16 @@ internal sealed class BuildKitControlService(
     {
         server.MapUnary(
             ProtoMethod.Create(RpcKind.Unary, Service, "Solve", SolveRequest.Parser, SolveResponse.Parser), RpcAccess.Anyone, SolveAsync);
-        server.MapServerStreaming(ProtoMethod.Create(RpcKind.ServerStreaming, Service, "Status", StatusRequest.Parser, StatusResponse.Parser),
+        server.MapServerStreaming(
+            ProtoMethod.Create(RpcKind.ServerStreaming, Service, "Status", StatusRequest.Parser, StatusResponse.Parser),
             RpcAccess.Anyone, StatusAsync);
         server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "Info", Nothing.Parser, InfoResponse.Parser), RpcAccess.Anyone,
             (_, _) => Task.FromResult(new InfoResponse { Version = Version() }));
         server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "ListWorkers", Nothing.Parser, WorkersResponse.Parser), RpcAccess.Anyone,
             (_, _) => Task.FromResult(new WorkersResponse { Records = { Worker() } }));
         var usage = new CacheUsage(parts);
-        server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "DiskUsage", UsageRequest.Parser, UsageResponse.Parser), RpcAccess.Anyone,
+        server.MapUnary(
+            ProtoMethod.Create(RpcKind.Unary, Service, "DiskUsage", UsageRequest.Parser, UsageResponse.Parser), RpcAccess.Anyone,
             (request, _) => Task.FromResult(usage.List(request)));
         server.MapServerStreaming(ProtoMethod.Create(RpcKind.ServerStreaming, Service, "Prune", PruneRequest.Parser, UsageRecord.Parser),
             RpcAccess.Anyone, (request, call) => usage.PruneAsync(request, call.Stop));

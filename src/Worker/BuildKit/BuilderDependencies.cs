@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 

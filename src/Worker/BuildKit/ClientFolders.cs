@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Text;
 using Orchestrator.Files;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Progress;
 
 namespace Orchestrator.Worker.BuildKit;
 
@@ -43,7 +44,8 @@ internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientS
 
     /// <summary>Copies the files into a new folder below <paramref name="folder"/>, or into the one that the request names.</summary>
     /// <exception cref="ImageException">The client has no such folder, or cannot read it.</exception>
-    internal async Task<ReceivedFolder> ReadAsync(FolderRequest folderRequest, string folder, IProgress<BuildEvent> events, CancellationToken stop)
+    internal async Task<ReceivedFolder> ReadAsync(
+        FolderRequest folderRequest, string folder, IProgress<BuildEvent> events, CancellationToken stop)
     {
         if (folderRequest.Title is null)
             return await ReadAsync(folderRequest, folder, (_, _) => { }, stop);
@@ -52,7 +54,8 @@ internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientS
         return await events.RunAsync(folderRequest.Title, folderRequest.Title, () => ReadAsync(folderRequest, folder, Report, stop));
     }
 
-    private async Task<ReceivedFolder> ReadAsync(FolderRequest folderRequest, string folder, Action<long, bool> arrived, CancellationToken stop)
+    private async Task<ReceivedFolder> ReadAsync(
+        FolderRequest folderRequest, string folder, Action<long, bool> arrived, CancellationToken stop)
     {
         var session = await sessionOf(folderRequest.Name, stop);
         if (!session.Has(SessionMethods.ReadFiles))

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.BuildKit.Messages;
 

@@ -1,8 +1,9 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Build.Progress;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 

@@ -4,7 +4,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images.Unpack;
 

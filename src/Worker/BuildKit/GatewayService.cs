@@ -34,7 +34,8 @@ internal sealed class GatewayService(BuildJobs jobs, DockerfileFrontend frontend
             Builder = { builder.Select(c => new Capability { Id = c, Enabled = true }) },
         }));
         server.MapUnary(
-            ProtoMethod.Create(RpcKind.Unary, Service, "Solve", FrontendRequest.Parser, FrontendResponse.Parser), RpcAccess.Anyone, SolveAsync);
+            ProtoMethod.Create(RpcKind.Unary, Service, "Solve", FrontendRequest.Parser, FrontendResponse.Parser), RpcAccess.Anyone,
+            SolveAsync);
         // A result is always there.
         server.MapUnary(ProtoMethod.Create(RpcKind.Unary, Service, "Evaluate", Nothing.Parser, Nothing.Parser), RpcAccess.Anyone,
             (_, _) => Task.FromResult(new Nothing()));

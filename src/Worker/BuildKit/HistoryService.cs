@@ -14,7 +14,8 @@ internal sealed class HistoryService(BuildHistory history, BuildJobs jobs, TimeP
     {
         var list = ProtoMethod.Create(
             RpcKind.ServerStreaming, BuildKitControlService.Service, "ListenBuildHistory", HistoryRequest.Parser, HistoryEvent.Parser);
-        var update = ProtoMethod.Create(RpcKind.Unary, BuildKitControlService.Service, "UpdateBuildHistory", HistoryUpdate.Parser, Nothing.Parser);
+        var update =
+            ProtoMethod.Create(RpcKind.Unary, BuildKitControlService.Service, "UpdateBuildHistory", HistoryUpdate.Parser, Nothing.Parser);
         server.MapServerStreaming(list, RpcAccess.Anyone, ListAsync);
         server.MapUnary(update, RpcAccess.Anyone, (request, _) => Task.FromResult(Update(request)));
     }

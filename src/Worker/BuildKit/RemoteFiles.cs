@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Google.Protobuf;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Streams;
+using Orchestrator.Worker.Build;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.BuildKit;

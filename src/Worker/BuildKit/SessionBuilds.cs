@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 

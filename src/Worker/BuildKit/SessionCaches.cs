@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Google.Protobuf;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.BuildKit;

@@ -1,12 +1,15 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using Orchestrator.Files;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Caches;
+using Orchestrator.Worker.Build.Context;
+using Orchestrator.Worker.Build.Progress;
+using Orchestrator.Worker.Build.Results;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build;
-using Orchestrator.Worker.Images.Build.Caches;
-using Orchestrator.Worker.Images.Build.Results;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
 
@@ -30,11 +33,13 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
         foreach (var (name, local) in folders.Named)
             named.Add(new(name, await NamedAsync(name, local, folder, stop)));
         if (remote is not null && !folders.HasOwnDockerfile)
-            return await Task.Run(() => UnpackedContext.Create(remote, request.DockerfilePath, null, named, stop) with { Source = source }, stop);
+            return await Task.Run(() =>
+                UnpackedContext.Create(remote, request.DockerfilePath, null, named, stop) with { Source = source }, stop);
 
         var (text, ignored) = await DockerfileAsync(request.DockerfilePath, folder, stop);
         if (remote is not null)
-            return await Task.Run(() => UnpackedContext.Create(remote, request.DockerfilePath, text, named, stop) with { Source = source }, stop);
+            return await Task.Run(() =>
+                UnpackedContext.Create(remote, request.DockerfilePath, text, named, stop) with { Source = source }, stop);
         ignored ??= await TextAsync(new(folders.Context, "[internal] load .dockerignore") { Path = ".dockerignore" }, folder, stop) ?? "";
         var folderRequest = new FolderRequest(folders.Context, "[internal] load build context") { Excluded = DockerIgnore.Parse(ignored) };
         if (folders.Key.Length == 0)

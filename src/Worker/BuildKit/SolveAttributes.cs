@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Images.Build;
-using Orchestrator.Worker.Images.Build.Remote;
-using Orchestrator.Worker.Images.Build.Results;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Remote;
+using Orchestrator.Worker.Build.Results;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.BuildKit;

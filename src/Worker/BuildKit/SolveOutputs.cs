@@ -1,14 +1,17 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Build;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>The outputs that a client asks for.</summary>
 /// <param name="Pushed">The names to push to their registries afterwards.</param>
 /// <param name="Caches">The destinations of the exported cache.</param>
-internal sealed record SolveOutputs(ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<CacheLocation> Caches)
+internal sealed record SolveOutputs(
+    ImmutableArray<BuildExport> Outputs, ImmutableArray<string> Pushed, ImmutableArray<CacheLocation> Caches)
 {
     /// <summary>Attributes that orch follows, or that say what it does anyway.</summary>
     private static readonly HashSet<string> known = new(StringComparer.Ordinal)

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.ClusterRegistry.Mirrors;
 
@@ -11,7 +12,8 @@ namespace Orchestrator.Worker.ClusterRegistry;
 /// Handles requests from the registries of other nodes: sends them blobs from this node's disk, and copies the blobs that they ask it to
 /// store.
 /// </summary>
-internal sealed class RegistryPeerHandler(ReplicaStore content, BlobReplicator copies, MirrorHandler mirrors, Func<RegistryNodeStatus> status)
+internal sealed class RegistryPeerHandler(
+    ReplicaStore content, BlobReplicator copies, MirrorHandler mirrors, Func<RegistryNodeStatus> status)
 {
     /// <summary>The path of all of these calls.</summary>
     internal const string Root = "/registry/";

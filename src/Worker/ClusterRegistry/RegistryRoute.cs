@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.ClusterRegistry;

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.ClusterRegistry.Mirrors;
 using Orchestrator.Worker.Images;

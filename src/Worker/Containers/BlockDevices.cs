@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers;

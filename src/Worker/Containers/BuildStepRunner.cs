@@ -5,10 +5,11 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers.Logs;
 using Orchestrator.Worker.Containers.Payloads;
 using Orchestrator.Worker.Containers.Plan;
-using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Containers;

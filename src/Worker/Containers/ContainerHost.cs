@@ -2,13 +2,14 @@ using System.Runtime.CompilerServices;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Execs;
 using Orchestrator.Worker.Containers.Files;
 using Orchestrator.Worker.Containers.Forwarding;
-using Orchestrator.Worker.Containers.Life;
 using Orchestrator.Worker.Containers.Logs;
 using Orchestrator.Worker.Containers.Payloads;
 using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Containers.Supervision;
 using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Network;
 
@@ -79,8 +80,8 @@ public sealed class ContainerHost : IAsyncDisposable
         // A container can only be linked to older ones, and those must run before it starts.
         foreach (var supervisor in index.All().OrderBy(l => l.Snapshot.Container.Links.Count > 0).ThenBy(l => l.Snapshot.Container.Created))
         {
-            foreach (var target in supervisor.Snapshot.Container.Links.Select(link => index.TryGet(link.ContainerId)).OfType<ContainerSupervisor>())
-                // It may be removed.
+            var links = supervisor.Snapshot.Container.Links; // their targets may be removed at any time
+            foreach (var target in links.Select(link => index.TryGet(link.ContainerId)).OfType<ContainerSupervisor>())
                 await target.SettledAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await supervisor.ResumeAsync(wasRunning.Contains(supervisor.Id), sandboxes.GetValueOrDefault(supervisor.Id));
         }
@@ -301,16 +302,11 @@ public sealed class ContainerHost : IAsyncDisposable
         var inspect = ContainerViews.Inspect(supervisor.Snapshot, new ContainerDirectory(services.Root, supervisor.Id), services.AppArmor);
         return inspect with
         {
-            Mounts = [.. inspect.Mounts.Select(WithVolumePaths)],
+            Mounts = [.. inspect.Mounts.Select(mount => ContainerViews.WithVolumePath(mount, services.Volumes))],
             ExecIds = Execs.ActiveIdsFor(supervisor.Id),
             HostConfig = inspect.HostConfig with { Links = LinkPlan.Shown(supervisor.Snapshot.Container, TryFind) },
         };
     }
-
-    /// <summary>Only the plugin knows where its volume is.</summary>
-    private MountPoint WithVolumePaths(MountPoint mount) => mount.Name is { } name && services.Volumes.Find(name) is { Volume.IsLocal: false } volume
-        ? mount with { Driver = volume.Volume.Driver, Source = volume.Mountpoint }
-        : mount;
 
     /// <summary>Reads the container's log. An unknown container throws at the call, not at the first read.</summary>
     internal IAsyncEnumerable<LogRecord> ReadLogsAsync(string reference, LogQuery query, CancellationToken stop)
@@ -375,7 +371,7 @@ public sealed class ContainerHost : IAsyncDisposable
 
     private ContainerSupervisor Begin(StoredContainer container, StoredState state, ContainerFiles? files)
     {
-        var supervisor = new ContainerSupervisor(services, new HostCallbacks(TryFind, Forget, NotifyLinkedAsync, forwarding), container, state, files);
+        var supervisor = new ContainerSupervisor(services, new(TryFind, Forget, NotifyLinkedAsync, forwarding), container, state, files);
         index.Add(supervisor);
         lock (guard)
             // On the thread pool, because the caller may be a loop with its own synchronisation context.
@@ -385,8 +381,8 @@ public sealed class ContainerHost : IAsyncDisposable
 
     private async Task NotifyLinkedAsync(string id)
     {
-        foreach (var supervisor in index.All().Where(l => l.Snapshot.IsRunning && l.Snapshot.Container.Links.Any(link => link.ContainerId == id)))
-            await supervisor.FollowLinksAsync();
+        foreach (var linked in index.All().Where(s => s.Snapshot.IsRunning && s.Snapshot.Container.Links.Any(l => l.ContainerId == id)))
+            await linked.FollowLinksAsync();
     }
 
     private void Forget(ContainerSupervisor removed)

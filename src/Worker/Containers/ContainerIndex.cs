@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers;
 

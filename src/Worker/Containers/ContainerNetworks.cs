@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
 

@@ -1,9 +1,10 @@
 using System.Globalization;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers.Life;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Containers.Supervision;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Containers;
@@ -314,7 +315,8 @@ internal sealed partial class ContainerSupervisor
             var state = recorded.State with { RestartCount = recorded.State.RestartCount + 1 };
             recorded.Keep(state);
             quickExits++;
-            if (ContainerRestartPlan.After(recorded.Container.HostConfig.RestartPolicy, state.ExitCode, state.StoppedByUser, state.RestartCount,
+            if (ContainerRestartPlan.After(
+                recorded.Container.HostConfig.RestartPolicy, state.ExitCode, state.StoppedByUser, state.RestartCount,
                 quickExits) is not { } delay)
             {
                 addresses.Release();

@@ -1,10 +1,10 @@
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Files;
 using Orchestrator.Worker.Containers.Forwarding;
 using Orchestrator.Worker.Containers.Health;
-using Orchestrator.Worker.Containers.Life;
 using Orchestrator.Worker.Containers.Payloads;
+using Orchestrator.Worker.Containers.Supervision;
 
 namespace Orchestrator.Worker.Containers;
 
@@ -39,7 +39,8 @@ internal sealed partial class ContainerSupervisor
 
     /// <param name="files">The container's secrets and configs. Null: they come later, because an earlier daemon created the
     /// container.</param>
-    internal ContainerSupervisor(ContainerServices services, HostCallbacks host, StoredContainer container, StoredState state, ContainerFiles? files)
+    internal ContainerSupervisor(
+        ContainerServices services, HostCallbacks host, StoredContainer container, StoredState state, ContainerFiles? files)
     {
         this.services = services;
         this.host = host;
@@ -108,7 +109,8 @@ internal sealed partial class ContainerSupervisor
     internal Task FollowLinksAsync() => inbox.PostAsync("links", connections.FollowLinksAsync, CancellationToken.None);
 
     /// <exception cref="ContainerNotFoundException">The container has no such link.</exception>
-    internal Task UnlinkAsync(string alias, CancellationToken stop) => inbox.InvokeAsync("unlink", () => connections.UnlinkAsync(alias), stop);
+    internal Task UnlinkAsync(string alias, CancellationToken stop) =>
+        inbox.InvokeAsync("unlink", () => connections.UnlinkAsync(alias), stop);
 
     internal Task PauseAsync(CancellationToken stop) => inbox.InvokeAsync("pause", processes.PauseAsync, stop);
 

@@ -1,5 +1,5 @@
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images.Unpack;

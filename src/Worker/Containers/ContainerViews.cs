@@ -1,8 +1,10 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Containers;
 
@@ -31,6 +33,12 @@ internal static class ContainerViews
             Mounts = Mounts(container),
         };
     }
+
+    /// <summary>Only the plugin knows where its volume is.</summary>
+    internal static MountPoint WithVolumePath(MountPoint mount, VolumeStore volumes) =>
+        mount.Name is { } name && volumes.Find(name) is { Volume.IsLocal: false } volume
+            ? mount with { Driver = volume.Volume.Driver, Source = volume.Mountpoint }
+            : mount;
 
     /// <summary>As in Docker, mounts of <c>--tmpfs</c> are left out; they appear in <c>HostConfig</c> only.</summary>
     private static IReadOnlyList<MountPoint> Mounts(StoredContainer container) =>

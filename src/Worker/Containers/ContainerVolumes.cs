@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Volumes;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers;

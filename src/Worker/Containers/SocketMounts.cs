@@ -4,6 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers;
 

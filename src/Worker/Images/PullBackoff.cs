@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Images;
 
@@ -38,7 +39,8 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
     /// <param name="stop">Cancels this call and its pull; another task that needs the image then pulls it.</param>
     /// <exception cref="PullFailedException">The pull failed: this task's own, another task's that it waited for, or one a short time
     /// ago.</exception>
-    internal async Task PullAsync(Func<TaskPullRequest> request, ImageSource source, Func<PullFailure?, ValueTask> report, CancellationToken stop)
+    internal async Task PullAsync(
+        Func<TaskPullRequest> request, ImageSource source, Func<PullFailure?, ValueTask> report, CancellationToken stop)
     {
         PullFailure? reported = null;
         var hasWaited = false;
@@ -125,7 +127,8 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
             var key = (request.Image, request.Credentials);
             if (!known.TryGetValue(key, out var attempts))
                 known[key] = attempts = new();
-            var isUpdated = !request.IsRepeated && !(attempts.Versions.TryGetValue(request.Service, out var version) && version == request.Version);
+            var isUpdated = !request.IsRepeated
+                && !(attempts.Versions.TryGetValue(request.Service, out var version) && version == request.Version);
             if (isUpdated)
                 attempts.Versions[request.Service] = request.Version;
             if (attempts.IsRunning)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images;

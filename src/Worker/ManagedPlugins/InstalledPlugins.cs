@@ -4,6 +4,8 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Plugins;
 

@@ -2,7 +2,8 @@ using System.IO.Compression;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Unpack;
 

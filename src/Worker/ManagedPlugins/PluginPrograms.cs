@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Plugins;
@@ -42,7 +42,8 @@ internal sealed class PluginPrograms(ContainerServices services, string execRoot
             new()
             {
                 Id = id, Spec = spec, Root = new() { LowerLayers = [], Upper = "", Work = "", Merged = folder.RootFs, IsReady = true },
-                Log = new() { Path = folder.Log, MaxSizeBytes = MaxLogBytes }, SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
+                Log = new() { Path = folder.Log, MaxSizeBytes = MaxLogBytes },
+                SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
             },
             CancellationToken.None);
     }

@@ -1,4 +1,6 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Registry;
 

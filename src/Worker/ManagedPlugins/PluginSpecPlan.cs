@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Plan;
 

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Network;
 
@@ -66,7 +68,8 @@ internal static class BridgeOptions
     };
 
     /// <summary>Whether a name of an interface can consist of this text and a number.</summary>
-    internal static bool IsValidPrefix(string prefix) => IsLinkName(prefix, MaxNameLength - MaxNumberLength) && !char.IsAsciiDigit(prefix[^1]);
+    internal static bool IsValidPrefix(string prefix) =>
+        IsLinkName(prefix, MaxNameLength - MaxNumberLength) && !char.IsAsciiDigit(prefix[^1]);
 
     private static string? Switch(string value) =>
         True.Contains(value) || False.Contains(value) ? null : $"'{value}' is neither true nor false";

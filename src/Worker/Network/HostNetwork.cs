@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Network;
 

@@ -64,7 +64,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         this.time = time;
         keepsRecords = options.KeepsRecords;
         hostAddress = options.HostAddress;
-        store = new NetworkStore(Path.Combine(options.DataRoot, "network"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
+        store = new NetworkStore(
+            Path.Combine(options.DataRoot, "network"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
         dns = new DnsShimClient(shim);
         lost = new ConntrackFlusher(kernel.Thread, FlushUnreplied, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ScheduleFlush);
@@ -78,7 +79,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         var changes = new SandboxConnections(state, kernel, store, forwarding);
         var wayOut = new DefaultGateway(state, networks, changes);
         sandboxes = new HostSandboxes(state, kernel, store, forwarding, addresses) { DefaultGateway = wayOut };
-        holds = new PluginHoldStore(Path.Combine(options.DataRoot, "network", "plugins"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
+        holds = new PluginHoldStore(Path.Combine(options.DataRoot, "network", "plugins"),
+            new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
         releaser = new PluginHoldReleaser(holds, options.Plugins, log);
         pluginNetworks = new PluginNetworks(options.Plugins, holds, releaser, kernel.Thread, networks);
         replay = new AddressReplay(options.Plugins, log);

@@ -99,7 +99,8 @@ internal sealed class HostState
     /// <summary>
     /// The endpoint that has the default route; null if all networks are internal, or their plugins have named no gateway.
     /// </summary>
-    internal EndpointInfo? DefaultRouteEndpoint(IEnumerable<EndpointRequest> requests, IEnumerable<EndpointInfo> endpoints) => DefaultRoutePlan.Choose(
+    internal EndpointInfo? DefaultRouteEndpoint(IEnumerable<EndpointRequest> requests, IEnumerable<EndpointInfo> endpoints) =>
+        DefaultRoutePlan.Choose(
         requests.Zip(
             endpoints, (wanted, endpoint) => (endpoint, wanted,
                 endpoint.Gateway is null ? null : Networks.GetValueOrDefault(endpoint.NetworkId)?.Network)));
@@ -111,7 +112,8 @@ internal sealed class HostState
     {
         var asked = file.Request.Endpoints.Zip(file.Sandbox.Endpoints).Where(pair => !pair.Second.IsGatewayOnly).ToList();
         return DefaultRouteEndpoint(asked.Select(pair => pair.First), asked.Select(pair => pair.Second)) is null
-            && asked.Any(pair => pair.Second.NeedsDefaultGateway && Networks.GetValueOrDefault(pair.Second.NetworkId)?.Network.Internal == false);
+            && asked.Any(pair =>
+                pair.Second.NeedsDefaultGateway && Networks.GetValueOrDefault(pair.Second.NetworkId)?.Network.Internal == false);
     }
 
     /// <summary>The error message if this daemon has already published the port; else null.</summary>

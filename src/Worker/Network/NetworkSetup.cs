@@ -167,7 +167,8 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     }
 
     /// <summary>A network whose links and rules belong to its plugin.</summary>
-    private static NetworkState Plugged(HostNetwork network, LocalAddressPool pool) => new(network, Bridge: "", BridgeIndex: 0, Mtu: 0, pool);
+    private static NetworkState Plugged(HostNetwork network, LocalAddressPool pool) =>
+        new(network, Bridge: "", BridgeIndex: 0, Mtu: 0, pool);
 
     private string BridgeOf(HostNetwork network) => network.IsOfPlugin ? "" : kernel.Names.Bridge(network);
 

@@ -15,7 +15,8 @@ internal sealed class PluginDiscovery(string sockets, ImmutableArray<string> des
 {
     private static readonly string[] Schemes = ["unix", "tcp", "http", "https"];
 
-    internal static PluginDiscovery DockerDefaults { get; } = new("/run/docker/plugins", ["/etc/docker/plugins", "/usr/lib/docker/plugins"]);
+    internal static PluginDiscovery DockerDefaults { get; } =
+        new("/run/docker/plugins", ["/etc/docker/plugins", "/usr/lib/docker/plugins"]);
 
     /// <summary>The folder in which a plugin's socket is found, for messages.</summary>
     internal string Sockets => sockets;

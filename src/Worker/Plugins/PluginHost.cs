@@ -14,7 +14,8 @@ internal sealed record Plugin(PluginLocation Location, PluginCaller Caller, Plug
     /// The method is called once, and the response has to come within this time; null: the method's own timeout, with retries.
     /// </param>
     /// <exception cref="PluginException">The plugin refused, or did not respond in time.</exception>
-    internal async Task<TResponse> CallAsync<TRequest, TResponse>(PluginMethod<TRequest, TResponse> method, TRequest request, TimeSpan? limit)
+    internal async Task<TResponse> CallAsync<TRequest,
+    TResponse>(PluginMethod<TRequest, TResponse> method, TRequest request, TimeSpan? limit)
         where TResponse : PluginResponse
     {
         var response = limit is { } timeout

@@ -1,5 +1,5 @@
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Worker.Recovery;

@@ -27,7 +27,8 @@ public static partial class HostTeardown
 
     private static NetworkOptions Options(string dataRoot, string execRoot, string? hostNetns) => new()
     {
-        InstanceId = InstanceId.FromDataRoot(dataRoot), DataRoot = dataRoot, ExecRoot = execRoot, HostNetnsPath = hostNetns, WarmSandboxes = 0,
+        InstanceId = InstanceId.FromDataRoot(dataRoot), DataRoot = dataRoot, ExecRoot = execRoot, HostNetnsPath = hostNetns,
+        WarmSandboxes = 0,
     };
 
     private static async Task<IReadOnlyList<string>> RunAsync(NetworkOptions network, ILoggerFactory logs, CancellationToken stop)

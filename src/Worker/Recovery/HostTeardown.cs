@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Shim;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
-using Orchestrator.Runtime.Notes;
+using Orchestrator.Runtime.State;
 using Orchestrator.Runtime.Wire;
 
 namespace Orchestrator.Worker.Shim;

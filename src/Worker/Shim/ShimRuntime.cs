@@ -137,7 +137,8 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
     }
 
     /// <summary>Adds the exit status if the daemon has seen it and no shim has.</summary>
-    private ContainerExit? Completed(ContainerExit? exit) => exit is { Unknown: true } && fdStore is not null ? fdStore.Complete(exit) : exit;
+    private ContainerExit? Completed(ContainerExit? exit) =>
+        exit is { Unknown: true } && fdStore is not null ? fdStore.Complete(exit) : exit;
 
     private async Task<StartedContainer> StartAsync(ReadOnlyMemory<byte> message, CancellationToken stop)
     {

@@ -134,7 +134,8 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
     {
         try
         {
-            await shim.CallAsync(ContainerOperations.MarkInputFinal, new StdioSessionRequest(id, session), RuntimeJson.Default.StdioSessionRequest,
+            await shim.CallAsync(
+                ContainerOperations.MarkInputFinal, new StdioSessionRequest(id, session), RuntimeJson.Default.StdioSessionRequest,
                 CancellationToken.None);
         }
         catch (RuntimeException)

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Volumes;

@@ -105,7 +105,8 @@ internal sealed class VolumeFolder(string root, string name)
         Directory.Exists(MountRecords) ? [.. Directory.GetFiles(MountRecords).Select(file => Path.GetFileName(file))] : [];
 
     /// <summary>The directory of a user's mount; null if the user has not mounted the volume.</summary>
-    internal string? MountOf(string user) => File.Exists(Path.Combine(MountRecords, user)) ? File.ReadAllText(Path.Combine(MountRecords, user)) : null;
+    internal string? MountOf(string user) =>
+        File.Exists(Path.Combine(MountRecords, user)) ? File.ReadAllText(Path.Combine(MountRecords, user)) : null;
 
     /// <summary>Renames the folder away, then deletes it.</summary>
     internal void Delete()

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Volumes.Drivers;
 using Orchestrator.Worker.Volumes.Plan;

@@ -76,7 +76,8 @@ internal static class UpdateTraffic
                 RequestLoad.Start(
                     lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", LoadScript, "asks", $"http://{address}/"]))));
             loads.Add(("by name",
-                RequestLoad.Start(lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", LoadScript, "asks", "http://web/"]))));
+                RequestLoad.Start(
+                    lab.Inside(name, [OrchBinary.Path, "exec", "-i", asking, "sh", "-c", LoadScript, "asks", "http://web/"]))));
         }
 
         return loads;

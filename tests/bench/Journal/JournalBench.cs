@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Keys;
 
 namespace Orchestrator.Tests.Bench.Journal;
 

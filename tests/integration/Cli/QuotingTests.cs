@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cli;

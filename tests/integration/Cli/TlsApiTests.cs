@@ -46,7 +46,8 @@ public sealed class TlsApiTests(ITestOutputHelper output) : IAsyncLifetime
                 [.. TlsArguments(client, Operator), "run", "-it", "--name", "left", "busybox", "sh"], Expect("# "), Type("\u0010\u0011"));
             Assert.True(left.ExitCode == 0, $"{left}");
             Assert.Equal("true\n", (await AsOperatorAsync(client, null, "inspect", "--format", "{{.State.Running}}", "left")).Output);
-            var followed = await Terminal.RunAsync([.. TlsArguments(client, Operator), "logs", "-f", "box"], Expect("begun"), Type("\u0003"));
+            var followed =
+                await Terminal.RunAsync([.. TlsArguments(client, Operator), "logs", "-f", "box"], Expect("begun"), Type("\u0003"));
             Assert.Contains("begun", followed.Output, StringComparison.Ordinal);
             Assert.Contains("box", (await AsOperatorAsync(client, null, "ps")).Succeeded().Output, StringComparison.Ordinal);
             (await AsOperatorAsync(client, null, "rm", "-f", "box", "left")).Succeeded();
@@ -85,7 +86,8 @@ public sealed class TlsApiTests(ITestOutputHelper output) : IAsyncLifetime
         (await AsOperatorAsync("orch", null, "stack", "deploy", "-c", CliHost.Example("hello.yml"), "hello")).Succeeded();
         foreach (var client in Clients)
             Assert.Contains("hello", (await AsOperatorAsync(client, null, "stack", "ls")).Succeeded().Output, StringComparison.Ordinal);
-        var asked = await Shell.RunAsync(TlsArguments("orch", Operator)[0], ["service", "ls", "-q"], environment: new Dictionary<string, string>
+        var asked =
+            await Shell.RunAsync(TlsArguments("orch", Operator)[0], ["service", "ls", "-q"], environment: new Dictionary<string, string>
         {
             ["DOCKER_HOST"] = Url, ["DOCKER_CERT_PATH"] = Operator,
         });

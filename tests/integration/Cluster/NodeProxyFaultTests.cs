@@ -150,7 +150,8 @@ public sealed class NodeProxyFaultTests
 
         async Task AskLongAsync()
         {
-            var ran = await lab.InsideAsync("host1", "curl", "-sk", "--max-time", "60", "--http1.1", "-D", head, "--cert", manager, "--key", manager,
+            var ran = await lab.InsideAsync(
+                "host1", "curl", "-sk", "--max-time", "60", "--http1.1", "-D", head, "--cert", manager, "--key", manager,
                 $"https://{lab.Address("host3")}:2377/containers/{container}/logs?follow=1&stdout=1");
             Assert.NotEqual(0, ran.ExitCode);
             Assert.NotEqual(28, ran.ExitCode); // curl's own limit
@@ -161,7 +162,8 @@ public sealed class NodeProxyFaultTests
     public async Task An_exec_is_found_by_another_manager_than_the_one_that_made_it()
     {
         await using var lab = await LabCluster.UpAsync(3, "--managers", "2");
-        (await lab.OrchAsync("host1", "service", "create", "--name", "web", "--detach", "--constraint", "node.hostname==host3", "busybox", "sleep", "1000")).Succeeded();
+        (await lab.OrchAsync("host1", "service", "create", "--name", "web", "--detach", "--constraint", "node.hostname==host3", "busybox",
+            "sleep", "1000")).Succeeded();
         await RunsAsync(lab, "web", "host3");
 
         async Task<string> PostAsync(string host, string path, string body) =>

@@ -24,7 +24,8 @@ public sealed class StockSwarmTests
         // The port left out.
         Assert.Equal("This node joined a swarm as a manager.\n",
             await OkAsync(lab, "host3", "swarm", "join", "--token", manager, lab.Address("host1")));
-        await AssertPrintsAsync(lab, "host2", "This node is already part of a swarm.", "swarm", "join", "--token", worker, lab.Address("host1"));
+        await AssertPrintsAsync(
+            lab, "host2", "This node is already part of a swarm.", "swarm", "join", "--token", worker, lab.Address("host1"));
         await AssertPrintsAsync(lab, "host2", $"{lab.Address("host1")}:2377", "node", "ls"); // a worker names the managers
         // The last: its certificate is the CA's of today.
         await RowsAsync(lab, "host1 Ready Reachable Ready", "host2 Ready  Ready", "host3 Ready Reachable Ready");
@@ -151,7 +152,8 @@ public sealed class StockSwarmTests
     private static Task RowsAsync(LabCluster lab, params string[] rows) => Shell.EventuallyAsync(
         "the nodes", () =>
             DockerAsync(lab, "host1", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}} {{.TLSStatus}}"),
-        r => AnyLeader.In(r.Output, "Leader", "Reachable")?.TrimEnd().Split('\n').Order(StringComparer.Ordinal).SequenceEqual(rows) == true);
+        r =>
+            AnyLeader.In(r.Output, "Leader", "Reachable")?.TrimEnd().Split('\n').Order(StringComparer.Ordinal).SequenceEqual(rows) == true);
 
     private static async Task<string> TokenAsync(LabCluster lab, string role) =>
         (await OkAsync(lab, "host1", "swarm", "join-token", "-q", role)).Trim();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;

@@ -93,7 +93,8 @@ internal sealed class LabCluster : IAsyncDisposable
         ? LabCutPlan.Add(state.Cuts, new LabCut(host, null))
         : from.Aggregate(state.Cuts, (all, other) => LabCutPlan.Add(all, new LabCut(host, other)))));
 
-    internal Task HealAsync(string? host = null) => ChangeAsync((controller, state) => controller.CutAsync(LabCutPlan.Heal(state.Cuts, host)));
+    internal Task HealAsync(string? host = null) =>
+        ChangeAsync((controller, state) => controller.CutAsync(LabCutPlan.Heal(state.Cuts, host)));
 
     /// <summary>Ends all processes of the hosts at once; their disks stay.</summary>
     internal Task PowerOffAsync(params string[] hosts) => ChangeAsync((controller, _) =>

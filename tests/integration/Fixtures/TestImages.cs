@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
 

@@ -1,7 +1,9 @@
 using System.Formats.Tar;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Tests.Integration.Fixtures;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

@@ -5,7 +5,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker;
 using Orchestrator.Worker.Containers;

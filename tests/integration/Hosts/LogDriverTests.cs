@@ -3,7 +3,7 @@ using System.Text;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;

@@ -2,6 +2,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;

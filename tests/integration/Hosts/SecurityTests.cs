@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
@@ -42,7 +43,8 @@ public sealed class SecurityTests
         };
         id = await world.RunAsync(
             HostWorld.Script(
-                "test -c /dev/log0 && echo node; (exec 3</dev/log0) && echo readable; (exec 3>/dev/log0) 2>/dev/null || echo not writable", kmsg));
+                "test -c /dev/log0 && echo node; (exec 3</dev/log0) && echo readable; (exec 3>/dev/log0) 2>/dev/null || echo not writable",
+                kmsg));
         await world.EndAsync(id);
         Assert.Equal("node\nreadable\nnot writable\n", await world.OutputAsync(id));
         id = await world.RunAsync(HostWorld.Script("mknod /x c 1 11 && (exec 3</x) 2>/dev/null || echo closed"));

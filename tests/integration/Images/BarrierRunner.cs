@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build.Steps;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build.Steps;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Orchestrator.Files;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.BuildKit;
 using Orchestrator.Worker.BuildKit.Messages;

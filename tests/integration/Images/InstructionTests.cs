@@ -1,7 +1,7 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Registries;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -1,9 +1,9 @@
 using System.IO.Compression;
 using System.Text;
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build.Dockerfile;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -1,6 +1,8 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Caches;
+using Orchestrator.Worker.Build.Context;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -26,7 +26,7 @@ public sealed class OverlayTests
         """;
 
     [Fact]
-    public async Task Tasks_answer_by_name_and_by_every_hosts_port_wherever_the_client_stands_and_see_a_client_from_outside_by_its_own_address()
+    public async Task Tasks_respond_by_name_and_on_every_hosts_port_and_see_the_address_of_an_external_client()
     {
         await using var lab = await LabCluster.UpAsync(3);
         await DeployAsync(lab);

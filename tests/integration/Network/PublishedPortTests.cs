@@ -77,7 +77,8 @@ public sealed class PublishedPortTests
 
         Assert.Empty((await world.Networks.ApplyServicesAsync(NetworkWorld.On(IPAddress.Loopback, Table(1, backend)), default)).Conflicts);
         Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080));
-        Assert.StartsWith("own ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080)); // the host's own program keeps its address
+        // the host's own program keeps its address
+        Assert.StartsWith("own ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
         await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(world.HostNs, "::1", 8080));
 
         await world.Networks.ApplyServicesAsync(NetworkWorld.On(IPAddress.Loopback, Table(2)), default);
@@ -149,7 +150,8 @@ public sealed class PublishedPortTests
         for (var i = 0; i < 5; i++)
             Assert.StartsWith("b ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
         await established.SendAsync(Encoding.UTF8.GetBytes("hello\n"));
-        Assert.StartsWith("a ", await NamespaceClient.ReadToEndAsync(established, new CancellationTokenSource(NamespaceClient.Deadline).Token));
+        Assert.StartsWith(
+            "a ", await NamespaceClient.ReadToEndAsync(established, new CancellationTokenSource(NamespaceClient.Deadline).Token));
     }
 
     [Fact]

@@ -45,7 +45,8 @@ public sealed class TunnelGuardTests
                 """);
         }
 
-        Assert.Contains("1 packets received", NetworkWorld.In(world.ClientNs, "busybox", "ping", "-c1", "100.64.0.1"), StringComparison.Ordinal);
+        Assert.Contains(
+            "1 packets received", NetworkWorld.In(world.ClientNs, "busybox", "ping", "-c1", "100.64.0.1"), StringComparison.Ordinal);
     }
 
     private static async Task<string> AddForeignHostAsync(NetworkWorld host)

@@ -102,7 +102,8 @@ internal sealed class TunnelWorld : IAsyncDisposable
     {
         Near = await NetworkWorld.CreateAsync();
         cleanUp.Push(Near.DisposeAsync);
-        Assert.SkipWhen(isEncrypted && await Near.Networks.TunnelKeyAsync() is null, "needs a kernel with IPsec: scripts/prove-hosts has one");
+        Assert.SkipWhen(
+            isEncrypted && await Near.Networks.TunnelKeyAsync() is null, "needs a kernel with IPsec: scripts/prove-hosts has one");
         Far = await Near.OppositeAsync();
         cleanUp.Push(Far.DisposeAsync);
         NetworkWorld.Run("ip", "netns", "add", $"oc{Near.Id}");

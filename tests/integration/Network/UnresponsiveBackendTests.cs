@@ -104,7 +104,8 @@ public sealed class UnresponsiveBackendTests
     {
         var accepted = await Task.WhenAll(Enumerable.Range(0, 6).SelectMany(_ => new[]
         {
-            NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080), NamespaceClient.FetchAsync(client.NetnsPath, Virtual.ToString(), 80),
+            NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080),
+            NamespaceClient.FetchAsync(client.NetnsPath, Virtual.ToString(), 80),
         }));
         Assert.All(accepted, response => Assert.StartsWith("a ", response, StringComparison.Ordinal));
     }

@@ -207,7 +207,8 @@ public sealed class VirtualAddressTests
         internal void Release() => released.SetResult();
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => base.CreateTimer(
-            dueTime == ConntrackFlusher.ResponseTimeout ? s => _ = released.Task.ContinueWith(_ => callback(s), TaskScheduler.Default) : callback,
+            dueTime == ConntrackFlusher.ResponseTimeout ? s =>
+                _ = released.Task.ContinueWith(_ => callback(s), TaskScheduler.Default) : callback,
             state, dueTime, period);
     }
 }

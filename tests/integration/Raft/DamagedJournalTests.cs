@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Keys;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

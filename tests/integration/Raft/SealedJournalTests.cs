@@ -2,6 +2,8 @@ using System.Text;
 using Microsoft.Data.Sqlite;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Keys;
+using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

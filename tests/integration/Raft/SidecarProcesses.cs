@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

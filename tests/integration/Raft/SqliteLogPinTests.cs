@@ -1,5 +1,5 @@
 using Microsoft.Data.Sqlite;
-using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

@@ -52,7 +52,8 @@ internal sealed class Voter : IAsyncDisposable
 
     /// <param name="voters">The initial voters; null for every node with a port.</param>
     internal static async Task<Voter> StartAsync(
-        PeerId id, ImmutableSortedDictionary<PeerId, int> ports, string directory, ImmutableArray<PeerId>? voters = null, bool forceNewCluster = false)
+        PeerId id, ImmutableSortedDictionary<PeerId, int> ports, string directory, ImmutableArray<PeerId>? voters = null,
+        bool forceNewCluster = false)
     {
         // Elections wait for seconds, so that none begins because the machine is busy.
         var voter = new Voter(id, ports, directory, new()

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Worker.Containers;
@@ -73,7 +73,9 @@ internal static class MatrixWorld
     internal static async Task<List<string>> LossesAsync(HostWorld world, AcknowledgedState acknowledged)
     {
         var lost = new List<string>();
-        var found = acknowledged.Id is { } id ? world.Containers.TryFind(id) : world.Containers.Snapshots() is [var unacknowledged, ..] ? unacknowledged : null;
+        var found = acknowledged.Id is { } id ? world.Containers.TryFind(id) : world.Containers.Snapshots() is [var unacknowledged, ..]
+            ? unacknowledged
+            : null;
         if (acknowledged.State == "nothing" && found is not null)
             lost.Add("a container that nobody was told of is there");
         if (acknowledged.State == "removed" && found is not null)
@@ -88,7 +90,8 @@ internal static class MatrixWorld
             return lost;
         }
 
-        if (acknowledged.State == "running" && HostWorld.IsAlive(acknowledged.Pid) && (!found.IsRunning || found.State.Pid != acknowledged.Pid))
+        if (acknowledged.State == "running" && HostWorld.IsAlive(acknowledged.Pid)
+            && (!found.IsRunning || found.State.Pid != acknowledged.Pid))
             lost.Add($"it ran as {acknowledged.Pid} and is told to be {found.State.Status} {found.State.Pid}");
         if (acknowledged.State == "running" && !HostWorld.IsAlive(acknowledged.Pid) && !File.Exists($"{world.DataRoot}/containers/{found.Id}/upper/go"))
             lost.Add("its process is gone");

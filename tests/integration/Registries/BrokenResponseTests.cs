@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Registry;
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Content;
@@ -16,7 +16,8 @@ namespace Orchestrator.Tests.Integration.Registries;
 /// <summary>Behaviours in which today's registries differ from a plain one.</summary>
 public sealed class CompatibilityTests
 {
-    private static readonly RegistryClientSettings Quick = new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };
+    private static readonly RegistryClientSettings Quick =
+        new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };
     private static readonly RegistryAuth Ann = new() { Username = "ann", Password = "secret" };
 
     [Fact]

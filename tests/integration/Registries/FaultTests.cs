@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Api;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
@@ -12,7 +12,8 @@ namespace Orchestrator.Tests.Integration.Registries;
 /// <summary>Pulls when the registry or the network fails: a pull goes on where it can, and leaves nothing where it cannot.</summary>
 public sealed class FaultTests
 {
-    private static readonly RegistryClientSettings Quick = new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };
+    private static readonly RegistryClientSettings Quick =
+        new() { Backoff = new Backoff { First = TimeSpan.FromMilliseconds(1) }, Attempts = 3 };
 
     [Fact]
     public async Task A_connection_that_breaks_within_a_layer_is_taken_up_where_it_broke()

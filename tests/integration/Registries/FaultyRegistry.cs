@@ -3,7 +3,8 @@ using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images;
@@ -32,7 +33,8 @@ internal sealed class FaultyRegistry : IAsyncDisposable
         Layer = Put(layer.ToArray());
         var document = new ImageDocument
         {
-            Architecture = HostPlatform.Architecture, Os = HostPlatform.Os, Rootfs = new() { DiffIds = [Digests.Compute(SHA256.HashData(tar))] },
+            Architecture = HostPlatform.Architecture, Os = HostPlatform.Os,
+            Rootfs = new() { DiffIds = [Digests.Compute(SHA256.HashData(tar))] },
         };
         var config = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
         Manifest = JsonSerializer.SerializeToUtf8Bytes(

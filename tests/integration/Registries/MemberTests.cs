@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Cluster;
 using Orchestrator.Tests.Integration.Fixtures;
 

@@ -1,7 +1,8 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
-using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Tests.Integration.Registries;
@@ -47,7 +48,8 @@ public sealed class PlatformTests
         Assert.Equal(id, await other.LoadAsync(saved.ToArray()));
         await other.Store.RemoveAsync(name, new(), default);
         Assert.Empty(other.Files("content/blobs/sha256"));
-        Assert.Equal(id, await other.Store.Registries.PullAsync(name, RegistryAuth.Anonymous, other, default, new() { AllPlatforms = true }));
+        Assert.Equal(
+            id, await other.Store.Registries.PullAsync(name, RegistryAuth.Anonymous, other, default, new() { AllPlatforms = true }));
         Assert.Equal($"linux/{HostPlatform.Architecture}\n", await other.InOverlayAsync(name, "cat $M/made"));
         await Assert.ThrowsAsync<ImageException>(
             () => other.Store.Registries.PullAsync(

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Content;

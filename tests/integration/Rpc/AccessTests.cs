@@ -170,9 +170,11 @@ public sealed partial class AccessTests
     }
 
     private static RpcMethod<EchoMessage, EchoMessage> Method(string name) =>
-        new(RpcKind.Unary, "test.Access", name, new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage), new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage));
+        new(RpcKind.Unary, "test.Access", name, new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage),
+            new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage));
 
-    private static async IAsyncEnumerable<EchoMessage> Messages(SemaphoreSlim turn, [EnumeratorCancellation] CancellationToken stop = default)
+    private static async IAsyncEnumerable<EchoMessage> Messages(
+        SemaphoreSlim turn, [EnumeratorCancellation] CancellationToken stop = default)
     {
         for (var i = 0; i < 2; i++)
         {
@@ -186,7 +188,8 @@ public sealed partial class AccessTests
     private static async Task<string> CallAsync(RpcChannel channel, RpcMethod<EchoMessage, EchoMessage> method) =>
         (await channel.CallAsync(method, new EchoMessage("", 0), stop: Stop)).Text;
 
-    private static async Task RefusedAsync(RpcChannel channel, RpcMethod<EchoMessage, EchoMessage> method, RpcStatus status, string sentence)
+    private static async Task RefusedAsync(
+        RpcChannel channel, RpcMethod<EchoMessage, EchoMessage> method, RpcStatus status, string sentence)
     {
         var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, method));
         Assert.Contains(sentence, refusal.Detail, StringComparison.Ordinal);

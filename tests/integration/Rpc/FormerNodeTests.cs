@@ -66,7 +66,8 @@ public sealed class FormerNodeTests
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             Content = new ByteArrayContent(body) { Headers = { ContentType = new("application/grpc+json") } },
-            Headers = { { "te", "trailers" }, { "user-agent", "orch" }, { "grpc-accept-encoding", "identity" }, { "grpc-timeout", "30000000u" }, { "user", "eve" } },
+            Headers = { { "te", "trailers" }, { "user-agent", "orch" }, { "grpc-accept-encoding", "identity" },
+                { "grpc-timeout", "30000000u" }, { "user", "eve" } },
         };
         var response = await http.SendAsync(request, Stop);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);

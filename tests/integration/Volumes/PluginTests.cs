@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Tests.Unit.Worker.Plugins;
 using Orchestrator.Worker.Plugins;

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Simulation.Control;
@@ -28,7 +28,8 @@ internal static class RandomOperator
         if (random.Chance(50))
             spec = spec with
             {
-                EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = random.Chance(50) ? 0 : 8000 + random.Below(3) }] },
+                EndpointSpec =
+                    new() { Ports = [new() { TargetPort = 80, PublishedPort = random.Chance(50) ? 0 : 8000 + random.Below(3) }] },
             };
         if (random.Chance(40))
             spec = spec with
@@ -105,7 +106,8 @@ internal static class RandomOperator
             plane.Send((at, _) => new RemoveService(service.Id) { At = at });
         if (plane.State.Secrets.Count > 0)
             // Refused while in use.
-            plane.Send((at, _) => new RemoveSecret(plane.State.Secrets.Keys.ElementAt(random.Below(plane.State.Secrets.Count))) { At = at });
+            plane.Send((at, _) =>
+                new RemoveSecret(plane.State.Secrets.Keys.ElementAt(random.Below(plane.State.Secrets.Count))) { At = at });
         var networks = plane.State.Networks.Values.Where(n => !n.Ingress).ToList();
         if (networks.Count > 0)
             plane.Send((at, _) => new RemoveNetwork(networks[random.Below(networks.Count)].Id) { At = at }); // refused while in use

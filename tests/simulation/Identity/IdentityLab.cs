@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -61,7 +62,8 @@ internal sealed class IdentityLab : IDisposable
             var file = new NodeCredentialsFile(Path.Combine(root, $"{i}"));
             file.Write(box.Current);
             var member = new Member(
-                box, file, new CertificateRenewal(box, file, new SimulatedCaClient(this), new(World.Time, NullLogger.Instance) { Jitter = Fraction }));
+                box, file,
+                new CertificateRenewal(box, file, new SimulatedCaClient(this), new(World.Time, NullLogger.Instance) { Jitter = Fraction }));
             Members.Add(member);
             World.Run(
                 () =>

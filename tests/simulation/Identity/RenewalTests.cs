@@ -70,7 +70,8 @@ public sealed class RenewalTests
         lab.World.RunUntil(() => false, TimeSpan.FromHours(1));
 
         Assert.Same(before, lab.Members[1].Box.Current);
-        var verdict = CertificateTrust.Verify(before.Certificate, before.Intermediates, before.Roots, "cluster", lab.World.Time.GetUtcNow());
+        var verdict =
+            CertificateTrust.Verify(before.Certificate, before.Intermediates, before.Roots, "cluster", lab.World.Time.GetUtcNow());
         Assert.Contains("has to join again", verdict.Refusal, StringComparison.Ordinal);
     }
 

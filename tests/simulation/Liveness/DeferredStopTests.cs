@@ -1,5 +1,5 @@
 using Orchestrator.Manager.Dispatch;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Simulation.Control;
 

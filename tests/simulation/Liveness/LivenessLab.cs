@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -181,7 +182,8 @@ internal sealed class LivenessLab
             Dial = peer =>
             {
                 var manager = int.Parse(peer.Address.Split(':')[0].Split('.')[3], System.Globalization.CultureInfo.InvariantCulture);
-                var wire = new SimulatedConnection(Managers[manager - 1].Dispatcher, () => cuts.Contains((number, manager)), world.Time, new(random.Next()));
+                var wire = new SimulatedConnection(Managers[manager - 1].Dispatcher, () =>
+                    cuts.Contains((number, manager)), world.Time, new(random.Next()));
                 return new(wire, wire);
             },
             Jitter = Jitter,

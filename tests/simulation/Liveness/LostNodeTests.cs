@@ -158,7 +158,8 @@ public sealed class LostNodeTests
     private static LivenessLab Running(ulong seed)
     {
         var lab = new LivenessLab(seed, managers: 3, nodes: 5);
-        lab.Create(RandomOperator.Service("web", 10) with { EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] } });
+        lab.Create(
+            RandomOperator.Service("web", 10) with { EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] } });
         lab.Create(RandomOperator.Service("every") with { Mode = new() { Global = new() } });
         lab.UntilSettled(Soon);
         return lab;

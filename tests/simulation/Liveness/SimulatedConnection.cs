@@ -8,7 +8,8 @@ namespace Orchestrator.Tests.Simulation.Liveness;
 /// <summary>
 /// One node's connection to one manager. While it is cut nothing arrives and nothing is refused: calls wait, as with lost packets.
 /// </summary>
-internal sealed class SimulatedConnection(IDispatcher manager, Func<bool> isCut, VirtualTime time, SeededRandom random) : IDispatcher, IDisposable
+internal sealed class SimulatedConnection(IDispatcher manager, Func<bool> isCut, VirtualTime time, SeededRandom random) : IDispatcher,
+IDisposable
 {
     private readonly CancellationTokenSource gone = new();
 

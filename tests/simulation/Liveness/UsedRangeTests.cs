@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Simulation.Control;
 
@@ -21,7 +21,8 @@ public sealed class UsedRangeTests
         Scale(lab, web, 2);
         lab.Until(
             s => s.Tasks.Values.Count(
-                t => t.Status is { State: TaskState.Pending, Err: "no suitable node (network's addresses already in use on 3 nodes: 10.9.1.0/24)" }) == 2,
+                t => t.Status is { State: TaskState.Pending,
+                    Err: "no suitable node (network's addresses already in use on 3 nodes: 10.9.1.0/24)" }) == 2,
             Soon, "both wait and say for what");
         lab.Hosts[1].UsedRanges = [];
         lab.UntilSettled(Soon);

@@ -18,7 +18,8 @@ internal sealed class AgentLink(SimulatedRpc calls, int address, IReadOnlyList<S
         var manager = Manager;
         await using var messages = calls
             .StreamAsync(
-                address, manager, (host, end) => host.Dispatcher.SessionAsync(request, end), instance => oracle.Assigned(manager, instance), stop)
+                address, manager, (host, end) => host.Dispatcher.SessionAsync(request, end), instance =>
+                    oracle.Assigned(manager, instance), stop)
             .GetAsyncEnumerator(stop);
         while (true)
         {

@@ -4,7 +4,8 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>Whether a healed cluster has become one again: its managers, what they store, and the tasks.</summary>
-internal sealed class ClusterConvergence(List<SimulatedManager> managers, List<SimulatedAgent> agents, List<SimulatedClient> clients, Oracle oracle)
+internal sealed class ClusterConvergence(
+    List<SimulatedManager> managers, List<SimulatedAgent> agents, List<SimulatedClient> clients, Oracle oracle)
 {
     /// <summary>The members as the leader sees them; a removed manager's view does not count.</summary>
     internal IEnumerable<SimulatedManager> Members =>

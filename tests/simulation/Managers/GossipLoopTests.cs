@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Manager.Presence;
+using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Simulation.Control;
 
@@ -153,6 +154,7 @@ public sealed class GossipLoopTests
             return ValueTask.CompletedTask;
         }
 
-        private static IncarnationStatus Seen(Incarnation incarnation) => new(incarnation, Reachable: true, Leaving: false, default, "0.11.0");
+        private static IncarnationStatus Seen(Incarnation incarnation) =>
+            new(incarnation, Reachable: true, Leaving: false, default, "0.11.0");
     }
 }

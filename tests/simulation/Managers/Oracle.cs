@@ -3,6 +3,7 @@ using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Tests.Simulation.Managers;
 
@@ -171,7 +172,9 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
 
     /// <summary>The whole content, at the end.</summary>
     internal string Digest =>
-        digest is { } known && ReferenceEquals(known.Source, State) ? known.Text : (digest = (State, StateSnapshot.Digest(State))).Value.Text;
+        digest is { } known && ReferenceEquals(known.Source, State)
+            ? known.Text
+            : (digest = (State, StateSnapshot.Digest(State))).Value.Text;
 
     private (ClusterState Source, string Text)? digest;
 

@@ -92,7 +92,8 @@ internal sealed record Script(ScriptSettings Settings, IReadOnlyList<ScriptEvent
             events.Add(Throw(random, settings));
         for (var i = settings.Spares > 0 ? 2 + random.Below(6) : 0; i > 0; i--)
             events.Add(
-                new(random.Below(settings.Milliseconds), random.Chance(60) ? ScriptEventKind.Add : ScriptEventKind.Remove, random.Below(settings.Managers + settings.Spares)));
+                new(random.Below(settings.Milliseconds), random.Chance(60) ? ScriptEventKind.Add : ScriptEventKind.Remove,
+                    random.Below(settings.Managers + settings.Spares)));
         // One at most, and none where managers are put out meanwhile: a majority has to be left.
         if (settings.Spares == 0 && random.Chance(25))
             events.Add(new(random.Below(settings.Milliseconds), ScriptEventKind.Replace, random.Below(settings.Managers)));

@@ -1,5 +1,6 @@
 using Orchestrator.Manager;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Tests.Simulation.Control;
@@ -115,7 +116,8 @@ internal sealed class SimulatedClient(
     {
         var all = state.Services.Values.Where(s => !s.PendingDelete).ToList();
         if (all.Count < 2 || (all.Count < 4 && random.Chance(20)))
-            return new CreateService(new("svc" + id), RandomOperator.Service("svc-" + id, (ulong)random.Below(5))) { At = at, RequestId = id };
+            return new CreateService(
+                new("svc" + id), RandomOperator.Service("svc-" + id, (ulong)random.Below(5))) { At = at, RequestId = id };
         var service = all[random.Below(all.Count)];
         return random.Below(10) switch
         {

@@ -8,7 +8,8 @@ internal sealed class SimulatedControlClient(SimulatedRpc calls, SimulatedManage
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>To whichever of them leads.</summary>
-    internal static ControlCaller Caller(SimulatedRpc calls, SimulatedManager self, IReadOnlyList<SimulatedManager> managers, TimeProvider time) =>
+    internal static ControlCaller Caller(
+        SimulatedRpc calls, SimulatedManager self, IReadOnlyList<SimulatedManager> managers, TimeProvider time) =>
         new(
         () => [.. managers.Where(m => m != self).Select(m => new ManagerPeer { NodeId = m.Node, Address = m.Node.Value })],
         address => managers.FirstOrDefault(m => m.Node.Value == address) is { } to ? new SimulatedControlClient(calls, self, to) : null,

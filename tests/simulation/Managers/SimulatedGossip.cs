@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Manager.Presence;
+using Orchestrator.Manager.Gossip;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Simulation.Managers;
@@ -9,7 +9,8 @@ namespace Orchestrator.Tests.Simulation.Managers;
 /// to start, and some end by themselves.
 /// </summary>
 /// <param name="random">Its own generator, so that its draws change no other random sequence.</param>
-internal sealed class SimulatedGossip(Incarnation self, SimulatedManager host, SimulatedProcess process, Func<NodeId, SimulatedManager?> find,
+internal sealed class SimulatedGossip(
+    Incarnation self, SimulatedManager host, SimulatedProcess process, Func<NodeId, SimulatedManager?> find,
     SimulatedNetwork network, SeededRandom random) : IManagerGossip
 {
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
@@ -33,7 +34,8 @@ internal sealed class SimulatedGossip(Incarnation self, SimulatedManager host, S
     private Incarnation Name => self;
 
     internal static SimulatedGossip Begin(
-        Incarnation self, SimulatedManager host, SimulatedProcess process, Func<NodeId, SimulatedManager?> find, SimulatedNetwork network, SeededRandom random)
+        Incarnation self, SimulatedManager host, SimulatedProcess process, Func<NodeId, SimulatedManager?> find, SimulatedNetwork network,
+        SeededRandom random)
     {
         if (random.Chance(10))
             throw new InvalidOperationException("the actor system does not start");

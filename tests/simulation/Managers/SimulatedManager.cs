@@ -12,7 +12,8 @@ using Orchestrator.Tests.Simulation.Control;
 namespace Orchestrator.Tests.Simulation.Managers;
 
 /// <summary>One run of a manager: from its start to its crash.</summary>
-internal sealed record ManagerInstance(SimulatedProcess Process, ManagerHost Host, ManagerJournal Journal, SimulatedPeerNetwork Peers, Task Starting)
+internal sealed record ManagerInstance(
+    SimulatedProcess Process, ManagerHost Host, ManagerJournal Journal, SimulatedPeerNetwork Peers, Task Starting)
 {
     /// <summary>The newest state seen of it.</summary>
     internal ClusterState Seen { get; set; } = ClusterState.Empty;
@@ -78,7 +79,8 @@ internal sealed class SimulatedManager
     internal Dictionary<ulong, Entry> Log { get; } = [];
 
     internal void Start(
-        IEnumerable<PeerId> voters, ScriptSettings settings, Func<NodeId, SimulatedManager?> find, ControlCaller leader, SimulatedNetwork network, Oracle oracle)
+        IEnumerable<PeerId> voters, ScriptSettings settings, Func<NodeId, SimulatedManager?> find, ControlCaller leader,
+        SimulatedNetwork network, Oracle oracle)
     {
         var process = new SimulatedProcess(world);
         var journal = new ManagerJournal(

@@ -9,7 +9,8 @@ namespace Orchestrator.Tests.Simulation.Managers;
 /// <summary>One voter's end of the simulated Raft network.</summary>
 /// <param name="find">The host of a node.</param>
 /// <param name="sent">Sees every message.</param>
-internal sealed class SimulatedPeerNetwork(SimulatedNetwork network, SimulatedManager self, SimulatedProcess process, Func<NodeId, SimulatedManager?> find,
+internal sealed class SimulatedPeerNetwork(
+    SimulatedNetwork network, SimulatedManager self, SimulatedProcess process, Func<NodeId, SimulatedManager?> find,
     Action<Message> sent) : IPeerNetwork
 {
     private Action<PeerEvent>? receive;

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Raft;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Tests.Simulation.Control;

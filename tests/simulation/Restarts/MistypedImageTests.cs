@@ -1,5 +1,6 @@
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Simulation.Liveness;
 
 namespace Orchestrator.Tests.Simulation.Restarts;

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Images;
 

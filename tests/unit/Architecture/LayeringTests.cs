@@ -23,13 +23,15 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Worker.Shim")]
     [InlineData("Orchestrator.Worker.Network", "Orchestrator.Worker.Plugins", "Orchestrator.Worker.Shim")]
     [InlineData("Orchestrator.Worker.Images")]
-    [InlineData("Orchestrator.Worker.BuildKit", "Orchestrator.Worker.Images")]
+    [InlineData("Orchestrator.Worker.Build", "Orchestrator.Worker.Images")]
+    [InlineData("Orchestrator.Worker.BuildKit", "Orchestrator.Worker.Build", "Orchestrator.Worker.Images")]
     [InlineData("Orchestrator.Worker.ClusterRegistry", "Orchestrator.Worker.Images")]
     [InlineData("Orchestrator.Worker.Plugins")]
     [InlineData("Orchestrator.Worker.Volumes", "Orchestrator.Worker.Plugins")]
     [InlineData("Orchestrator.Worker.Agent", "Orchestrator.Worker.Containers", "Orchestrator.Worker.Network", "Orchestrator.Worker.Images",
         "Orchestrator.Worker.Events")]
-    public void A_worker_module_depends_only_on(string module, params string[] known) => Knows(Worker, "Orchestrator.Worker", module, known);
+    public void A_worker_module_depends_only_on(string module, params string[] known) =>
+        Knows(Worker, "Orchestrator.Worker", module, known);
 
     /// <summary>
     /// In this order, so there are no cycles. The model's serialiser alone also names the messages between nodes: a second one for them
@@ -47,7 +49,7 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Shared.Protocol", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Rpc",
         "Orchestrator.Shared.Security")]
     public void A_shared_module_depends_only_on(string module, params string[] known) =>
-        Knows([.. Shared.Where(m => !m.From.StartsWith("Orchestrator.Shared.Model.ModelJson", StringComparison.Ordinal))],
+        Knows([.. Shared.Where(m => !m.From.StartsWith("Orchestrator.Shared.Model.Json.ModelJson", StringComparison.Ordinal))],
             "Orchestrator.Shared", module, known);
 
     [Theory]
@@ -60,8 +62,9 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Roles", "Orchestrator.Manager.State")]
-    [InlineData("Orchestrator.Manager.Presence", "Orchestrator.Manager.State")]
-    public void A_manager_module_depends_only_on(string module, params string[] known) => Knows(Manager, "Orchestrator.Manager", module, known);
+    [InlineData("Orchestrator.Manager.Gossip", "Orchestrator.Manager.State")]
+    public void A_manager_module_depends_only_on(string module, params string[] known) =>
+        Knows(Manager, "Orchestrator.Manager", module, known);
 
     [Fact]
     public void Raft_core_knows_nobody_and_touches_no_clock_disk_socket_or_logger()

@@ -15,11 +15,13 @@ public sealed class ParameterTests
         | BindingFlags.Static;
 
     private static readonly Type[] Generated =
-        [typeof(CompilerGeneratedAttribute), typeof(GeneratedCodeAttribute), typeof(LoggerMessageAttribute), typeof(LibraryImportAttribute)];
+        [typeof(CompilerGeneratedAttribute), typeof(GeneratedCodeAttribute), typeof(LoggerMessageAttribute),
+            typeof(LibraryImportAttribute)];
 
     [Fact]
     public void No_method_takes_more_than_five_parameters_beside_a_token() =>
-        Assert.Empty(Written().Where(m => m.GetParameters().Count(p => p.ParameterType != typeof(CancellationToken)) > MaxParameters).Select(Name));
+        Assert.Empty(
+            Written().Where(m => m.GetParameters().Count(p => p.ParameterType != typeof(CancellationToken)) > MaxParameters).Select(Name));
 
     [Fact]
     public void No_method_takes_two_switches() =>

@@ -1,7 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Unit.Manager;
 
 namespace Orchestrator.Tests.Unit.Compatibility;

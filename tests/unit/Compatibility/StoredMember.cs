@@ -65,7 +65,8 @@ internal sealed record StoredMember(string Path, string Type, bool IsRequired = 
     private static IEnumerable<StoredMember> WalkValue(string path, JsonConverter converter, JsonSerializerOptions options)
     {
         var type = Unwrap(converter.Type!);
-        yield return new(path, Write(converter, new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options).ValueKind switch
+        yield return new(
+            path, Write(converter, new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options).ValueKind switch
         {
             JsonValueKind.True or JsonValueKind.False => "boolean",
             JsonValueKind.Number when type != typeof(double) && type != typeof(float) && type != typeof(decimal) => "integer",

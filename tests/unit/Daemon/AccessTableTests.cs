@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Manager.Presence;
+using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 

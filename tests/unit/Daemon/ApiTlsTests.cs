@@ -50,7 +50,8 @@ public sealed class ApiTlsTests : IDisposable
             "--tlscert: *: the certificate 'CN=late' expired at 2029-12-03*", "--tlskey: * does not hold the key of the certificate in *");
         AssertProblems(new(key, key, certificate), "--tlscacert: * holds no certificate*", "--tlscert: * holds no certificate*",
             "--tlskey: * holds no private key*");
-        AssertProblems(new(folder, certificate, sealedKey), "--tlscacert: * is a directory, not a PEM file", "--tlskey: * is encrypted, and *");
+        AssertProblems(
+            new(folder, certificate, sealedKey), "--tlscacert: * is a directory, not a PEM file", "--tlskey: * is encrypted, and *");
         AssertProblems(new(Root(), certificate, otherKey), "--tlskey: * does not hold the key of the certificate in *");
         AssertProblems(new(Write("damaged.pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), certificate, key),
             "--tlscacert: * holds a damaged certificate*");
@@ -133,7 +134,8 @@ public sealed class ApiTlsTests : IDisposable
         var lifetime = TimeSpan.FromDays(1);
         X509Certificate2[] issued =
         [
-            authority.IssueFor("daemon", key, ["engine.example"], Now, lifetime), authority.IssueServer(request.Der, ["node1"], Now, lifetime),
+            authority.IssueFor("daemon", key, ["engine.example"], Now, lifetime),
+            authority.IssueServer(request.Der, ["node1"], Now, lifetime),
             authority.IssueFor("ann", key, [], Now, lifetime), Node(),
         ];
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Orchestrator.Daemon;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Joining;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 

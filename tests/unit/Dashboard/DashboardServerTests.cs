@@ -230,7 +230,8 @@ public sealed class DashboardServerTests : IAsyncLifetime
     private async Task EnterAsync() => (await browser.GetAsync(server.NewLoginUrl())).Dispose();
 
     private Task<DashboardServer> StartAsync(DashboardOptions options) =>
-        DashboardServer.StartAsync(options, new DaemonClient("unix:///test", RespondAsync, (_, _, _) => throw new IOException("no program")),
+        DashboardServer.StartAsync(
+            options, new DaemonClient("unix:///test", RespondAsync, (_, _, _) => throw new IOException("no program")),
             (routes, _) => routes.MapStream("GET /own/lines", StreamEventsAsync), TimeProvider.System, NullLoggerFactory.Instance,
             CancellationToken.None);
 

@@ -3,7 +3,7 @@ using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using TarEntry = Orchestrator.Files.Archives.TarEntry;
 
 namespace Orchestrator.Tests.Unit.Files;

@@ -66,7 +66,8 @@ internal sealed class Mutator(IReadOnlyList<byte[]> samples, IReadOnlyList<strin
         }
     }
 
-    private byte[] Word(SeededRandom random) => Encoding.UTF8.GetBytes(Pick(words.Count > 0 && random.Chance(75) ? words : EdgeTexts, random));
+    private byte[] Word(SeededRandom random) =>
+        Encoding.UTF8.GetBytes(Pick(words.Count > 0 && random.Chance(75) ? words : EdgeTexts, random));
 
     private static bool IsBlank(byte b) => b is (byte)' ' or (byte)'\n';
 

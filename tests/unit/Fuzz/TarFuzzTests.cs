@@ -1,5 +1,5 @@
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Fuzz;
 

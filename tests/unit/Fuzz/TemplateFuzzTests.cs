@@ -2,9 +2,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Orchestrator.Cli.Output.Templates;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Unit.Worker.Agent;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Tests.Unit.Fuzz;
 

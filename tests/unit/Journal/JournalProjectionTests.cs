@@ -1,6 +1,6 @@
 using Orchestrator.Journal;
 using Orchestrator.Manager.Raft.Storage;
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 
 namespace Orchestrator.Tests.Unit.Journal;
 

@@ -22,7 +22,8 @@ public sealed class PeerDirectoryTests
         Assert.Equal(B, directory.Find(new(7))?.NodeId);
         Knows(new() { Addr = "b:1" }); // promoted, and it has not said its number yet
         Assert.Null(directory.Find(new(7)));
-        Assert.Equal(B, directory.Find(new(MemberNumber.For(B, null).Value))?.NodeId); // as its journal from before numbers were drawn has it
+        // as its journal from before numbers were drawn has it
+        Assert.Equal(B, directory.Find(new(MemberNumber.For(B, null).Value))?.NodeId);
     }
 
     [Fact]

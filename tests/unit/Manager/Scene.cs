@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 

@@ -39,7 +39,9 @@ internal static class RecordEquality
     private static string? Items(IEnumerable a, IEnumerable b, string path)
     {
         if (IsMissing(a) || IsMissing(b))
-            return IsMissing(a) == IsMissing(b) ? null : Describe(path, IsMissing(a) ? "missing" : "made", IsMissing(b) ? "missing" : "made");
+            return IsMissing(a) == IsMissing(b)
+                ? null
+                : Describe(path, IsMissing(a) ? "missing" : "made", IsMissing(b) ? "missing" : "made");
         var (left, right) = (Sorted(a), Sorted(b));
         return left.Count != right.Count
             ? Describe(path, $"{left.Count} items", $"{right.Count} items")

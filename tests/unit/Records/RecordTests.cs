@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Records;
@@ -54,7 +54,8 @@ public sealed class RecordTests
         var wrong = new List<string>();
         foreach (var type in Reachable(Written(context)).Where(t => !t.IsAbstract))
         {
-            var text = JsonSerializer.Serialize(new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options.GetTypeInfo(type));
+            var text =
+                JsonSerializer.Serialize(new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options.GetTypeInfo(type));
             foreach (var member in RecordGenerator.Members(type).Where(m => IsCollection(m.PropertyType) && !RecordGenerator.MayBeNull(m)))
             {
                 foreach (var absent in IsArray(member) ? [true] : new[] { true, false })

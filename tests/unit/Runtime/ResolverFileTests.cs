@@ -29,5 +29,6 @@ public sealed class ResolverFileTests
     [Fact]
     public void A_number_of_dots_that_cannot_be_read_is_replaced() =>
         Assert.Equal(
-            "nameserver 127.0.0.11\noptions ndots:0\n", ResolverFile.Parse("options ndots:many").WithResolver(new([127, 0, 0, 11])).ToString());
+            "nameserver 127.0.0.11\noptions ndots:0\n",
+            ResolverFile.Parse("options ndots:many").WithResolver(new([127, 0, 0, 11])).ToString());
 }

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Notes;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Runtime.State;
 using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Tests.Unit.Shim;
@@ -22,8 +22,10 @@ public sealed class EnterPlanTests
         OomScoreAdj = 0,
     };
 
-    private static ImmutableArray<LaunchStep> Plan(OciProcess process, ProcessSettings? settings = null, params string[] groups) => EnterPlan.For(
-        new("c", groups, settings ?? new ProcessSettings { Filter = new SeccompFilter([6], 0) }), new ExecLaunch { ExecId = "e", Process = process },
+    private static ImmutableArray<LaunchStep> Plan(OciProcess process, ProcessSettings? settings = null, params string[] groups) =>
+        EnterPlan.For(
+        new("c", groups, settings ?? new ProcessSettings { Filter = new SeccompFilter([6], 0) }),
+        new ExecLaunch { ExecId = "e", Process = process },
         Host,
         ImmutableArray.CreateBuilder<string>());
 

@@ -1,8 +1,9 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Containers.Creation;
 using Orchestrator.Cli.Commands.Terminals;
-using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Containers;
 

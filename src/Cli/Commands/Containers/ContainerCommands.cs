@@ -3,7 +3,8 @@ using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Logs;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -14,8 +15,10 @@ internal static class ContainerCommands
         "container", "Manage containers",
         AttachCommand.Create(shell), RunCommand.Create(shell), ContainerExecCommand.Create(shell),
         InspectCommand.For(shell, "container", "containers"), Kill(shell),
-        ContainerLogs.Create(shell), List(shell, "ls").Also("list", "ps"), MaintenanceCommands.Port(shell), MaintenanceCommands.Prune(shell),
-        MaintenanceCommands.Rename(shell), MaintenanceCommands.Restart(shell), Remove(shell), RunCommand.Run(shell), AttachCommand.Start(shell),
+        ContainerLogs.Create(shell), List(shell, "ls").Also("list", "ps"), MaintenanceCommands.Port(shell),
+        MaintenanceCommands.Prune(shell),
+        MaintenanceCommands.Rename(shell), MaintenanceCommands.Restart(shell), Remove(shell), RunCommand.Run(shell),
+        AttachCommand.Start(shell),
         Stop(shell), Wait(shell),
         LimitCommands.Pause(shell), LimitCommands.Unpause(shell), LimitCommands.Update(shell), LimitCommands.Top(shell),
         StatsCommand.Create(shell),
@@ -90,7 +93,8 @@ internal static class ContainerCommands
         var link = Flags.Switch("--link", "Remove the specified link", "-l");
         var volumes = Flags.Switch("--volumes", "Remove anonymous volumes associated with the container", "-v");
         var names = Flags.Several("CONTAINER");
-        return new Command("rm", "Remove one or more containers").Also("remove").WithAction(shell, [force, link, volumes, names], (call, stop) =>
+        return new Command("rm", "Remove one or more containers").Also("remove")
+            .WithAction(shell, [force, link, volumes, names], (call, stop) =>
             call.RemoveEachAsync(call.Get(names), call.Get(force), async name =>
             {
                 await call.Client.SendAsync(

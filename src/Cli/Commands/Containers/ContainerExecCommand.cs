@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Terminals;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -75,7 +76,7 @@ internal static class ContainerExecCommand
 
     /// <summary>Returns true if the user detached before the program ended.</summary>
     private static async Task<bool> AttachAsync(
-        Invocation call, string id, ExecCreateRequest request, ExecStartRequest start, Shared.Http.DetachKeys keys, CancellationToken stop)
+        Invocation call, string id, ExecCreateRequest request, ExecStartRequest start, DetachKeys keys, CancellationToken stop)
     {
         await using var connection = await call.Client.HijackAsync($"/exec/{id}/start", ExecJson.Serialize(start), stop);
         await using var window = request.Tty && call.Shell.IsTerminal ? new WindowSize(call.Client, $"/exec/{id}/resize") : null;

@@ -1,5 +1,6 @@
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Containers;
 

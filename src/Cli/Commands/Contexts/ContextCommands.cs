@@ -32,7 +32,8 @@ internal static class ContextCommands
         {
             var (choice, contexts) = (call.Context, call.Contexts().List());
             var rows = contexts.Select(c => new Row(c.Name, c.Description, c.Host.Length > 0 ? c.Host : DefaultUrl, "")).ToList();
-            rows.Insert(0, new Row(SelectedContext.Default, "Current ORCH_HOST or DOCKER_HOST based configuration", DefaultHost(shell), ""));
+            rows.Insert(
+                0, new Row(SelectedContext.Default, "Current ORCH_HOST or DOCKER_HOST based configuration", DefaultHost(shell), ""));
             if (rows.All(r => r.Name != choice.Name))
                 rows.Add(new Row(choice.Name, "", "", "context not found"));
             var listing = new Listing<Row>(
@@ -109,7 +110,8 @@ internal static class ContextCommands
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
         var names = new Argument<string[]>("CONTEXT") { Arity = ArgumentArity.ZeroOrMore };
-        return new Command("inspect", "Display detailed information on one or more contexts").WithAction(shell, [format, names], (call, _) =>
+        return new Command("inspect", "Display detailed information on one or more contexts")
+            .WithAction(shell, [format, names], (call, _) =>
         {
             var store = call.Contexts();
             return InspectCommand.WriteAsync(call, call.Get(names) is { Length: > 0 } some ? some : [call.Context.Name], call.Get(format),

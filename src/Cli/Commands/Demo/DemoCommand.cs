@@ -7,6 +7,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Demo;
 

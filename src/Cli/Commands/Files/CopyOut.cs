@@ -1,7 +1,7 @@
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Files;
 

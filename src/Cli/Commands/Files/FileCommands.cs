@@ -2,6 +2,8 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Files;
 
@@ -26,7 +28,8 @@ internal static class FileCommands
     {
         var output = Flags.Text("--output", "Write to a file, instead of STDOUT", "string", "-o");
         var name = Flags.One("CONTAINER");
-        return new Command("export", "Export a container's filesystem as a tar archive").WithAction(shell, [output, name], async (call, stop) =>
+        return new Command("export", "Export a container's filesystem as a tar archive")
+            .WithAction(shell, [output, name], async (call, stop) =>
         {
             await SavedArchive.WriteAsync(
                 call, call.Get(output),

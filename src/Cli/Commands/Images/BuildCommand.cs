@@ -4,7 +4,8 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Images;
 

@@ -3,7 +3,8 @@ using System.Net;
 using System.Net.Http.Headers;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Images;
 

@@ -4,6 +4,7 @@ using System.Text;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Images;
 

@@ -2,7 +2,8 @@ using System.Net.Http.Headers;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Images;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Images;
 

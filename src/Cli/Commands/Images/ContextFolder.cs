@@ -1,6 +1,6 @@
 using Orchestrator.Files;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Images;
 

@@ -6,7 +6,8 @@ using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -151,7 +152,8 @@ internal static class ImageCommands
         var input = Flags.Text("--input", "Read from tar archive file, instead of STDIN", "string", "-i");
         var platform = PlatformFlag.One("Load only the given platform(s).");
         var quiet = Flags.Quiet("Suppress the load output");
-        return new Command("load", "Load an image from a tar archive or STDIN").WithAction(shell, [input, platform, quiet], async (call, stop) =>
+        return new Command("load", "Load an image from a tar archive or STDIN")
+            .WithAction(shell, [input, platform, quiet], async (call, stop) =>
         {
             await using var archive = Open(call, call.Get(input) ?? "-");
             using var response = await call.Client.OpenAsync(

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Images;
 

@@ -7,6 +7,8 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Inspection;
 
@@ -23,8 +25,10 @@ internal static class InspectCommand
         new("node", "/nodes/{0}", TypedJson.From<Node>, (_, json, _) => Task.FromResult(NodeText.Write(EscapedJson.Read<Node>(json)))),
         new("service", "/services/{0}?insertDefaults=true", TypedJson.From<Service>, ServiceAsync),
         new("task", "/tasks/{0}", TypedJson.From<ServiceTask>, null),
-        new("secret", "/secrets/{0}", TypedJson.From<Secret>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Secret>(json)))),
-        new("config", "/configs/{0}", TypedJson.From<Config>, (_, json, _) => Task.FromResult(PayloadText.Write(EscapedJson.Read<Config>(json)))),
+        new("secret", "/secrets/{0}", TypedJson.From<Secret>, (_, json, _) =>
+            Task.FromResult(PayloadText.Write(EscapedJson.Read<Secret>(json)))),
+        new("config", "/configs/{0}", TypedJson.From<Config>, (_, json, _) =>
+            Task.FromResult(PayloadText.Write(EscapedJson.Read<Config>(json)))),
         new("plugin", "/plugins/{0}/json", TypedJson.From<InstalledPlugin>, null),
     ];
 
@@ -78,7 +82,8 @@ internal static class InspectCommand
         var type = Flags.Text("--type", $"Only inspect objects of the given type ({known})");
         var size = Size();
         var names = Flags.Several("NAME|ID");
-        return new Command("inspect", "Return low-level information on any object").WithAction(shell, [format, size, type, names], (call, stop) =>
+        return new Command("inspect", "Return low-level information on any object")
+            .WithAction(shell, [format, size, type, names], (call, stop) =>
         {
             var wanted = call.Get(type);
             var kinds = wanted is null ? Kinds : [.. Kinds.Where(k => k.Name == wanted)];

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Lab;
 
@@ -45,7 +45,8 @@ internal static class LabInfoCommands
         var host = Flags.One("HOST");
         var tail = Flags.Integer("--tail", "Number of lines to show from the end of the logs (default all)", "int", "-n");
         var follow = Flags.Switch("--follow", "Follow log output", "-f");
-        return new Command("logs", "Fetch the logs of a host's daemon").WithAction(shell, flags.With(tail, follow, host), async (call, stop) =>
+        return new Command("logs", "Fetch the logs of a host's daemon")
+            .WithAction(shell, flags.With(tail, follow, host), async (call, stop) =>
         {
             var (paths, state) = flags.Read(call);
             var path = paths.Log(state.Host(call.Get(host)).Name);

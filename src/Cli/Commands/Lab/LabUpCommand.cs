@@ -11,7 +11,8 @@ internal static class LabUpCommand
     {
         var flags = new LabFlags();
         var hosts = new Argument<int>("HOSTS") { Description = "Number of hosts" };
-        var managers = Flags.Integer("--managers", "Number of hosts that are managers (default 3, or 1 if there are fewer than three hosts)");
+        var managers =
+            Flags.Integer("--managers", "Number of hosts that are managers (default 3, or 1 if there are fewer than three hosts)");
         var subnet = Flags.Text(
             "--subnet", $"Subnet of the hosts (default {LabUpPlan.DefaultSubnet}); labs are isolated, so several can use the same", "CIDR");
         var load = Flags.List("--load",
@@ -45,7 +46,8 @@ internal static class LabUpCommand
             {
                 file.Write(plan);
                 await BringUpAsync(
-                    call, file, controller, paths, new UpOptions(call.Get(load) ?? [], Busybox: !call.Get(bare), Cluster: !call.Get(noJoin)), stop);
+                    call, file, controller, paths,
+                    new UpOptions(call.Get(load) ?? [], Busybox: !call.Get(bare), Cluster: !call.Get(noJoin)), stop);
             }
             catch (Exception failed)
             {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Logs;
 
@@ -29,5 +30,5 @@ internal static class ContainerLogs
     /// Older daemons use the same media type for streams with and without frames. The stream of a container with a terminal has no frames.
     /// </summary>
     private static async Task<bool> IsTerminalAsync(Invocation call, string name, CancellationToken stop) =>
-        (await call.Client.GetAsync<Shared.Model.ContainerInspect>($"/containers/{EngineClient.Name(name)}/json", stop)).Config.Tty;
+        (await call.Client.GetAsync<ContainerInspect>($"/containers/{EngineClient.Name(name)}/json", stop)).Config.Tty;
 }

@@ -4,6 +4,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Logs;
 

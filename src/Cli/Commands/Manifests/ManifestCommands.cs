@@ -6,6 +6,8 @@ using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Manifests;
 
@@ -133,7 +135,8 @@ internal static class ManifestCommands
     {
         var purge = Flags.Switch("--purge", "Remove the local manifest list after push", "-p");
         var list = Flags.One("MANIFEST_LIST");
-        return new Command("push", "Push a manifest list to a repository").WithAction(shell, [Insecure(), purge, list], async (call, stop) =>
+        return new Command("push", "Push a manifest list to a repository")
+            .WithAction(shell, [Insecure(), purge, list], async (call, stop) =>
         {
             var draft = call.Draft(call.Get(list));
             if (draft.Manifests.FirstOrDefault(m => m.Os.Length == 0 || m.Architecture.Length == 0) is { } incomplete)

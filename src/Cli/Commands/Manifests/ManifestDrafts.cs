@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Manifests;

@@ -6,6 +6,7 @@ using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Nodes;
 
@@ -27,7 +28,9 @@ internal static class NodeCommands
             new("Availability", "AVAILABILITY", n => n.Spec.Availability.ToString()),
             new("ManagerStatus", "MANAGER STATUS", n => n.ManagerStatus is { } m ? ManagerStatusText(m) : ""),
             new("EngineVersion", "ENGINE VERSION",
-                n => n.ManagerStatus?.GossipStatus is { Release.Length: > 0 } seen ? seen.Release : n.Description?.Engine.EngineVersion ?? ""),
+                n => n.ManagerStatus?.GossipStatus is { Release.Length: > 0 } seen
+                    ? seen.Release
+                    : n.Description?.Engine.EngineVersion ?? ""),
             new("Conditions", "CONDITIONS",
                 n => string.Join(',', n.Status.Conditions.Select(c => c.Type).Distinct(StringComparer.Ordinal))),
         ],

@@ -71,7 +71,8 @@ internal static class PayloadCommands
         var name = Flags.One(noun.ToUpperInvariant());
         var file = new Argument<string?>("FILE|-") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("create", what)
-            .WithAction(shell, noun == "secret" ? [driver, label, templating, name, file] : [label, templating, name, file], async (call, stop) =>
+            .WithAction(
+                shell, noun == "secret" ? [driver, label, templating, name, file] : [label, templating, name, file], async (call, stop) =>
         {
             if (noun == "secret" && call.Has(driver))
                 throw new CommandException("--driver is not supported: orch stores secrets itself, so give a file or '-' for stdin");

@@ -4,7 +4,9 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Systems;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Plugins;
 

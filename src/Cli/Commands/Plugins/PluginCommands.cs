@@ -6,7 +6,7 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Plugins;
 
@@ -94,7 +94,8 @@ internal static class PluginCommands
     {
         var force = Flags.Switch("--force", "Force the removal of an active plugin", "-f");
         var names = Flags.Several("PLUGIN");
-        return new Command("rm", "Remove one or more plugins").Also("remove").WithAction(shell, [force, names], (call, stop) => call.EachAsync(
+        return new Command("rm", "Remove one or more plugins").Also("remove")
+            .WithAction(shell, [force, names], (call, stop) => call.EachAsync(
             call.Get(names), name => ChangeAsync(
                 call, HttpMethod.Delete, EngineClient.Query(PathOf(name), ("force", call.Get(force) ? "1" : null)), name, stop)));
     }

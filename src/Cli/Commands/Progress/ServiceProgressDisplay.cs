@@ -43,7 +43,8 @@ internal sealed class ServiceProgressDisplay(Shell shell)
         drawn = services.Count;
     }
 
-    private static string Mark(ConvergenceState outcome) => outcome switch { ConvergenceState.Running => "✔", ConvergenceState.Failed => "✘", _ => "…" };
+    private static string Mark(ConvergenceState outcome) =>
+        outcome switch { ConvergenceState.Running => "✔", ConvergenceState.Failed => "✘", _ => "…" };
 
     private string Coloured(ConvergenceState outcome, string line) => shell.Environment.ContainsKey("NO_COLOR") ? line : outcome switch
     {

@@ -1,5 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Progress;
 

@@ -3,6 +3,8 @@ using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Registries;
 
@@ -52,7 +54,8 @@ internal static class HostedRegistryCommands
     private static Command Status(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("status", "Show the registry's settings, and what each node keeps").WithAction(shell, [format], async (call, stop) =>
+        return new Command("status", "Show the registry's settings, and what each node keeps")
+            .WithAction(shell, [format], async (call, stop) =>
         {
             var status = await call.Client.GetAsync<RegistryStatus>(Route, stop);
             if (!call.Has(format))

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Registries;
@@ -13,7 +14,8 @@ internal static class LoginCommands
         var password = Flags.Text("--password", "Password or Personal Access Token (PAT)", "string", "-p");
         var fromInput = Flags.Switch("--password-stdin", "Take the Password or Personal Access Token (PAT) from stdin");
         var server = new Argument<string?>("SERVER") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("login", "Authenticate to a registry").WithAction(shell, [user, password, fromInput, server], async (call, stop) =>
+        return new Command("login", "Authenticate to a registry")
+            .WithAction(shell, [user, password, fromInput, server], async (call, stop) =>
         {
             var domain = RegistryNames.Parse(call.Get(server));
             if (call.Get(fromInput) && call.Has(password))

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client.Registries;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Registries;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 

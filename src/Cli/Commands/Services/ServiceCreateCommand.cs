@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Services;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -13,7 +14,8 @@ internal static class ServiceRollbackCommand
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         var name = Flags.One("SERVICE");
-        return new Command("rollback", "Revert changes to a service's configuration").WithAction(shell, [detach, quiet, name], (call, stop) =>
+        return new Command("rollback", "Revert changes to a service's configuration")
+            .WithAction(shell, [detach, quiet, name], (call, stop) =>
             RunAsync(call, call.Get(name), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true }, call.Get(detach), stop));
     }
 

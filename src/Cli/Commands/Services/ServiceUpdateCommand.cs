@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -14,7 +15,8 @@ internal static class ServiceUpdateCommand
         var flags = new ServiceFlags(add: "-add");
         var removals = new RemovalFlags();
         var refused = new RefusedFlags(
-            ("--generic-resource-add", ServiceCreateCommand.NoGenericResources), ("--generic-resource-rm", ServiceCreateCommand.NoGenericResources));
+            ("--generic-resource-add", ServiceCreateCommand.NoGenericResources),
+            ("--generic-resource-rm", ServiceCreateCommand.NoGenericResources));
         var payloads = PayloadFlags.ForUpdate();
         var image = Flags.Text("--image", "Service image tag");
         var args = Flags.Text("--args", "Service command args", "command");
@@ -35,7 +37,8 @@ internal static class ServiceUpdateCommand
                 return changes.Any(call.Has)
                     ? throw new CommandException("other flags may not be combined with --rollback")
                     : await ServiceRollbackCommand.RunAsync(
-                        call, call.Get(name), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true }, call.Get(detach), stop);
+                        call, call.Get(name), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true }, call.Get(detach),
+                        stop);
             }
 
             var service = await call.ServiceAsync(call.Get(name), stop);

@@ -5,6 +5,7 @@ using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -55,7 +56,8 @@ internal static class StackCommands
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
         var name = Flags.One("STACK");
-        return new Command("services", "List the services in the stack").WithAction(shell, [filter, format, quiet, name], async (call, stop) =>
+        return new Command("services", "List the services in the stack")
+            .WithAction(shell, [filter, format, quiet, name], async (call, stop) =>
         {
             var services = await call.ServicesAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), stop);
             if (services.Count == 0)
@@ -77,7 +79,8 @@ internal static class StackCommands
         return new Command("ps", "List the tasks in the stack")
             .WithAction(shell, [filter, format, noTrunc, noResolve, quiet, name], async (call, stop) =>
         {
-            var rows = await call.TaskRowsAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), call.Get(noResolve), stop);
+            var rows = await call.TaskRowsAsync(
+                Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), call.Get(noResolve), stop);
             if (rows.Count == 0)
                 throw new CommandException($"nothing found in stack: {call.Get(name)}");
             await call.WriteAsync(TaskRow.Listing(rows, call.Get(noTrunc), call.Now), rows,

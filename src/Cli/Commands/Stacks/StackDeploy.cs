@@ -5,6 +5,7 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

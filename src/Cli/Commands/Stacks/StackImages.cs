@@ -7,6 +7,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -5,6 +5,9 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;

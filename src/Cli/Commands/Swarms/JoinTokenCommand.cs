@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 

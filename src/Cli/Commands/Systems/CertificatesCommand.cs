@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Security;
 using Orchestrator.Shared.Streams;
 
@@ -27,7 +28,8 @@ internal static partial class CertificatesCommand
         {
             Description = "How long certificates are valid (default 365)", HelpName = "days", DefaultValueFactory = _ => 365,
         };
-        return new Command("certificates", "Create a CA, and certificates for a daemon and its clients, for the Engine API over TCP").WithAction(
+        return new Command("certificates", "Create a CA, and certificates for a daemon and its clients, for the Engine API over TCP")
+            .WithAction(
             shell, [folder, hosts, clients, days],
             (call, _) => MakeAsync(
                 shell, Path.GetFullPath(call.Get(folder), shell.Folder), call.Get(hosts) ?? [], call.Get(clients) ?? [], call.Get(days)));

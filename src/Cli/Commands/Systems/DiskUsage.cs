@@ -3,6 +3,7 @@ using System.Globalization;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Systems;
 

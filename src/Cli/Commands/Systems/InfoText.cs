@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Systems;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -30,10 +30,12 @@ internal static class Pruning
         Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/networks/prune", "Deleted Networks:", "NetworksDeleted", Text), filters, stop);
 
-    internal static Task<PruneSummary> VolumesAsync(Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
+    internal static Task<PruneSummary> VolumesAsync(
+        Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/volumes/prune", "Deleted Volumes:", "VolumesDeleted", Text), filters, stop);
 
-    internal static Task<PruneSummary> ImagesAsync(Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
+    internal static Task<PruneSummary> ImagesAsync(
+        Invocation call, Dictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         SendAsync(call, new("/images/prune", "Deleted Images:", "ImagesDeleted", Image), filters, stop);
 
     /// <param name="limits">How much of the cache stays, as parameters of the query.</param>

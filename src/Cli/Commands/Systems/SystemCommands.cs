@@ -6,7 +6,10 @@ using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Output;
 using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Systems;
 

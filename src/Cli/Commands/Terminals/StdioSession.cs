@@ -1,6 +1,6 @@
 using System.Buffers;
 using Orchestrator.Cli.Client;
-using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Cli.Commands.Terminals;
 

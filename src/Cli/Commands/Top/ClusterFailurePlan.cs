@@ -162,8 +162,8 @@ internal static class ClusterFailurePlan
     }
 
     /// <summary>
-    /// A node that cannot get an image names the time of its next attempt. It differs from task to task, and <see cref="ClusterFailure.Next"/> has
-    /// it. Released nodes put the time into the error text, so it is cut from there.
+    /// A node that cannot get an image names the time of its next attempt. It differs from task to task, and
+    /// <see cref="ClusterFailure.Next"/> has it. Released nodes put the time into the error text, so it is cut from there.
     /// </summary>
     private static string WithoutTime(string reason) =>
         reason.IndexOf("; next attempt at ", StringComparison.Ordinal) is > 0 and var end ? reason[..end] : reason;

@@ -108,7 +108,9 @@ internal static class OverviewPlan
                 DisplayText.Clean(CellFormat.Image(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc: false)),
             ])
         {
-            Severity = isFailing ? Severity.Bad : isFull && service.UpdateStatus?.State != UpdateState.Updating ? Severity.Good : Severity.Busy,
+            Severity = isFailing ? Severity.Bad : isFull && service.UpdateStatus?.State != UpdateState.Updating
+                ? Severity.Good
+                : Severity.Busy,
             Search = string.Join('\n', tasks.Select(t => snapshot.NodeName(t.NodeId)).Distinct(StringComparer.Ordinal)),
             Tasks = tasks.Count,
             Changed = service.UpdatedAt,

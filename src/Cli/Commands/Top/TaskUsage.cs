@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Top;
 

@@ -107,7 +107,9 @@ internal sealed class TopLog(Invocation call, ChannelWriter<TopMessage> to) : IA
         var path = EngineClient.Query(
             $"/{(isService ? "services" : "tasks")}/{subject.Id}/logs",
             ("stdout", "1"), ("stderr", "1"), ("follow", "1"), ("details", isService ? "1" : null),
-            since is { } at ? ("since", (at.ToUnixTimeMilliseconds() / 1000m).ToString(CultureInfo.InvariantCulture)) : ("tail", TailLines));
+            since is { } at
+                ? ("since", (at.ToUnixTimeMilliseconds() / 1000m).ToString(CultureInfo.InvariantCulture))
+                : ("tail", TailLines));
         using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
         if (spec.ContainerSpec?.Tty == true)

@@ -51,7 +51,8 @@ internal sealed class TopScreen : IAsyncDisposable
         {
             var colour = !hasColours
                 ? ""
-                : segment.Severity switch { Severity.Bad => ";31", Severity.Busy => ";33", Severity.Good => ";32", Severity.Faint => ";90", _ => "" };
+                : segment.Severity switch { Severity.Bad => ";31", Severity.Busy => ";33", Severity.Good => ";32", Severity.Faint =>
+                    ";90", _ => "" };
             text.Append($"\e[0{(segment.IsBold ? ";1" : "")}{(line.IsSelected ? ";7" : "")}{colour}m{segment.Text}");
         }
 

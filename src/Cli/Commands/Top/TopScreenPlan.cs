@@ -8,7 +8,8 @@ internal readonly record struct TopSegment(string Text, Severity Severity = Seve
 
 internal sealed record TopLine(ImmutableArray<TopSegment> Segments, bool IsSelected = false)
 {
-    internal static TopLine Create(string text, Severity severity = Severity.Plain, bool isBold = false) => new([new(text, severity, isBold)]);
+    internal static TopLine Create(string text, Severity severity = Severity.Plain, bool isBold = false) =>
+        new([new(text, severity, isBold)]);
 
     internal string Text => string.Concat(Segments.Select(p => p.Text));
 }
@@ -80,7 +81,8 @@ internal static class TopScreenPlan
     private static TopLine Foot(TopView view) => view switch
     {
         { IsTyping: true } => new(
-            [new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter) + "_"), new("   Enter keeps it, Escape ends it", Severity.Faint)]),
+            [new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter) + "_"),
+                new("   Enter keeps it, Escape ends it", Severity.Faint)]),
         { Filter.Length: > 0 } =>
             new([new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter)), new("   Escape ends it", Severity.Faint)]),
         { Page: TopPage.Help } => TopLine.Create("Esc back   q quit", Severity.Faint),
@@ -130,7 +132,8 @@ internal static class TopScreenPlan
         var selected = rows.IsEmpty ? null : rows[TopKeyPlan.SelectedIndex(view, rows)];
         if (selected is null || height < MinHeightForSpacing / 2 || selected.Cells.Sum(c => DisplayText.Width(c) + Gap.Length) <= columns)
             return TableLines(view, tables, height, columns);
-        ImmutableArray<TopLine> more = [.. Wrap(selected.Cells[^1], columns).Take(MaxDetailLines).Select(l => TopLine.Create(l, selected.Severity))];
+        ImmutableArray<TopLine> more =
+            [.. Wrap(selected.Cells[^1], columns).Take(MaxDetailLines).Select(l => TopLine.Create(l, selected.Severity))];
         var above = TableLines(view, tables, height - more.Length - 1, columns);
         return [.. above, .. Enumerable.Repeat(TopLine.Create(""), Math.Max(0, height - more.Length - above.Length)), .. more];
     }
@@ -173,7 +176,8 @@ internal static class TopScreenPlan
             ? Math.Clamp(selected - (height / 2), 0, Math.Max(0, table.Rows.Length - height))
             : 0;
         for (var i = first; i < Math.Min(first + height, table.Rows.Length); i++)
-            yield return new([new((i == selected ? "> " : Gap) + Join(table.Rows[i].Cells, widths), table.Rows[i].Severity)], i == selected);
+            yield return new(
+                [new((i == selected ? "> " : Gap) + Join(table.Rows[i].Cells, widths), table.Rows[i].Severity)], i == selected);
     }
 
     private static string Join(ImmutableArray<string> cells, ImmutableArray<int> widths) =>

@@ -34,7 +34,8 @@ internal static class TopTablesPlan
         [
             .. order switch
             {
-                TopOrder.State => named.OrderBy(r => r.Severity switch { Severity.Bad => 0, Severity.Busy => 1, Severity.Faint => 3, _ => 2 }),
+                TopOrder.State =>
+                    named.OrderBy(r => r.Severity switch { Severity.Bad => 0, Severity.Busy => 1, Severity.Faint => 3, _ => 2 }),
                 TopOrder.Tasks => named.OrderByDescending(r => r.Tasks),
                 TopOrder.Changed => named.OrderByDescending(r => r.Changed),
                 _ => named,
@@ -69,7 +70,8 @@ internal static class TopTablesPlan
                 DisplayText.Clean(snapshot.NodeName(task.NodeId)),
                 state.ToString().ToLowerInvariant(),
                 OverviewPlan.Age(task.Status.Timestamp, now),
-                DisplayText.Clean(state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : task.Status.Err ?? ""),
+                DisplayText.Clean(
+                    state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : task.Status.Err ?? ""),
             ])
         {
             Severity = isFormer && state.IsTerminal() ? Severity.Faint

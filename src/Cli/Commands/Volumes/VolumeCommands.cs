@@ -3,7 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
@@ -36,7 +36,8 @@ internal static class VolumeCommands
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
         var refused = new RefusedFlags(("--cluster!", NoClusterVolumes));
-        return new Command("ls", "List volumes").Also("list").WithAction(shell, [filter, format, quiet, .. refused.All], async (call, stop) =>
+        return new Command("ls", "List volumes").Also("list")
+            .WithAction(shell, [filter, format, quiet, .. refused.All], async (call, stop) =>
         {
             refused.Refuse(call);
             var reply = await call.Client.GetAsync<VolumeListReply>(

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -18,7 +18,8 @@ internal static class SpecChecks
         List<(SpecLocation Location, string Message)> found = [];
         foreach (var problem in Problems(spec).Take(ProblemList.MaxProblems + 1))
         {
-            if (locations.Find(problem) is not { } location || (location.Entry is null && problem.Where.EndsWith(".Name", StringComparison.Ordinal)))
+            if (locations.Find(problem) is not { } location
+                || (location.Entry is null && problem.Where.EndsWith(".Name", StringComparison.Ordinal)))
                 continue;
             // The parser already reported a problem in the same value. What is missing because of it is not another problem.
             if (!(location.Entry is { } entry ? problems.Has(entry.At) || problems.Has(entry.Value) : problems.Has(location.At)))

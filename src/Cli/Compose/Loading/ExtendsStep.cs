@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Merging;
-using Orchestrator.Cli.Compose.Reading;
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Loading;
@@ -58,7 +58,8 @@ internal sealed class ExtendsStep(StackLoader files, ProblemList problems)
             return service.Value;
         files.Budget.At = parent.Extends.At;
         files.Budget.Count(below);
-        return ComposeMerge.Service(service.Key, parent.HasFile ? parent.Text.Folder.Paths.ResolveService(below) : below, body.Without(Key));
+        return ComposeMerge.Service(
+            service.Key, parent.HasFile ? parent.Text.Folder.Paths.ResolveService(below) : below, body.Without(Key));
     }
 
     /// <summary>Null if the service extends none, or one that does not exist.</summary>

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Cli.Compose.Reading;
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 
 namespace Orchestrator.Cli.Compose.Loading;

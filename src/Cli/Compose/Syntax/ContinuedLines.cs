@@ -47,5 +47,6 @@ internal sealed class ContinuedLines
         indented.Count == 0 && InnerLines.Find(Text) is { Count: > 0 and <= MaxLines } starts ? new(Text, starts) : null;
 
     /// <summary>The location in the file as the user wrote it.</summary>
-    internal SourceLocation Original(SourceLocation at) => indented.Contains(at.Line) ? at with { Column = Math.Max(1, at.Column - Width) } : at;
+    internal SourceLocation Original(SourceLocation at) =>
+        indented.Contains(at.Line) ? at with { Column = Math.Max(1, at.Column - Width) } : at;
 }

@@ -66,7 +66,8 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     /// Like <see cref="Text"/>, for a value in an env file. Docker's <c>stack deploy</c> replaces nothing there, so a string that is
     /// probably not a template stays unchanged.
     /// </summary>
-    internal string Value(string text, SourceLocation at) => Fill(text, at) is not { } filled ? "" : filled.IsNoTemplate ? text : Warned(filled);
+    internal string Value(string text, SourceLocation at) =>
+        Fill(text, at) is not { } filled ? "" : filled.IsNoTemplate ? text : Warned(filled);
 
     private Filled? Fill(string text, SourceLocation at)
     {

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Rules;
+
 namespace Orchestrator.Cli.Compose.Values;
 
 /// <summary>The source of a service's image when the stack is deployed: compose's <c>pull_policy</c>.</summary>

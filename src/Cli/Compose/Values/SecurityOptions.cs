@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Values;
 

@@ -12,7 +12,8 @@ internal sealed record IfPart(Pipeline Condition, IReadOnlyList<TemplatePart> Th
 /// <summary><c>with</c>: like <c>if</c>, but the value becomes the dot.</summary>
 internal sealed record WithPart(Pipeline Value, IReadOnlyList<TemplatePart> Then, IReadOnlyList<TemplatePart> Otherwise) : TemplatePart;
 
-internal sealed record RangePart(string? Key, string? Item, Pipeline Over, IReadOnlyList<TemplatePart> Body, IReadOnlyList<TemplatePart> Otherwise) : TemplatePart;
+internal sealed record RangePart(
+    string? Key, string? Item, Pipeline Over, IReadOnlyList<TemplatePart> Body, IReadOnlyList<TemplatePart> Otherwise) : TemplatePart;
 
 /// <param name="Into">The variable to which the value is assigned. The value is then not printed.</param>
 internal sealed record Pipeline(string? Into, IReadOnlyList<TemplateCall> Calls);

@@ -109,7 +109,8 @@ internal static class TemplateFunctions
         {
             (long or double, long or double) =>
                 Convert.ToDouble(left, CultureInfo.InvariantCulture).CompareTo(Convert.ToDouble(right, CultureInfo.InvariantCulture)),
-            (string or bool or null, string or bool or null) => string.CompareOrdinal(TemplateValues.Print(left), TemplateValues.Print(right)),
+            (string or bool or null, string or bool or null) =>
+                string.CompareOrdinal(TemplateValues.Print(left), TemplateValues.Print(right)),
             _ => throw new TemplateException(column, $"'{name}' cannot compare {TemplateValues.Print(left)} with {TemplateValues.Print(right)}"),
         };
     }

@@ -87,7 +87,8 @@ internal sealed class TemplateParser(List<Token> tokens)
     }
 
     private static TemplatePart Make(
-        Token word, (string? Key, string? Item) variables, Pipeline value, IReadOnlyList<TemplatePart> body, IReadOnlyList<TemplatePart> otherwise) =>
+        Token word, (string? Key, string? Item) variables, Pipeline value, IReadOnlyList<TemplatePart> body,
+        IReadOnlyList<TemplatePart> otherwise) =>
         word.Text switch
     {
         "if" => new IfPart(value, body, otherwise),

@@ -1,7 +1,8 @@
 using System.Collections;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Output.Templates;
 

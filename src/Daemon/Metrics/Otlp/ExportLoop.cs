@@ -67,7 +67,8 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
             using var response = await http.SendAsync(request, limit.Token);
             var body = response.Content.Headers.ContentType?.MediaType == Protobuf ? await StartAsync(response.Content, limit.Token) : [];
             var retry = response.Headers.RetryAfter;
-            return ExportOutcome.FromResponse((int)response.StatusCode, body, response.Headers.Location, retry?.Delta ?? retry?.Date - time.GetUtcNow());
+            return ExportOutcome.FromResponse(
+                (int)response.StatusCode, body, response.Headers.Location, retry?.Delta ?? retry?.Date - time.GetUtcNow());
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested && !stop.IsCancellationRequested)
         {

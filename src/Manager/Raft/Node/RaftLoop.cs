@@ -30,7 +30,8 @@ internal sealed class RaftLoop
     private readonly MemberLinks links;
     private bool ticking;
 
-    internal RaftLoop(RestoredVoter voter, RaftNodeOptions options, RaftDependencies dependencies, RaftStatus raftStatus, BackgroundWork background)
+    internal RaftLoop(
+        RestoredVoter voter, RaftNodeOptions options, RaftDependencies dependencies, RaftStatus raftStatus, BackgroundWork background)
     {
         core = voter.Core;
         this.options = options;

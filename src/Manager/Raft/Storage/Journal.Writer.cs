@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Raft.Storage.Keys;
+
 namespace Orchestrator.Manager.Raft.Storage;
 
 /// <summary>The journal's thread: gathers work, commits it and notifies the writers.</summary>

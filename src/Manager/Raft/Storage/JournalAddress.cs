@@ -1,4 +1,5 @@
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Postgres;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 
 namespace Orchestrator.Manager.Raft.Storage;
 

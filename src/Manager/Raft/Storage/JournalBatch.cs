@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Raft.Core;
+using Orchestrator.Manager.Raft.Storage.Keys;
 
 namespace Orchestrator.Manager.Raft.Storage;
 

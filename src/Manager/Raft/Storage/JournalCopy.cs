@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Raft.Storage.Sqlite;
+
 namespace Orchestrator.Manager.Raft.Storage;
 
 /// <summary>

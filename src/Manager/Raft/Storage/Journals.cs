@@ -1,6 +1,9 @@
 using System.Net.Sockets;
 using Npgsql;
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Keys;
+using Orchestrator.Manager.Raft.Storage.Postgres;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
+using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Manager.Raft.Storage;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Orchestrator.Manager.Raft.Core;
+using Orchestrator.Manager.Raft.Storage.Keys;
 
 namespace Orchestrator.Manager.Raft.Storage;
 

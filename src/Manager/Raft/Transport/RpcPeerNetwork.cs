@@ -9,8 +9,8 @@ namespace Orchestrator.Manager.Raft.Transport;
 /// Reaches peers over gRPC, with one long stream to each. A link is opened with the first message to a peer and closed when the
 /// peer is no longer a member, or has moved. The channel options contain the certificates.
 /// </summary>
-/// <param name="channelOptions">Returns how to reach a peer now. Null if that is not known: the message is dropped and counted. Called from the
-/// node's loop.</param>
+/// <param name="channelOptions">Returns how to reach a peer now. Null if that is not known: the message is dropped and counted. Called from
+/// the node's loop.</param>
 /// <param name="jitter">In [0, 1): spreads reconnects.</param>
 public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptions, TimeProvider time, ILogger log, Func<double> jitter)
     : IPeerNetwork

@@ -1,4 +1,6 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -19,7 +21,8 @@ internal static class AuditPlan
         return state with { Audit = trail };
     }
 
-    private static (string Type, string Action, string Id, string Name)? Describe(ObjectChange change) => (change.After ?? change.Before) switch
+    private static (string Type, string Action, string Id, string Name)? Describe(ObjectChange change) =>
+        (change.After ?? change.Before) switch
     {
         // A removed service stays until its tasks have ended.
         Service { PendingDelete: true } s when change is { Before: Service { PendingDelete: true } } => null,

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -98,7 +100,8 @@ internal sealed class Draft
         var usual = new SwarmCaOptions().NodeCertExpiry;
         Revocations = Revocations.RemoveRange(Revocations.Values.Where(r => r.Until < At).Select(r => r.NodeId))
             .SetItem(node,
-                new() { NodeId = node, Removed = kind == RevocationKind.Removed, At = At, Until = At + (lifetime > usual ? lifetime : usual) });
+                new() { NodeId = node, Removed = kind == RevocationKind.Removed, At = At,
+                    Until = At + (lifetime > usual ? lifetime : usual) });
     }
 
     internal void Put(Node node) => Put(node, Version);

@@ -1,4 +1,8 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,4 +1,6 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 

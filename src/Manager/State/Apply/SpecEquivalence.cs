@@ -1,4 +1,8 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Manager.State.Apply;

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;

@@ -1,4 +1,7 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 

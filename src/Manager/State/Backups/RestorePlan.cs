@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Backups;
@@ -26,7 +27,8 @@ public static class RestorePlan
     /// <param name="self">The new host, as the only manager.</param>
     public static ClusterState Make(ClusterState backup, Node self, DateTimeOffset now)
     {
-        var force = new ForceNewCluster(self.Id, self.ManagerStatus!.Addr, self.ManagerStatus.Member) { At = now, Rules = ApplyRules.Newest };
+        var force =
+            new ForceNewCluster(self.Id, self.ManagerStatus!.Addr, self.ManagerStatus.Member) { At = now, Rules = ApplyRules.Newest };
         var applied = CommandApplier.Run(backup, backup.Index + IndexBump, force, (draft, _) =>
         {
             foreach (var manager in draft.Nodes.Values.Where(n => n.ManagerStatus is not null).ToList())

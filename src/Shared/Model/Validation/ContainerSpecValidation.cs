@@ -1,3 +1,6 @@
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
 namespace Orchestrator.Shared.Model.Validation;
 
 internal static class ContainerSpecValidation

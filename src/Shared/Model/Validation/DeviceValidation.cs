@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Model.Validation;
 

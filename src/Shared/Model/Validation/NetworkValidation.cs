@@ -1,3 +1,6 @@
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
 namespace Orchestrator.Shared.Model.Validation;
 
 /// <summary>Checks a request for a network of the cluster without looking at the cluster's state. Returns every problem at once.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Formats;
+
 namespace Orchestrator.Shared.Model.Validation;
 
 /// <summary>Checks settings and tokens of the cluster's registry. Returns every problem at once.</summary>

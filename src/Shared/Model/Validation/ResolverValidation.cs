@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Formats;
+
 namespace Orchestrator.Shared.Model.Validation;
 
 /// <summary>Validation of the names and options that go into a container's <c>/etc/hosts</c>, its resolv.conf or its DNS.</summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Formats;
+
 namespace Orchestrator.Shared.Model.Validation;
 
 /// <summary>Checks the settings of a new cluster. Returns every problem at once.</summary>

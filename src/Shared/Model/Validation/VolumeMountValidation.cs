@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Rules;
+
 namespace Orchestrator.Shared.Model.Validation;
 
 /// <summary>

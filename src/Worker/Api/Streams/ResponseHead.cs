@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Worker.Api.Streams;
 
@@ -21,7 +21,8 @@ internal static class ResponseHead
         if (client.Socket is not { AddressFamily: AddressFamily.Unix } socket)
             return;
         var began = time.GetTimestamp();
-        while (!SocketQueue.IsRead(socket.SafeHandle) && time.GetElapsedTime(began) < ReadTimeout && !client.Stopping.IsCancellationRequested)
+        while (
+            !SocketQueue.IsRead(socket.SafeHandle) && time.GetElapsedTime(began) < ReadTimeout && !client.Stopping.IsCancellationRequested)
             await Task.Delay(PollInterval, time, CancellationToken.None);
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Worker.Api.Streams;
 

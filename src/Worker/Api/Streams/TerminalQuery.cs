@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Worker.Api.Streams;
 

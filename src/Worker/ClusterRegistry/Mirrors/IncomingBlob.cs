@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 

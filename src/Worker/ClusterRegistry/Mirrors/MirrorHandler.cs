@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
@@ -10,7 +11,8 @@ namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
 /// Handles requests for images of mirrored registries. One node fetches a repository, however many ask, and the others forward the requests
 /// to it.
 /// </summary>
-internal sealed class MirrorHandler(ManifestHandler manifests, BlobHandler blobs, UpstreamTagCache tagCache, MirrorFetcher fetches, RegistryDependencies parts)
+internal sealed class MirrorHandler(
+    ManifestHandler manifests, BlobHandler blobs, UpstreamTagCache tagCache, MirrorFetcher fetches, RegistryDependencies parts)
 {
     /// <summary>The path of these calls between nodes.</summary>
     internal const string Path = "/registry/mirror";
@@ -68,7 +70,8 @@ internal sealed class MirrorHandler(ManifestHandler manifests, BlobHandler blobs
         var mirror = Mirrors.FirstOrDefault(m => m.Registry == Word("registry"))
             ?? throw RegistryFault.Unavailable($"this node does not know yet that {Word("registry")} is mirrored");
         var route = RegistryRoute.Parse($"/v2/{Word("repository")}/{Word("kind")}/{Word("reference")}");
-        http.Response.Headers[RegistryResponseWriter.VersionHeader] = RegistryResponseWriter.Version; // a node of an older release does not send it
+        // a node of an older release does not send it
+        http.Response.Headers[RegistryResponseWriter.VersionHeader] = RegistryResponseWriter.Version;
         return RespondAsync(http, new(mirror, route.Repository), route);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.ClusterRegistry.Mirrors;
@@ -22,7 +23,8 @@ internal sealed class UpstreamTagCache(Registries registries, TimeProvider time)
 
     /// <summary>The digest that a tag leads to.</summary>
     /// <exception cref="ImageException">The registry does not respond, or has no such tag.</exception>
-    internal Task<string> DigestAsync(MirroredRepository from, string tag, CancellationToken stop) => GetOrFetchAsync(from, tag, async (session, name) =>
+    internal Task<string> DigestAsync(MirroredRepository from, string tag, CancellationToken stop) =>
+        GetOrFetchAsync(from, tag, async (session, name) =>
     {
         var manifests = new Manifests(session, name);
         return await manifests.DemandDigestAsync(stop) ?? (await manifests.HeadAsync(stop)).Descriptor.Digest;

@@ -2,6 +2,8 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers.AppArmor;
@@ -43,7 +45,8 @@ public sealed class AppArmorHost
         if (!SecurityModules.IsAppArmorEnabled())
             return Disabled;
         var real = new AppArmorKernel(
-            SecurityModules.IsAppArmorProfileLoaded, SecurityModules.IsUnconfined, AppArmorParser.UnsupportedReason, AppArmorParser.LoadAsync);
+            SecurityModules.IsAppArmorProfileLoaded, SecurityModules.IsUnconfined, AppArmorParser.UnsupportedReason,
+            AppArmorParser.LoadAsync);
         var host = new AppArmorHost(real, conditions);
         _ = host.LoadAsync(real); // kept in the field loading
         return host;

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers.Execs;

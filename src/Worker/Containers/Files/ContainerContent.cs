@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images.Unpack;
 
@@ -151,7 +151,8 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         RootAccess.RefuseRemapped(container);
         var (directory, layers, mountPoints) = await LayersAsync(container, stop);
         var ids = new OwnerMapper(container.Remap);
-        return new ContainerLayer(container, directory.Upper, new LayerChanges(directory.Upper, layers, mountPoints, ids).IsMountPoint, ids.ToContainer);
+        return new ContainerLayer(
+            container, directory.Upper, new LayerChanges(directory.Upper, layers, mountPoints, ids).IsMountPoint, ids.ToContainer);
     }
 
     /// <summary>Null when the container does not exist.</summary>
@@ -225,4 +226,5 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
 /// <param name="Upper">The overlay's upper directory.</param>
 /// <param name="IsMountPoint">Whether a path exists only as a mount point.</param>
 /// <param name="MapOwners">Returns an entry with the owners that the container sees.</param>
-internal sealed record ContainerLayer(StoredContainer Container, string Upper, Func<string, bool> IsMountPoint, Func<TarEntry, TarEntry> MapOwners);
+internal sealed record ContainerLayer(
+    StoredContainer Container, string Upper, Func<string, bool> IsMountPoint, Func<TarEntry, TarEntry> MapOwners);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Containers.Files;

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Worker.Containers.Life;
 using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Containers.Supervision;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Containers.Files;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Containers.Plan;
 
@@ -45,7 +45,8 @@ internal static class FluentdDestination
             Tls = address.Scheme == LogAddress.FluentdTls ? new LogTls() : null,
             Retries = new Backoff { First = first, Factor = 1.5, Max = first > MaxRetryDelay ? first : MaxRetryDelay },
             MaxRetries = FluentdOptions.GetMaxRetries(options),
-            AllowsMissingSocket = FluentdOptions.IsOn(options, FluentdOptions.Async) || FluentdOptions.IsOn(options, FluentdOptions.AsyncConnect),
+            AllowsMissingSocket = FluentdOptions.IsOn(options, FluentdOptions.Async)
+                || FluentdOptions.IsOn(options, FluentdOptions.AsyncConnect),
             Timeouts = new LogTimeouts
             {
                 Write = Given(options, FluentdOptions.WriteTimeout),

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Forwarding;
 
@@ -86,6 +86,7 @@ internal sealed class GelfEncoder : LogEncoder
                     $"gelf: a message of {message.Length} bytes needs {count} chunks, but only {MaxChunks} are allowed"));
         var id = NewId();
         return [.. Enumerable.Range(0, count).Select(i => (ReadOnlyMemory<byte>)(byte[])
-            [0x1e, 0x0f, .. id, (byte)i, (byte)count, .. message.Slice(i * capacity, Math.Min(capacity, message.Length - (i * capacity))).Span])];
+            [0x1e, 0x0f, .. id, (byte)i, (byte)count,
+                .. message.Slice(i * capacity, Math.Min(capacity, message.Length - (i * capacity))).Span])];
     }
 }

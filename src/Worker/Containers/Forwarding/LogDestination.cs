@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Containers.Plan;
 

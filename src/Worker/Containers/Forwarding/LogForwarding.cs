@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Containers.Logs;
 using Orchestrator.Worker.Containers.Plan;

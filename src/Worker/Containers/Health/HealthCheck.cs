@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Containers.Health;

@@ -1,7 +1,8 @@
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers.Life;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Containers.Supervision;
 
 namespace Orchestrator.Worker.Containers.Health;
 
@@ -123,7 +124,8 @@ internal sealed class HealthMonitor(
         if (next.Status != before.Status)
         {
             if (next.Status == HealthStatus.Unhealthy)
-                services.Log.ContainerUnhealthy(recorded.Container.Name, recorded.Id, next.FailingStreak, HealthPlan.FailureOutput(next) ?? "");
+                services.Log.ContainerUnhealthy(
+                    recorded.Container.Name, recorded.Id, next.FailingStreak, HealthPlan.FailureOutput(next) ?? "");
             services.Events.Publish(recorded.Container, "health_status: " + next.Status.ToWireName());
         }
 

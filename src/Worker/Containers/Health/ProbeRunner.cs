@@ -1,7 +1,8 @@
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Containers.Health;
 
@@ -60,7 +61,8 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
 
         return Probe(code, output.ToString());
 
-        HealthProbe Probe(int exit, string probeOutput) => new() { Start = start, End = time.GetUtcNow(), ExitCode = exit, Output = probeOutput };
+        HealthProbe Probe(int exit, string probeOutput) =>
+            new() { Start = start, End = time.GetUtcNow(), ExitCode = exit, Output = probeOutput };
     }
 
     private static string Text(TimeSpan time) => time.TotalSeconds >= 1

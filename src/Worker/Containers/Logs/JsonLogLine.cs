@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Logs;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Logs;
 

@@ -1,4 +1,6 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Containers.Plan;
 

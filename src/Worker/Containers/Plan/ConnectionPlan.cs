@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Containers.Plan;

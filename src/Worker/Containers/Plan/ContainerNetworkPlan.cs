@@ -4,6 +4,9 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
@@ -46,7 +49,8 @@ internal sealed record ContainerNetworkPlan
         var names = NamesOf(container.Name, container.Id, container.Config.Hostname);
         return container.LeftMode
             ? Joined(
-                Requested((container.Networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>()).Select(g => (g.Key, g.Value)),
+                Requested(
+                    (container.Networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>()).Select(g => (g.Key, g.Value)),
                     names, networks, problems),
                 host, networks, problems)
             : Build(host, container.Networking, names, networks, problems);

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
@@ -15,7 +16,9 @@ internal static class ContainerRestartPlan
     /// <summary>The delay before the next start; null: the container is not restarted.</summary>
     /// <param name="stoppedByUser">Whether a user stopped the container. A policy does not override that.</param>
     /// <param name="restarts">How often the container was restarted since a user last started it.</param>
-    /// <param name="quickExits">How often in a row the container ended before it had run for <see cref="BackoffResetTime"/>; at least 1.</param>
+    /// <param name="quickExits">
+    /// How often in a row the container ended before it had run for <see cref="BackoffResetTime"/>; at least 1.
+    /// </param>
     internal static TimeSpan? After(ContainerRestartPolicy? policy, int exitCode, bool stoppedByUser, int restarts, int quickExits)
     {
         if (stoppedByUser || policy is null)

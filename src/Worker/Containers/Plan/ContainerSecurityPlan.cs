@@ -5,6 +5,8 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Containers.Plan;
 

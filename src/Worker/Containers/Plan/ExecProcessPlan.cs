@@ -1,5 +1,7 @@
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
@@ -20,7 +22,8 @@ internal static class ExecProcessPlan
     }
 
     /// <param name="container">The container's own process, but with the user of the request.</param>
-    internal static OciProcess Build(ExecCreateRequest request, OciProcess container, ContainerConfig config, string hostname, string home) =>
+    internal static OciProcess Build(
+        ExecCreateRequest request, OciProcess container, ContainerConfig config, string hostname, string home) =>
         container with
     {
         Args = [.. request.Cmd],

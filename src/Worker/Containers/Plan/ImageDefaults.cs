@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Images;
 
@@ -39,7 +39,7 @@ internal static class ImageDefaults
             Healthcheck = HealthCheck.Merge(asked.Healthcheck, image.Healthcheck),
             Image = asked.Image,
             Volumes = asked.Volumes.Keys.Concat(image.Volumes?.Keys ?? []).Distinct(StringComparer.Ordinal)
-                .ToDictionary(v => v, _ => new Orchestrator.Shared.Model.EmptyObject(), StringComparer.Ordinal),
+                .ToDictionary(v => v, _ => new EmptyObject(), StringComparer.Ordinal),
             WorkingDir = string.IsNullOrEmpty(asked.WorkingDir) ? image.WorkingDir : asked.WorkingDir,
             Entrypoint = entrypoint,
             NetworkDisabled = asked.NetworkDisabled,
@@ -68,9 +68,9 @@ internal static class ImageDefaults
         return labels;
     }
 
-    private static Dictionary<string, Orchestrator.Shared.Model.EmptyObject> Ports(ContainerConfig asked, ImageConfig image)
+    private static Dictionary<string, EmptyObject> Ports(ContainerConfig asked, ImageConfig image)
     {
-        var ports = new Dictionary<string, Orchestrator.Shared.Model.EmptyObject>(StringComparer.Ordinal);
+        var ports = new Dictionary<string, EmptyObject>(StringComparer.Ordinal);
         foreach (var port in asked.ExposedPorts.Keys.Concat(image.ExposedPorts?.Keys ?? []))
             ports[port.Contains('/') ? port : port + "/tcp"] = new();
         return ports;

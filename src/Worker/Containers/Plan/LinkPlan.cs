@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
@@ -172,7 +174,8 @@ internal static class LinkPlan
 
     private static bool IsOnDefault(StoredContainer container) =>
         (!container.LeftMode && ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode) == ContainerNetworkPlan.DefaultNetwork)
-        || (container.Networking?.EndpointsConfig.Keys.Any(k => ContainerNetworkPlan.NameOf(k) == ContainerNetworkPlan.DefaultNetwork) ?? false);
+        || (container.Networking?.EndpointsConfig.Keys.Any(k => ContainerNetworkPlan.NameOf(k) == ContainerNetworkPlan.DefaultNetwork)
+            ?? false);
 
     private static string? AddressOf(ContainerSnapshot target) =>
         target.State.Endpoints.FirstOrDefault(e => e.NetworkName == ContainerNetworkPlan.DefaultNetwork)?.Address;

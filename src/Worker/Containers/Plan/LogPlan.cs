@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Plan;

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Volumes.Plan;
 
@@ -85,7 +86,8 @@ internal sealed record MountPlan
 
     /// <summary><c>SOURCE:TARGET[:ro,rw,z,Z,PROPAGATION]</c>, <c>VOLUME:TARGET[:ro,rw,z,Z,nocopy]</c> or <c>TARGET</c></summary>
     private static void AddBind(
-        string text, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes, List<Problem> problems)
+        string text, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes,
+        List<Problem> problems)
     {
         var parts = text.Split(':');
         if (parts is [['/', ..] only])
@@ -170,7 +172,8 @@ internal sealed record MountPlan
     }
 
     private static void AddMount(
-        Mount mount, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes, List<Problem> problems)
+        Mount mount, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes,
+        List<Problem> problems)
     {
         if (!CheckTarget(mount.Target, where, problems))
             return;
@@ -243,7 +246,8 @@ internal sealed record MountPlan
             new BindSource(source, bindRequest.Creates, bindRequest.Where),
             new MountPoint
             {
-                Type = "bind", Source = source, Destination = clean, Mode = bindRequest.Mode, Rw = !readOnly, Propagation = bindRequest.Propagation,
+                Type = "bind", Source = source, Destination = clean, Mode = bindRequest.Mode, Rw = !readOnly,
+                Propagation = bindRequest.Propagation,
             }));
     }
 

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
@@ -38,7 +39,9 @@ internal sealed record NamespaceModes
 
     /// <summary>The container of <c>container:REFERENCE</c>.</summary>
     internal static string? ContainerOf(string mode) =>
-        mode.StartsWith(ContainerPrefix, StringComparison.Ordinal) && mode.Length > ContainerPrefix.Length ? mode[ContainerPrefix.Length..] : null;
+        mode.StartsWith(ContainerPrefix, StringComparison.Ordinal) && mode.Length > ContainerPrefix.Length
+            ? mode[ContainerPrefix.Length..]
+            : null;
 
     /// <summary>
     /// Replaces the names of joined containers by their ids, so that a renamed container is still found.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Plan;
@@ -64,7 +65,8 @@ public static class ResourcePlan
     }
 
     /// <param name="blocks">Numbers of the block devices that the limits name.</param>
-    internal static OciResources Build(HostConfig host, HostFacts facts, ImmutableDictionary<string, (uint Major, uint Minor)> blocks) => new()
+    internal static OciResources Build(HostConfig host, HostFacts facts, ImmutableDictionary<string, (uint Major, uint Minor)> blocks) =>
+        new()
     {
         Devices = SpecDefaults.DeviceRules,
         Memory = Memory(host, facts),

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Plan;

@@ -1,6 +1,6 @@
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers.Life;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Containers.Supervision;
 
 namespace Orchestrator.Worker.Containers.Plan;
 

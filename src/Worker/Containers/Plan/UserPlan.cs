@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Plan;
 

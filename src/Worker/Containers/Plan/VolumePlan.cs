@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
@@ -33,7 +33,8 @@ internal static class VolumePlan
     /// <param name="names">Returns a new name for each volume that has none.</param>
     /// <param name="mountpoint">Returns the directory of a volume on the host.</param>
     internal static ImmutableArray<StoredMount> Build(
-        MountPlan own, IEnumerable<string> anonymous, IReadOnlyList<InheritedMounts> inherited, Func<string> names, Func<string, string> mountpoint)
+        MountPlan own, IEnumerable<string> anonymous, IReadOnlyList<InheritedMounts> inherited, Func<string> names, Func<string,
+        string> mountpoint)
     {
         var taken = own.Mounts.Select(m => m.Destination).Concat(own.Volumes.Select(v => v.Target)).ToHashSet(StringComparer.Ordinal);
         var all = new Dictionary<string, StoredMount>(StringComparer.Ordinal);

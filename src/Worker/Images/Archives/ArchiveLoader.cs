@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Archives;
@@ -101,7 +103,8 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
 
     private ImmutableArray<(StoredImage, ImmutableArray<ImageReference>)> ReadOci(ArchiveIndex archive)
     {
-        var chosen = Listed(archive).SelectMany(d => HasAllPlatforms(archive, d) ? [(d, d.Annotations)] : Manifests(archive, d, d.Annotations))
+        var chosen = Listed(archive)
+            .SelectMany(d => HasAllPlatforms(archive, d) ? [(d, d.Annotations)] : Manifests(archive, d, d.Annotations))
             .ToList();
         if (chosen.Count == 0)
             throw ImageException.Bad($"the archive contains no image for {HostPlatform.Os}/{HostPlatform.Architecture}");

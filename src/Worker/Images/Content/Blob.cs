@@ -1,5 +1,5 @@
 using System.Buffers;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Images.Content;
 

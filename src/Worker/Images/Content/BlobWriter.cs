@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Images.Content;
@@ -69,7 +69,9 @@ internal sealed class BlobWriter : ForwardStream
     internal Blob Commit(string? expected = null)
     {
         file.Flush();
-        var digest = expected?.StartsWith(Digests.Sha512, StringComparison.Ordinal) == true ? Sha512() : Digests.Compute(hash.GetHashAndReset());
+        var digest = expected?.StartsWith(Digests.Sha512, StringComparison.Ordinal) == true
+            ? Sha512()
+            : Digests.Compute(hash.GetHashAndReset());
         if (expected is not null && digest != expected)
             throw ImageException.Bad($"content does not match its digest: expected {expected}, but the {length} bytes have {digest}");
         pins.Add(digest);

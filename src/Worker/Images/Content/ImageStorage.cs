@@ -2,7 +2,8 @@ using System.Collections.Immutable;
 using System.IO.Compression;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Sharing;
 using Orchestrator.Worker.Images.Trust;
 using Orchestrator.Worker.Images.Unpack;
@@ -11,7 +12,8 @@ namespace Orchestrator.Worker.Images.Content;
 
 /// <summary>The on-disk storage of images: blobs, unpacked layers, the catalog and the build cache.</summary>
 internal sealed class ImageStorage(
-    string dataRoot, IContentReferences references, CorruptRecordStore unreadable, TimeProvider time, Action<ImageEvent> onEvent) : IDisposable
+    string dataRoot, IContentReferences references, CorruptRecordStore unreadable, TimeProvider time,
+    Action<ImageEvent> onEvent) : IDisposable
 {
     internal Pins Pins { get; } = new();
     internal BlobStore Blobs => field ??= new(Path.Combine(dataRoot, "content"), Pins);

@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Http.Headers;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Registry;
 
 /// <summary>Downloads one blob into the content store. If the connection breaks, the download continues where it stopped.</summary>
-internal sealed class BlobDownload(RegistrySession session, string repository, RegistryClientSettings host, BlobStore blobs, Pins.Scope scope)
+internal sealed class BlobDownload(
+    RegistrySession session, string repository, RegistryClientSettings host, BlobStore blobs, Pins.Scope scope)
 {
     private const int ChunkSize = 256 * 1024;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Registry;
@@ -66,7 +66,8 @@ internal sealed class BlobUpload(RegistrySession session, string repository, Reg
         return Next(response, what);
     }
 
-    private async Task<string> SendAsync(string uploadUrl, Blob blob, long from, string what, Action<long> onProgress, CancellationToken stop)
+    private async Task<string> SendAsync(
+        string uploadUrl, Blob blob, long from, string what, Action<long> onProgress, CancellationToken stop)
     {
         using var response = await session.SendAsync(
             HttpMethod.Patch,

@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Trust;
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Sharing;
 using Orchestrator.Worker.Images.Trust;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Registry;
@@ -8,7 +9,8 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>
 /// A plugin in a registry: an image whose config describes a plugin. Its blobs are on this host only during the transfer.
 /// </summary>
-internal sealed class PluginImage(ImageStorage content, RegistrySession session, RegistryClientSettings host, Pins.Scope scope, ImageReference name)
+internal sealed class PluginImage(
+    ImageStorage content, RegistrySession session, RegistryClientSettings host, Pins.Scope scope, ImageReference name)
 {
     internal required IProgress<ProgressMessage> Progress { get; init; }
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Registry;

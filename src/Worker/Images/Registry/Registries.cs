@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Sharing;
@@ -78,7 +80,8 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
 
     /// <summary>Pulls every tag of a repository.</summary>
     internal async Task PullAllAsync(
-        string repository, RegistryAuth credentials, IProgress<ProgressMessage> progress, CancellationToken stop, PullOptions? choice = null)
+        string repository, RegistryAuth credentials, IProgress<ProgressMessage> progress, CancellationToken stop,
+        PullOptions? choice = null)
     {
         var name = ImageReference.Parse(repository);
         var tags = await Own(name, "pull", credentials).RunAsync(session => TagPages.ReadAsync(session, name, stop), stop);

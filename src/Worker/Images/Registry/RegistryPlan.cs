@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Worker.Images.Registry;

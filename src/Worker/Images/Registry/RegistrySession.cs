@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Authentication;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Polly;
 
 namespace Orchestrator.Worker.Images.Registry;
@@ -25,7 +25,8 @@ internal sealed partial class RegistrySession : IDisposable
     private volatile AuthenticationHeaderValue? authorization;
 
     /// <param name="scopes">The scopes of the calls, as token services name it (<c>repository:library/busybox:pull</c>).</param>
-    internal RegistrySession(RegistryEndpoint endpoint, ImmutableArray<string> scopes, RegistryAuth credentials, RegistryClientSettings host)
+    internal RegistrySession(
+        RegistryEndpoint endpoint, ImmutableArray<string> scopes, RegistryAuth credentials, RegistryClientSettings host)
     {
         // The credentials are the registry's and must not be sent to a mirror.
         (Endpoint, this.scopes, this.credentials,

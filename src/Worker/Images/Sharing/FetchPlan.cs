@@ -41,7 +41,8 @@ internal sealed record FetchPlan(string? Ask, ImmutableArray<int> Wanted, TimeSp
     /// <param name="missing">The chunks that this node does not have, in ascending order.</param>
     /// <param name="coming">Those of them that nodes are sending.</param>
     internal static FetchPlan Next(
-        IReadOnlyList<int> missing, IReadOnlyList<InFlightChunk> coming, IReadOnlyList<FetchSource> sources, FetchTiming timing, TimeSpan now)
+        IReadOnlyList<int> missing, IReadOnlyList<InFlightChunk> coming, IReadOnlyList<FetchSource> sources, FetchTiming timing,
+        TimeSpan now)
     {
         var (asked, usual) = timing;
         if (asked is { } since && since + ClaimTimeout > now)

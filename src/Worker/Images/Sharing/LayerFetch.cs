@@ -5,7 +5,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;
 

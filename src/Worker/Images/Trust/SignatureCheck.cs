@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;
 
@@ -77,7 +78,8 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
     {
         if (await Referrers.ReadAsync(session, name, digest, stop) is not { } list)
             return null;
-        foreach (var entry in RegistryResponseReader.Parse(list, "the list of signatures", OciContentJson.Default.OciIndex).Manifests.Take(MaxSignatures))
+        foreach (var entry in RegistryResponseReader.Parse(list, "the list of signatures", OciContentJson.Default.OciIndex)
+            .Manifests.Take(MaxSignatures))
         {
             if (!Digests.IsValid(entry.Digest) || await ReadAsync($"v2/{name.Path}/manifests/{entry.Digest}", stop) is not { } manifest)
                 continue;

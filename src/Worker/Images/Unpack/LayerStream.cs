@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Content;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Images.Unpack;
 

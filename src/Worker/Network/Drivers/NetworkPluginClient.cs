@@ -58,7 +58,8 @@ internal sealed class NetworkPluginClient(Plugin plugin, TimeSpan? limit = null)
     }
 
     /// <summary>Informs the driver about a node that has come to the cluster.</summary>
-    internal Task NotifyNodeJoinedAsync(IPAddress node, bool isSelf) => plugin.CallAsync(DiscoverNew, new(Node, new(node.ToString(), isSelf)), limit);
+    internal Task NotifyNodeJoinedAsync(IPAddress node, bool isSelf) =>
+        plugin.CallAsync(DiscoverNew, new(Node, new(node.ToString(), isSelf)), limit);
 
     /// <summary>Informs the driver about another node that has left the cluster.</summary>
     internal Task NotifyNodeLeftAsync(IPAddress node) => plugin.CallAsync(DiscoverDelete, new(Node, new(node.ToString(), false)), limit);

@@ -27,7 +27,8 @@ internal sealed class NodeDiscovery(PluginHost plugins, PluginHoldStore holds)
                 continue;
             try
             {
-                var driver = new NetworkPluginClient(await plugins.GetNowAsync(name, NetworkPluginClient.Kind, CancellationToken.None), CallTimeout);
+                var driver =
+                    new NetworkPluginClient(await plugins.GetNowAsync(name, NetworkPluginClient.Kind, CancellationToken.None), CallTimeout);
                 if (await driver.SpansHostsAsync())
                     await NotifyAsync(driver, known, nodes, table.Local);
                 notified[name] = nodes;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Plugins;
 
@@ -12,7 +12,9 @@ namespace Orchestrator.Worker.Network.Drivers;
 /// <summary>Asks plugins for containers' addresses and interfaces. For endpoints on other networks its methods do nothing.</summary>
 internal sealed class PluginEndpoints(PluginHost plugins, PluginHoldStore holds, PluginHoldReleaser returns, AddressReplay replay)
 {
-    /// <summary>Asks for the addresses of a container's endpoints. The caller has to release them with <see cref="ReleaseAsync"/>.</summary>
+    /// <summary>
+    /// Asks for the addresses of a container's endpoints. The caller has to release them with <see cref="ReleaseAsync"/>.
+    /// </summary>
     /// <exception cref="NetworkException">A plugin refused, or does not respond.</exception>
     internal async Task<SandboxRequest> OpenAsync(SandboxRequest container)
     {

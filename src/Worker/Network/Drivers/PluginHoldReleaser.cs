@@ -42,7 +42,8 @@ internal sealed class PluginHoldReleaser(PluginHoldStore holds, PluginHost plugi
         {
             if (hold.Driver is not null)
                 await DisconnectAsync(
-                    hold, new NetworkPluginClient(await plugins.GetNowAsync(hold.Driver, NetworkPluginClient.Kind, CancellationToken.None), CallTimeout));
+                    hold, new NetworkPluginClient(
+                        await plugins.GetNowAsync(hold.Driver, NetworkPluginClient.Kind, CancellationToken.None), CallTimeout));
             if (hold.AddressDriver is not null)
                 await ReleaseAsync(
                     hold, new AddressDriver(

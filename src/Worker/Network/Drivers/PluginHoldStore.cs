@@ -106,7 +106,8 @@ internal sealed class PluginHoldStore(string folder, CorruptRecordStore unreadab
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), NetworkJson.Default.PluginHold) ?? throw new JsonException("it is empty");
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), NetworkJson.Default.PluginHold)
+                ?? throw new JsonException("it is empty");
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))
         {

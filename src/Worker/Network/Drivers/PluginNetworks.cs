@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Plugins;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
@@ -39,7 +39,9 @@ internal static class PluginResponsePlan
         if (!BridgeOptions.IsValidPrefix(prefix))
             throw Refused($"'{prefix}' cannot begin the name of an interface (InterfaceName.DstPrefix)");
         var routes = Routes(response);
-        var gateway = string.IsNullOrEmpty(response.Gateway) ? routes.FirstOrDefault(IsDefault)?.NextHop : Address(response.Gateway, "Gateway");
+        var gateway = string.IsNullOrEmpty(response.Gateway)
+            ? routes.FirstOrDefault(IsDefault)?.NextHop
+            : Address(response.Gateway, "Gateway");
         return endpoint with
         {
             HostLink = link,

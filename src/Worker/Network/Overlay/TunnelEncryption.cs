@@ -101,7 +101,8 @@ internal sealed class TunnelEncryption(string keyPath, TunnelPublicKey published
         var peers = table.Peers.Concat(applied.Peers).ToHashSet();
         var associations = ipsec!.List(IpsecMessages.DumpAssociations, IpsecMessages.ReadAssociation)
             .Where(found => peers.Contains(found.Source) || peers.Contains(found.Destination))
-            .Select(found => found.Key.Length > 0 ? found : expected.Associations.FirstOrDefault(a => a with { Key = "" } == found) ?? found);
+            .Select(found =>
+                found.Key.Length > 0 ? found : expected.Associations.FirstOrDefault(a => a with { Key = "" } == found) ?? found);
         var policies = ipsec.List(IpsecMessages.DumpPolicies, IpsecMessages.ReadPolicy)
             .Where(found => found.Port == table.EncryptedPort || found.Port == applied.EncryptedPort);
         return new([.. associations], [.. policies]);

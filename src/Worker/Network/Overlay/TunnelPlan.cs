@@ -56,7 +56,8 @@ internal sealed record TunnelEntries(
 /// <summary>The changes from the existing entries to the wanted ones.</summary>
 internal sealed record TunnelPlan(TunnelEntries Add, TunnelEntries Remove)
 {
-    internal static TunnelPlan Diff(TunnelEntries actual, TunnelEntries desired) => new(Add: Without(desired, actual), Remove: Without(actual, desired));
+    internal static TunnelPlan Diff(TunnelEntries actual, TunnelEntries desired) =>
+        new(Add: Without(desired, actual), Remove: Without(actual, desired));
 
     private static TunnelEntries Without(TunnelEntries all, TunnelEntries some) => new(
         all.Tunnels.Except(some.Tunnels), all.Peers.Except(some.Peers), all.Neighbours.Except(some.Neighbours), all.Routes.Except(

@@ -21,7 +21,8 @@ internal sealed record EjectionPlan(ImmutableDictionary<IPAddress, Ejection> Kno
     internal static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(1);
 
     /// <param name="unresponsive">Backends that got a connection a while ago and have not responded.</param>
-    internal static EjectionPlan Build(ImmutableDictionary<IPAddress, Ejection> known, IEnumerable<IPAddress> unresponsive, DateTimeOffset now)
+    internal static EjectionPlan Build(
+        ImmutableDictionary<IPAddress, Ejection> known, IEnumerable<IPAddress> unresponsive, DateTimeOffset now)
     {
         foreach (var address in unresponsive)
         {

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Runtime.Network;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;

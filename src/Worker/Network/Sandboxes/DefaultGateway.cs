@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Sandboxes;

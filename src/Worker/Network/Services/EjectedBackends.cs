@@ -37,7 +37,8 @@ internal sealed class EjectedBackends(HostState state, HostKernel kernel, TimePr
         foreach (var address in silent)
             kernel.Outliers.Forget(address);
         // An address that no service has any more may soon be another task's.
-        var plan = EjectionPlan.Build(known.RemoveRange(known.Keys.Where(address => !backends.Contains(address))), silent, time.GetUtcNow());
+        var plan =
+            EjectionPlan.Build(known.RemoveRange(known.Keys.Where(address => !backends.Contains(address))), silent, time.GetUtcNow());
         known = plan.Known;
         if (plan.Ejected.SetEquals(state.Ejected))
             return false;

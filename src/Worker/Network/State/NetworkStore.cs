@@ -34,7 +34,8 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
     }
 
     internal void SaveNetworks(NetworksFile file) =>
-        AtomicFile.Replace(Path.Combine(root, "networks.json"), JsonSerializer.SerializeToUtf8Bytes(file, NetworkJson.Default.NetworksFile));
+        AtomicFile.Replace(
+            Path.Combine(root, "networks.json"), JsonSerializer.SerializeToUtf8Bytes(file, NetworkJson.Default.NetworksFile));
 
     internal ServiceTable? LoadServices() =>
         Load(Path.Combine(root, "services.json"), NetworkJson.Default.ServiceTable, "the services' ports and names",

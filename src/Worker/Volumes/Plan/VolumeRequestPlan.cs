@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Volumes.Plan;
 

@@ -30,7 +30,8 @@ public sealed class JsonStreamReaderTests
     private static async Task<List<string>> ReadAsync(string text, int chunkSize)
     {
         var values = new List<string>();
-        await foreach (var value in JsonStreamReader.ReadAsync(new ChunkedStream(Encoding.UTF8.GetBytes(text), chunkSize), CancellationToken.None))
+        await foreach (
+            var value in JsonStreamReader.ReadAsync(new ChunkedStream(Encoding.UTF8.GetBytes(text), chunkSize), CancellationToken.None))
             values.Add(value.GetRawText());
         return values;
     }

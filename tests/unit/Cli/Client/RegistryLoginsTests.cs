@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Tests.Unit.Cli.Client;
 

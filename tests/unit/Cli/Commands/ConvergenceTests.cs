@@ -34,7 +34,8 @@ public sealed class ConvergenceTests
 
     [Fact]
     public void All_replicas_running_is_the_end() =>
-        Assert.Equal(ConvergenceState.Running, Judge(Service(2), default, Task("a", 1, TaskState.Running), Task("b", 2, TaskState.Running)).Outcome);
+        Assert.Equal(
+            ConvergenceState.Running, Judge(Service(2), default, Task("a", 1, TaskState.Running), Task("b", 2, TaskState.Running)).Outcome);
 
     [Fact]
     public void No_replicas_wanted_is_the_end_at_once() => Assert.Equal(ConvergenceState.Running, Judge(Service(0), default).Outcome);
@@ -83,7 +84,8 @@ public sealed class ConvergenceTests
     public void A_failure_is_not_final_while_attempts_are_left()
     {
         var two = new RestartPolicy { Condition = RestartCondition.OnFailure, MaxAttempts = 1 };
-        Assert.Equal(ConvergenceState.Waiting, Judge(Service(1, two), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
+        Assert.Equal(
+            ConvergenceState.Waiting, Judge(Service(1, two), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
         Assert.Equal(ConvergenceState.Failed, Judge(Service(1, two), default,
             Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x"), Task("bb", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
     }
@@ -114,12 +116,14 @@ public sealed class ConvergenceTests
     [Theory]
     [InlineData(UpdateState.Paused, "update paused due to failure", false, ConvergenceState.Failed, "update paused due to failure")]
     [InlineData(UpdateState.RollbackPaused, "rollback paused", true, ConvergenceState.Failed, "rollback paused")]
-    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, ConvergenceState.Waiting, "rolling back, 1/1 running: update rolled back")]
+    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, ConvergenceState.Waiting,
+        "rolling back, 1/1 running: update rolled back")]
     [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, ConvergenceState.Failed, "update failed, rolled back")]
     [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, ConvergenceState.Waiting,
         "1/1 running, verifying that they keep running")]
     [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, ConvergenceState.Running, "1/1 running")]
-    [InlineData(UpdateState.Updating, "update in progress", false, ConvergenceState.Waiting, "1/1 running, verifying that they keep running")]
+    [InlineData(
+        UpdateState.Updating, "update in progress", false, ConvergenceState.Waiting, "1/1 running, verifying that they keep running")]
     [InlineData(UpdateState.Completed, "update completed", false, ConvergenceState.Running, "1/1 running")]
     public void An_update_is_waited_for_to_its_end(UpdateState state, string message, bool asked, object outcome, string text)
     {
@@ -154,7 +158,8 @@ public sealed class ConvergenceTests
         Assert.Contains("no suitable node", early.Text, StringComparison.Ordinal);
         var late = Judge(Service(1), TimeSpan.FromSeconds(11), waiting);
         Assert.Equal(
-            (ConvergenceState.Failed, "web.1: no suitable node (scheduling constraints not satisfied on 1 node)"), (late.Outcome, late.Reason));
+            (ConvergenceState.Failed, "web.1: no suitable node (scheduling constraints not satisfied on 1 node)"),
+            (late.Outcome, late.Reason));
     }
 
     [Theory]

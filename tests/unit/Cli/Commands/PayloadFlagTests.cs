@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 

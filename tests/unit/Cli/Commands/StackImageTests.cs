@@ -90,7 +90,8 @@ public sealed class StackImageTests
         await using var engine = (await StartAsync()).On("POST /build", "");
         Assert.Equal(0, (await DeployAsync(engine, $"image: shop:1, pull_policy: build, build: {build}")).Code);
         Assert.Contains(
-            parameters, engine.Calls.Single(c => c.Call.StartsWith("POST /build", StringComparison.Ordinal)).Call, StringComparison.Ordinal);
+            parameters, engine.Calls.Single(c => c.Call.StartsWith("POST /build", StringComparison.Ordinal)).Call,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Containers;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose;
 

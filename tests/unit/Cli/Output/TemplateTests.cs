@@ -2,7 +2,7 @@ using System.Text.Json;
 using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Cli.Output.Templates;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Cli.Output;
 
@@ -42,7 +42,8 @@ public sealed class TemplateTests
     [InlineData("{{/* note */}}x", "x")]
     [InlineData("{{split \"a:b\" \":\"}}", "[a b]")]
     [InlineData("{{.None}} {{.Deep.Missing}}", "<no value> <no value>")]
-    public void Templates_behave_as_in_Go(string template, string expected) => Assert.Equal(expected, Template.Parse(template).Render(Data));
+    public void Templates_behave_as_in_Go(string template, string expected) =>
+        Assert.Equal(expected, Template.Parse(template).Render(Data));
 
     [Theory]
     [InlineData("{{.HostConfig.Memory}} {{.HostConfig.Binds}} {{.Config.Labels}} {{len .Mounts}}", "5 [] map[] 0")]

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.Conditions;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Architecture;

@@ -1,4 +1,4 @@
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Joining;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Members.Joining;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Protocol;
 

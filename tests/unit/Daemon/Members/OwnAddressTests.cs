@@ -1,5 +1,5 @@
 using System.Net;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Identity;
 
 namespace Orchestrator.Tests.Unit.Daemon.Members;
 

@@ -1,6 +1,6 @@
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Manager.Dispatch;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager;
 

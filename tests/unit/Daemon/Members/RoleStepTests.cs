@@ -1,4 +1,4 @@
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Roles;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Daemon.Members;

@@ -2,6 +2,8 @@ using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;

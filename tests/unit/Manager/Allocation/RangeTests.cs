@@ -1,7 +1,11 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
@@ -222,7 +226,8 @@ public sealed class RangeTests
         var id = scene.Create(Scene.On(Scene.Spec("web", 300), "front"));
         scene.Settle();
         var old = Scene.NodeOf(2);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } }) { At = scene.Now });
+        scene.Do(new JoinNode(
+            old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } }) { At = scene.Now });
         scene.Update(id, s => s with { Mode = new() { Replicated = new() { Replicas = 310 } } });
         scene.Settle();
         Assert.All(scene.Tasks, t => Assert.Equal(new NodeId("node-1"), t.NodeId));

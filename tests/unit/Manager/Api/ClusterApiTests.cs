@@ -1,6 +1,8 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
@@ -9,7 +9,8 @@ public sealed class JournalSpaceGuardTests
     private static readonly CreateService Create = new(new("a"), Scene.Spec("web")) { At = Scene.Start };
 
     [Fact]
-    public void A_disk_with_free_space_refuses_nothing() => new JournalSpaceGuard("/j", () => JournalSpaceGuard.MinFreeBytes, () => 0).RequireSpace(Create);
+    public void A_disk_with_free_space_refuses_nothing() =>
+        new JournalSpaceGuard("/j", () => JournalSpaceGuard.MinFreeBytes, () => 0).RequireSpace(Create);
 
     [Fact]
     public void A_write_that_would_take_the_last_free_space_is_refused_with_a_message()
@@ -24,6 +25,7 @@ public sealed class JournalSpaceGuardTests
     {
         var remove = new RemoveService(new("a")) { At = Scene.Start };
         new JournalSpaceGuard("/j", () => 0, () => JournalSpaceGuard.MinFreeBytesForRemovals).RequireSpace(remove);
-        Assert.Throws<ApiException>(() => new JournalSpaceGuard("/j", () => 0, () => JournalSpaceGuard.MinFreeBytesForRemovals - 1).RequireSpace(remove));
+        Assert.Throws<ApiException>(() =>
+            new JournalSpaceGuard("/j", () => 0, () => JournalSpaceGuard.MinFreeBytesForRemovals - 1).RequireSpace(remove));
     }
 }

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 

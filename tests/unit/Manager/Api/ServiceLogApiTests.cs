@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Shared.Http;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;

@@ -1,4 +1,6 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
@@ -25,7 +27,8 @@ public sealed class StackApiTests : ShopScene
     public async Task A_stack_is_one_command_with_an_id_for_each_object()
     {
         var node = Node();
-        node.NextOutcome = new Outcome(7, null, new StackReply { Changes = [new StackChange("service", "a_x", "id", StackAction.Created)] });
+        node.NextOutcome =
+            new Outcome(7, null, new StackReply { Changes = [new StackChange("service", "a_x", "id", StackAction.Created)] });
         var call = await node.SendAsync(
             "PUT", "/orch/stacks/a", """{"Networks":[{"Name":"a_default"}],"Services":[{"Name":"a_x"},{"Name":"a_y"}],"Prune":true}""");
         Assert.Equal(200, call.Status);

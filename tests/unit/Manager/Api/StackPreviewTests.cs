@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Rules;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
@@ -61,7 +62,7 @@ public sealed class StackPreviewTests
         var network = Assert.Single(node.Current.Networks.Values);
         node.Current = node.Current with
         {
-            Networks = node.Current.Networks.SetItem(network.Id, Orchestrator.Manager.State.VxlanId.Give(network, 4098)),
+            Networks = node.Current.Networks.SetItem(network.Id, VxlanId.Give(network, 4098)),
         };
         var shown = (await node.SendAsync("GET", "/orch/stacks/a")).Text;
         var preview = await node.SendAsync("POST", "/orch/stacks/a/preview", shown);

@@ -30,7 +30,8 @@ public sealed class TaskContainersTests
 
     private static string Id(char letter) => new(letter, 25);
 
-    private static ServiceTask NewTask(char id, string service, int slot, string container, TaskState wanted, TaskState state, int second) =>
+    private static ServiceTask NewTask(
+        char id, string service, int slot, string container, TaskState wanted, TaskState state, int second) =>
         new()
     {
         Id = new(Id(id)), Spec = new(), ServiceName = service, Slot = slot, NodeId = new("node"), DesiredState = wanted,
@@ -108,7 +109,8 @@ public sealed class TaskContainersTests
     [InlineData(".1", false)]
     [InlineData("redis:7.2", false)]
     [InlineData("", false)]
-    public void Some_names_only_tasks_have(string reference, bool expected) => Assert.Equal(expected, TaskContainers.HasTaskNameForm(reference));
+    public void Some_names_only_tasks_have(string reference, bool expected) =>
+        Assert.Equal(expected, TaskContainers.HasTaskNameForm(reference));
 
     [Theory]
     [InlineData("web.1", true)]

@@ -4,6 +4,8 @@ using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
@@ -115,11 +117,13 @@ public sealed class SecurityTests
         cluster.Do(new SetManager(node.Id, null) { At = Now.AddMinutes(1) });
         Assert.Contains("it was demoted", RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Manager), StringComparison.Ordinal);
         Assert.Null(RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Member));
-        Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Manager)); // promoted again
+        // promoted again
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Manager));
 
         cluster.Do(new RemoveNode(node.Id, Force: true) { At = Now.AddMinutes(3) });
         Assert.Equal(
-            RevocationCheck.Removed(node.Id), RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Member));
+            RevocationCheck.Removed(node.Id),
+            RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Member));
 
         // One that this manager has not heard of yet may be its next leader.
         Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { NodeId = new("unheard") }, RpcAccess.Manager));

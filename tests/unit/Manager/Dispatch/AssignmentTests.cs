@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Dispatch;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;

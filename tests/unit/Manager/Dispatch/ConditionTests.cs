@@ -3,7 +3,10 @@ using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;

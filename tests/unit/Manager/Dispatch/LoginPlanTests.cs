@@ -1,7 +1,10 @@
 using System.Text;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Tests.Unit.Manager.Api;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;

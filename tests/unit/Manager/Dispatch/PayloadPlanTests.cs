@@ -1,6 +1,8 @@
 using Orchestrator.Manager.Dispatch;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.State;
 
@@ -23,7 +25,8 @@ public sealed class PayloadPlanTests
         Assert.Equal(("s", false), (sent.Name, sent.Template));
         Assert.Equal("data of s"u8, sent.Data);
         Assert.Empty(
-            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None).Message!.Secrets);
+            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None)
+                .Message!.Secrets);
         scene.Obey();
         Assert.Null(Next());
         scene.Do(new RemoveService(service) { At = scene.Now });
@@ -77,7 +80,8 @@ public sealed class PayloadPlanTests
         var sent = Assert.Single(Next()!.Logins);
         Assert.Equal((service, ann), (sent.ServiceId, sent.Credentials));
         Assert.Empty(
-            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None).Message!.Logins);
+            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None)
+                .Message!.Logins);
 
         Update(ann);
         Assert.Empty(Next()?.Logins ?? []);
@@ -107,7 +111,8 @@ public sealed class PayloadPlanTests
 
     private Assignments? Next()
     {
-        (var message, sentState) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-1"), "s", sentState, DeregistrationPlan.None);
+        (var message, sentState) =
+            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-1"), "s", sentState, DeregistrationPlan.None);
         return message;
     }
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
 
@@ -24,7 +25,8 @@ public sealed class QuarantineTests
         scene.Create(Scene.On(Scene.Publishing(Scene.Spec("good", 3), new PortConfig { TargetPort = 80 }), "net"));
         scene.Create(Scene.On(Scene.Publishing(Scene.Spec("bad", 3), new PortConfig { TargetPort = 80 }), "net"));
         Settle([.. ControlTurn.Reconcilers.Select(r => r.Name == name ? r with { Plan = ThrowsOnBad(r) } : r)]);
-        Assert.Equal(3, scene.Tasks.Count(t => ServiceName(t) == "good" && t.Status.State == TaskState.Assigned && t.NetworksAttachments.Count > 0));
+        Assert.Equal(
+            3, scene.Tasks.Count(t => ServiceName(t) == "good" && t.Status.State == TaskState.Assigned && t.NetworksAttachments.Count > 0));
         Assert.Contains(log.Lines,
             l => l.Contains($"{name} of service bad", StringComparison.Ordinal) && l.Contains("no bad ones", StringComparison.Ordinal));
     }
@@ -67,7 +69,8 @@ public sealed class QuarantineTests
     public void A_command_that_would_throw_when_it_is_applied_is_left_out()
     {
         scene.Create(Scene.Spec("web", 2));
-        var broken = new Reconciler("broken", (_, now, _) => new([new DeleteTasks([default]) { At = now }, new Turn([null!]) { At = now }]));
+        var broken =
+            new Reconciler("broken", (_, now, _) => new([new DeleteTasks([default]) { At = now }, new Turn([null!]) { At = now }]));
         Settle([broken, .. ControlTurn.Reconcilers]);
         Assert.All(scene.Tasks, t => Assert.Equal(TaskState.Assigned, t.Status.State));
         Assert.Contains(log.Lines, l => l.Contains("Turn of broken", StringComparison.Ordinal));
@@ -75,7 +78,8 @@ public sealed class QuarantineTests
 
     private string ServiceName(ServiceTask task) => scene.State.Services[task.ServiceId].Spec.Name;
 
-    private Decision Plan(IReadOnlyList<Reconciler>? reconcilers) => ControlTurn.Plan(scene.State, scene.Now, scene.Ids, quarantine, reconcilers);
+    private Decision Plan(IReadOnlyList<Reconciler>? reconcilers) =>
+        ControlTurn.Plan(scene.State, scene.Now, scene.Ids, quarantine, reconcilers);
 
     private void Settle(IReadOnlyList<Reconciler>? reconcilers)
     {

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Tests.Doubles;
@@ -307,7 +307,8 @@ public sealed class DependencyTests
         scene.Settle();
     }
 
-    private void Report(ServiceTask task, TaskState state, string? error, TaskContainerStatus? container = null) => scene.Do(new ReportTasks(
+    private void Report(ServiceTask task, TaskState state, string? error, TaskContainerStatus? container = null) =>
+        scene.Do(new ReportTasks(
         [new(scene.State.Tasks[task.Id].NodeId,
             [new()
             {

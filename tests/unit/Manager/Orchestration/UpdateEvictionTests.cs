@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Manager.Leadership;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
@@ -94,7 +94,8 @@ public sealed class UpdateEvictionTests
             var service = scene.State.Services[id] with { UpdateStatus = Status with { Message = message } };
             var state = scene.State with { Services = scene.State.Services.SetItem(id, service) };
             var placement = ControlTurn.Reconcilers.Where(r => r.Name == "placement").ToList();
-            return ControlTurn.Plan(state, scene.Now, new(RandomNumberGenerator.Fill), reconcilers: placement).Commands.OfType<SetDesiredStates>()
+            return ControlTurn.Plan(state, scene.Now, new(RandomNumberGenerator.Fill), reconcilers: placement)
+                .Commands.OfType<SetDesiredStates>()
                 .Count();
         }
     }

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.Leadership;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Scheduling;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State;

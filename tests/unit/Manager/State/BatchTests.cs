@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
 

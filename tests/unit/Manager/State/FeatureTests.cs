@@ -1,6 +1,8 @@
 using Orchestrator.Manager.Dispatch;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 

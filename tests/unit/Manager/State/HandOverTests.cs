@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.Raft;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State;

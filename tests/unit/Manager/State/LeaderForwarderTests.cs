@@ -1,5 +1,7 @@
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.State;

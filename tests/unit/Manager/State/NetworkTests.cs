@@ -1,6 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 

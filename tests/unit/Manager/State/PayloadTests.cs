@@ -1,5 +1,7 @@
 using System.Text;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State;

@@ -1,7 +1,9 @@
 using System.Text;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State;

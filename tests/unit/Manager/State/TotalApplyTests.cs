@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Records;

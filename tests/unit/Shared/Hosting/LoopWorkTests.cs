@@ -82,7 +82,8 @@ public sealed class LoopWorkTests
     [Fact]
     public async Task A_loop_outlives_every_failure_and_ends_with_its_stop()
     {
-        var work = new LoopWork("carrier", TimeProvider.System, log) { RetryBackoff = new() { First = TimeSpan.FromMilliseconds(1), Max = TimeSpan.FromMilliseconds(2) } };
+        var work = new LoopWork("carrier", TimeProvider.System,
+            log) { RetryBackoff = new() { First = TimeSpan.FromMilliseconds(1), Max = TimeSpan.FromMilliseconds(2) } };
         using var stop = new CancellationTokenSource();
         var rounds = 0;
         await work.ForeverAsync("carrying", () =>

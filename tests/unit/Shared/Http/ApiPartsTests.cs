@@ -2,7 +2,11 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 

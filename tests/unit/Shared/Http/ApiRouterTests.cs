@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 

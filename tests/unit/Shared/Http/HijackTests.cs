@@ -5,7 +5,9 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
@@ -55,7 +57,8 @@ public sealed class HijackTests : IAsyncLifetime
             {
                 var read = await client.Input.ReadAsync(client.Stopping);
                 foreach (var segment in read.Buffer)
-                    await client.Output.WriteAsync(Encoding.ASCII.GetBytes(Encoding.ASCII.GetString(segment.Span).ToUpperInvariant()), None);
+                    await client.Output.WriteAsync(
+                        Encoding.ASCII.GetBytes(Encoding.ASCII.GetString(segment.Span).ToUpperInvariant()), None);
                 client.Input.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted)
                     break;
@@ -234,7 +237,8 @@ public sealed class HijackTests : IAsyncLifetime
         await SendTextAsync(socket, Post("/taken", body, upgrade: true));
         var head = await ReceiveTextAsync(socket, "\r\n\r\n");
         Assert.StartsWith(
-            "HTTP/1.1 101 UPGRADED\r\nContent-Type: application/vnd.docker.multiplexed-stream\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n", head, StringComparison.Ordinal);
+            "HTTP/1.1 101 UPGRADED\r\nContent-Type: application/vnd.docker.multiplexed-stream\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n",
+            head, StringComparison.Ordinal);
         await SendTextAsync(socket, "hello");
         Assert.Equal("HELLO", await ReceiveTextAsync(socket, "HELLO"));
         await SendTextAsync(socket, " world");

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;

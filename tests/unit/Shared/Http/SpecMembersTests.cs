@@ -1,7 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 

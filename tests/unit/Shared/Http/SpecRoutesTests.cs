@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Worker.Api;
@@ -19,7 +20,8 @@ public sealed class SpecRoutesTests
     /// <summary>Statuses that are documented and cannot come, each with the reason.</summary>
     private static readonly Dictionary<string, string> Impossible = new()
     {
-        ["POST /services/create 403"] = "a network that a service cannot use is one of the spec's problems, which are answered together with 400",
+        ["POST /services/create 403"] =
+            "a network that a service cannot use is one of the spec's problems, which are answered together with 400",
         ["POST /networks/create 404"] = "the host refuses it, if it has no plugin of the driver's name",
         ["GET /swarm 404"] = "Docker answers 503 on a node in no swarm",
         ["POST /networks/{id}/connect 400"] = "the host refuses it",

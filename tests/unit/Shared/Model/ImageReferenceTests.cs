@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;
 

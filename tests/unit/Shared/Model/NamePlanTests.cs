@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;
 

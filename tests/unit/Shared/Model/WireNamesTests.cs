@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;
 
@@ -29,7 +30,8 @@ public sealed class WireNamesTests
     [InlineData("""{"State":"rollback_started","Message":"update waits for db"}""")]
     [InlineData("{}")]
     public void A_stored_update_status_is_written_as_it_was_read(string json) =>
-        Assert.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize(json, ModelJson.TypeInfo<UpdateStatus>()), ModelJson.Options));
+        Assert.Equal(
+            json, JsonSerializer.Serialize(JsonSerializer.Deserialize(json, ModelJson.TypeInfo<UpdateStatus>()), ModelJson.Options));
 
     private static void AssertNames<T>(string expected, Func<T, string> toName) where T : struct, Enum
     {

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Shared.Protocol;

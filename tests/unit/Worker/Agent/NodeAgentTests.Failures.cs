@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Worker.Containers;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
@@ -15,7 +15,8 @@ public sealed partial class NodeAgentTests
     /// </summary>
     public static TheoryData<string> Work =>
     [
-        .. FaultyProxy<ITaskExecutor>.FailableMethods.Except([nameof(ITaskExecutor.EnsureNetworksAsync), nameof(ITaskExecutor.ReadSiblingPortsAsync),
+        .. FaultyProxy<ITaskExecutor>.FailableMethods.Except(
+            [nameof(ITaskExecutor.EnsureNetworksAsync), nameof(ITaskExecutor.ReadSiblingPortsAsync),
             nameof(ITaskExecutor.ReadCpuTimeAsync)]),
     ];
 

@@ -3,7 +3,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Worker.Containers;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Worker.Containers;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;

@@ -1,5 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Worker.Containers;
 using Orchestrator.Worker.Network;
@@ -158,7 +159,8 @@ public sealed partial class NodeAgentTests
         node.Host.Runtime.Exit(container, 9);
         node.Manager.Send(complete: true, [TestNode.Assign(1), TestNode.Assign(2)]);
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(2)) == TaskState.Running, "the second runs");
-        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Failed, "the manager knows the exit");
+        await FakeHost.UntilAsync(() =>
+            node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Failed, "the manager knows the exit");
         Assert.True(node.Manager.Sessions >= 2);
     }
 
@@ -200,7 +202,8 @@ public sealed partial class NodeAgentTests
 
         await using var again = new TestNode(node.Host);
         again.Manager.Send(complete: true, [TestNode.Assign(1), TestNode.Assign(2)]);
-        await FakeHost.UntilAsync(() => again.Manager.States.GetValueOrDefault(TestNode.Id(2)) == TaskState.Failed, "the manager knows the exit");
+        await FakeHost.UntilAsync(() =>
+            again.Manager.States.GetValueOrDefault(TestNode.Id(2)) == TaskState.Failed, "the manager knows the exit");
         Assert.Equal("task: non-zero exit (5)", again.Manager.Last[TestNode.Id(2)].Err);
         Assert.Equal(stays, again.ContainerOf(1));
         Assert.True(again.Host.Containers.IsRunning(stays));

@@ -4,6 +4,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Readiness;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Ports;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 

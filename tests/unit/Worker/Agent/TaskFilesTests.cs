@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 

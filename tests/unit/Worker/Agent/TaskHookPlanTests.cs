@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
@@ -14,7 +14,8 @@ public sealed class TaskHookPlanTests
     [InlineData(2, true, false, true, HookState.Done)]
     public void A_container_has_its_hooks_once(int hooks, bool wasReported, bool ran, bool startedEarlier, object state) =>
         Assert.Equal(
-            (HookState)state, TaskHookPlan.AtStart(hooks, new() { ContainerStatus = wasReported ? new() : null, RunsHooks = ran }, startedEarlier));
+            (HookState)state,
+            TaskHookPlan.AtStart(hooks, new() { ContainerStatus = wasReported ? new() : null, RunsHooks = ran }, startedEarlier));
 
     [Theory]
     [InlineData(10, 8)]

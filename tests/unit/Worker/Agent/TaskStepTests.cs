@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 
@@ -49,7 +50,8 @@ public sealed class TaskStepTests
         Assert.Equal((TaskAction)work,
             TaskStep.Next(TaskState.Running, TaskState.Starting, new ObservedContainer(true, true, (HealthState)health, (HookState)hooks)));
         Assert.Equal(TaskAction.Stop,
-            TaskStep.Next(TaskState.Shutdown, TaskState.Starting, new ObservedContainer(true, true, (HealthState)health, (HookState)hooks)));
+            TaskStep.Next(
+                TaskState.Shutdown, TaskState.Starting, new ObservedContainer(true, true, (HealthState)health, (HookState)hooks)));
     }
 
     [Theory]

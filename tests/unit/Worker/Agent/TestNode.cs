@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Worker.Containers;
 using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;

@@ -1,9 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Files.Archives;
+using Orchestrator.Worker.Build.Progress;
+using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.BuildKit;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.BuildKit;
 

@@ -1,7 +1,8 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Build.Dockerfile;
 using Orchestrator.Worker.BuildKit;
 using Orchestrator.Worker.BuildKit.Messages;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.BuildKit;
 

@@ -31,7 +31,8 @@ public sealed class BlobReplicationPlanTests
     {
         var (before, after) = (Nodes(4), Nodes(5));
         var moved = before.Sum(
-            n => BlobReplicationPlan.For(all, BlobReplicationPlan.For(all, new HashSet<string>(), n, before, 2).Fetch.Select(b => b.Digest).ToHashSet(), n, after,
+            n => BlobReplicationPlan.For(
+                all, BlobReplicationPlan.For(all, new HashSet<string>(), n, before, 2).Fetch.Select(b => b.Digest).ToHashSet(), n, after,
                 2).Fetch.Length);
         Assert.Equal(0, moved); // the others only give some away
     }

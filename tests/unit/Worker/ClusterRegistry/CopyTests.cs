@@ -76,7 +76,8 @@ public sealed class CopyTests
 
         world.Time.Advance(TimeSpan.FromHours(3));
         await TurnAsync(world);
-        Assert.All(digests, d => Assert.Equal([BlobReplicationPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value], world.Having(d)));
+        Assert.All(digests, d =>
+            Assert.Equal([BlobReplicationPlan.Rank(d, world.Table.Nodes.Select(n => n.Id))[0].Value], world.Having(d)));
         Assert.Empty(world.Having(RegistryWorld.Digest([9])));
         await Assert.AllAsync(digests, async d => Assert.Equal(200, (await world.CallAsync("n2", "GET", $"/v2/app/blobs/{d}")).Status));
     }

@@ -7,12 +7,15 @@ using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
+using Orchestrator.Worker.Build;
 using Orchestrator.Worker.ClusterRegistry;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Unit.Worker.ClusterRegistry;
 

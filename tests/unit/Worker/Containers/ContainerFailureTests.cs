@@ -1,5 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Network;
@@ -15,7 +16,8 @@ public sealed class ContainerFailureTests
 
     public static TheoryData<string, string> Work =>
     [
-        .. FaultyProxy<IRuntime>.FailableMethods.Select(m => (nameof(IRuntime), m)), .. FaultyProxy<INetworks>.FailableMethods.Select(m => (nameof(INetworks), m)),
+        .. FaultyProxy<IRuntime>.FailableMethods.Select(m => (nameof(IRuntime), m)),
+        .. FaultyProxy<INetworks>.FailableMethods.Select(m => (nameof(INetworks), m)),
         .. FaultyProxy<IImageLayers>.FailableMethods.Select(m => (nameof(IImageLayers), m)),
     ];
 

@@ -1,5 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Network;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Processes;
 using Orchestrator.Worker.Containers.Usage;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Archives;
 
 namespace Orchestrator.Tests.Unit.Worker.Images;

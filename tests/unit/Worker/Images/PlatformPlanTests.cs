@@ -25,7 +25,8 @@ public sealed class PlatformPlanTests
         Assert.Null(PlatformPlan.Find(index, Platforms.Parse("linux/amd64")));
         var refused = PlatformPlan.Missing(index, Platforms.Parse("linux/amd64"), "web:1");
         Assert.Equal(
-            "no matching manifest for linux/amd64 in the manifest list entries of web:1: it is available for linux/arm/v7, linux/s390x", refused.Message);
+            "no matching manifest for linux/amd64 in the manifest list entries of web:1: it is available for linux/arm/v7, linux/s390x",
+            refused.Message);
     }
 
     [Theory]

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Worker.Containers;
 using Orchestrator.Tests.Unit.Worker.Plugins;
 using Orchestrator.Worker.Containers;

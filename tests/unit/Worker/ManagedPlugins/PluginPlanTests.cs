@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.ManagedPlugins;
 
 namespace Orchestrator.Tests.Unit.Worker.ManagedPlugins;

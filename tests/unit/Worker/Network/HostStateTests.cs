@@ -62,7 +62,8 @@ public sealed class HostStateTests
     {
         var subnet = new Subnet(IPNetwork.Parse("10.0.0.0/24"), IPAddress.Parse("10.0.0.1"));
         state.Networks[id] = new(
-            new HostNetwork { Id = id, Name = id, Subnets = [subnet], Internal = isInternal }, "br0", 7, 1500, new LocalAddressPool(subnet));
+            new HostNetwork { Id = id, Name = id, Subnets = [subnet], Internal = isInternal }, "br0", 7, 1500,
+            new LocalAddressPool(subnet));
     }
 
     /// <summary>Its addresses are 10.0.0.2, 10.0.0.3 and so on.</summary>

@@ -98,5 +98,6 @@ public sealed class LocalAddressPoolTests
         Assert.True(pool.Contains(IPAddress.Parse("10.0.0.200"))); // a container may ask for it
     }
 
-    private static LocalAddressPool Pool(string prefix, string gateway) => new(new Subnet(IPNetwork.Parse(prefix), IPAddress.Parse(gateway)));
+    private static LocalAddressPool Pool(string prefix, string gateway) =>
+        new(new Subnet(IPNetwork.Parse(prefix), IPAddress.Parse(gateway)));
 }

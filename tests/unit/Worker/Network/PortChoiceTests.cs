@@ -36,7 +36,8 @@ public sealed class PortChoiceTests
     {
         var had = new[] { new StoredPort("tcp", null, 4000, 80), new StoredPort("tcp", null, 4001, 80),
             new StoredPort("udp", null, 4002, 80), new StoredPort("tcp", "127.0.0.1", 4003, 80) };
-        Assert.Equal([0, 4000, 4001, 0], ContainerNetworkPlan.PreferPreviousPorts([Tcp(99), Tcp(0), Tcp(0), Tcp(0)], had).Select(port => port.Former));
+        Assert.Equal([0, 4000, 4001, 0],
+            ContainerNetworkPlan.PreferPreviousPorts([Tcp(99), Tcp(0), Tcp(0), Tcp(0)], had).Select(port => port.Former));
     }
 
     [Fact]

@@ -13,7 +13,8 @@ public sealed class PortForwardingPlanTests
 
     [Fact]
     public void The_same_ports_change_nothing()
-        => Assert.True(PortForwardingPlan.Diff(PortForwardingPlan.Desired([], [Service(80, A, B)]), PortForwardingPlan.Desired([], [Service(80, A, B)])).IsEmpty);
+        => Assert.True(PortForwardingPlan.Diff(
+            PortForwardingPlan.Desired([], [Service(80, A, B)]), PortForwardingPlan.Desired([], [Service(80, A, B)])).IsEmpty);
 
     [Fact]
     public void New_ports_are_added_changed_ones_replaced_and_ended_ones_removed()

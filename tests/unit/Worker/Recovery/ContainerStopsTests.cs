@@ -1,6 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Worker.Containers;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Recovery;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Worker.Plugins;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Volumes;

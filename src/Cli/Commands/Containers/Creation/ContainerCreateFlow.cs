@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 

@@ -1,5 +1,7 @@
 using System.Globalization;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 

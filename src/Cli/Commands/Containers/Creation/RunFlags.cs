@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Terminals;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 

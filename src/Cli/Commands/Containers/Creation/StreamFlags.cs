@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 

@@ -43,7 +43,8 @@ internal static class HostInstaller
     }
 
     /// <summary>Sends the program, its unit and <c>install.sh</c> as one archive, and runs that script.</summary>
-    internal static Task<string> InstallAsync(SshHost host, RemoteHostFacts facts, HostProgram program, CancellationToken stop) => host.RunAsync(
+    internal static Task<string> InstallAsync(SshHost host, RemoteHostFacts facts, HostProgram program, CancellationToken stop) =>
+        host.RunAsync(
         "the installation",
         $"folder=$(mktemp -d) && trap 'rm -rf \"$folder\"' EXIT && tar -xzf - -C \"$folder\" && {facts.Sudo}sh \"$folder/install.sh\"",
         async input =>

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 

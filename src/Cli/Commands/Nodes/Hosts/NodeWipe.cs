@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 

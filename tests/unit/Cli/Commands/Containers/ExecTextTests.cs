@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Cli.Commands.Containers;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Containers;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Containers;
 
@@ -48,7 +49,8 @@ public sealed class RunFlagsTests
             "--network", "mine", "--network-alias", "n", "--ip", "10.1.2.3", "busybox");
         Assert.True(ran.Code == 0, ran.Error);
         Assert.True(
-            body is { Tty: true, OpenStdin: true, StdinOnce: true, AttachStdin: true, Hostname: "box", User: "7:8", WorkingDir: "/srv", StopSignal: "INT", StopTimeout: 3 });
+            body is { Tty: true, OpenStdin: true, StdinOnce: true, AttachStdin: true, Hostname: "box", User: "7:8", WorkingDir: "/srv",
+                StopSignal: "INT", StopTimeout: 3 });
         Assert.Equal(["/init"], body!.Entrypoint);
         Assert.Equal(("b", ""), (body.Labels["a"], body.Labels["c"]));
         Assert.True(body.Healthcheck is { Test: ["CMD-SHELL", "true"], Retries: 2 } health && health.Interval == TimeSpan.FromSeconds(5));

@@ -14,7 +14,8 @@ public sealed class DashboardFailureRoutesTests
         var ended = Task("web", 1, TaskState.Failed, 20, "exit code 1");
         var next = Task("web", 1, TaskState.Ready, 5) with { Status = new() { State = TaskState.Ready, NextAttempt = Now.AddSeconds(9) } };
 
-        var line = DashboardFailureRoutes.Line(ClusterFailurePlan.Find(Snapshot([Node("two", NodeState.Down)], [Service("web", 0, 1)], ended, next), Now));
+        var line = DashboardFailureRoutes.Line(
+            ClusterFailurePlan.Find(Snapshot([Node("two", NodeState.Down)], [Service("web", 0, 1)], ended, next), Now));
 
         Assert.Equal(
             """

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Images;
 

@@ -59,7 +59,8 @@ public sealed class ClusterFailureTests
         Assert.Equal("web.1: exit code 1 (2 times)",
             Describe(Snapshot(services: [Service("web", 1, 1)], tasks: [.. once, Task("web", 1, TaskState.Failed, 40, "exit code 1")])));
         Assert.Equal(
-            "", Describe(Snapshot(services: [Service("web", 1, 1)], tasks: [.. once, Task("web", 1, TaskState.Failed, 4000, "exit code 1")])));
+            "", Describe(
+                Snapshot(services: [Service("web", 1, 1)], tasks: [.. once, Task("web", 1, TaskState.Failed, 4000, "exit code 1")])));
     }
 
     [Fact]
@@ -69,7 +70,8 @@ public sealed class ClusterFailureTests
         var present = Task("web", 1, TaskState.Starting, 2) with { SpecVersion = new(2) };
         Assert.Equal("", Describe(Snapshot(services: [Service("web", 0, 1)], tasks: [old, present])));
         Assert.Equal(
-            "web.1: exit code 1", Describe(Snapshot(services: [Service("web", 0, 1)], tasks: [old, present with { SpecVersion = new(1) }])));
+            "web.1: exit code 1",
+            Describe(Snapshot(services: [Service("web", 0, 1)], tasks: [old, present with { SpecVersion = new(1) }])));
     }
 
     [Fact]

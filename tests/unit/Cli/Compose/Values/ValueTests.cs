@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose.Values;
 

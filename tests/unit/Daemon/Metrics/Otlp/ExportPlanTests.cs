@@ -20,7 +20,8 @@ public sealed class ExportPlanTests
     {
         var partly = new ExportMetricsServiceResponse { PartialSuccess = new() { RejectedDataPoints = 3, ErrorMessage = "too old" } };
         Assert.Equal(
-            "it rejected 3 values: too old", ExportOutcome.FromResponse(200, partly.ToByteArray(), location: null, retryAfter: null).Problem);
+            "it rejected 3 values: too old",
+            ExportOutcome.FromResponse(200, partly.ToByteArray(), location: null, retryAfter: null).Problem);
         Assert.Equal("it answered with status 400: bad name",
             ExportOutcome.FromResponse(400, new Status { Message = "bad name" }.ToByteArray(), location: null, retryAfter: null).Problem);
         Assert.Equal("it answered with status 404",

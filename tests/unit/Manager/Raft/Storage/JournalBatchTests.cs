@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Keys;
 
 namespace Orchestrator.Tests.Unit.Manager.Raft.Storage;
 

@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Unit.Manager.Raft.Storage;
 

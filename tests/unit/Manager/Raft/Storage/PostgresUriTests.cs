@@ -1,5 +1,5 @@
 using Npgsql;
-using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.Raft.Storage.Postgres;
 
 namespace Orchestrator.Tests.Unit.Manager.Raft.Storage;
 

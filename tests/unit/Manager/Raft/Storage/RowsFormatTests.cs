@@ -1,5 +1,5 @@
 using Orchestrator.Manager.Raft.Storage;
-using Orchestrator.Manager.Raft.Storage.Companion;
+using Orchestrator.Manager.Raft.Storage.Sidecar;
 
 namespace Orchestrator.Tests.Unit.Manager.Raft.Storage;
 

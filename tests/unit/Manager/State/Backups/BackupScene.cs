@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State.Backups;

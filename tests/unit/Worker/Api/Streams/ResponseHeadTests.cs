@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
-using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Worker.Api.Streams;
 
 namespace Orchestrator.Tests.Unit.Worker.Api.Streams;

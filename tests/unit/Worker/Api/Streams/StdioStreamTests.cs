@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Text;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Worker.Api.Streams;
 
 namespace Orchestrator.Tests.Unit.Worker.Api.Streams;

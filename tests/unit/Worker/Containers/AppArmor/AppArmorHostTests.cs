@@ -1,6 +1,7 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.AppArmor;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.AppArmor;

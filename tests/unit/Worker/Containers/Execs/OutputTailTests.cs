@@ -19,6 +19,7 @@ public sealed class OutputTailTests
                 all.Append(chunk);
             }
 
-            Assert.Equal(all.ToString(Math.Max(0, all.Length - OutputTail.MaxBytes), Math.Min(all.Length, OutputTail.MaxBytes)), end.ToString());
+            Assert.Equal(
+                all.ToString(Math.Max(0, all.Length - OutputTail.MaxBytes), Math.Min(all.Length, OutputTail.MaxBytes)), end.ToString());
         }).QuickCheckThrowOnFailure();
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using Orchestrator.Runtime.Logs;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Forwarding;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Forwarding;

@@ -52,7 +52,8 @@ public sealed class LogConnectionTests : IDisposable
     {
         var refused = ReceiveAsync(certificateIsNeeded: false);
         using (var careful = Connect(new LogTls()))
-            await Assert.ThrowsAsync<AuthenticationException>(() => careful.SendAsync(["one\n"u8.ToArray()], expectedAck: default, timeout.Token));
+            await Assert.ThrowsAsync<AuthenticationException>(() =>
+                careful.SendAsync(["one\n"u8.ToArray()], expectedAck: default, timeout.Token));
         Assert.Equal("", await LineAsync(refused));
 
         var received = ReceiveAsync(certificateIsNeeded: false);

@@ -3,7 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Runtime.Logs;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Forwarding;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Forwarding;

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Images;
@@ -67,7 +68,8 @@ public sealed class HealthPlanTests
     [InlineData(HealthStatus.Unhealthy, 5, 10)]
     public void The_start_interval_holds_until_it_is_healthy_or_the_period_is_over(HealthStatus status, double since, double pause) =>
         Assert.Equal(
-            TimeSpan.FromSeconds(pause), HealthPlan.NextProbeDelay(Check, new ContainerHealth { Status = status }, Start, Start.AddSeconds(since)));
+            TimeSpan.FromSeconds(pause),
+            HealthPlan.NextProbeDelay(Check, new ContainerHealth { Status = status }, Start, Start.AddSeconds(since)));
 
     [Theory]
     [InlineData(0, 4)]

@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Health;

@@ -4,7 +4,7 @@ using System.IO.Compression;
 using System.Text;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
 using Orchestrator.Worker.Containers.Logs;
 

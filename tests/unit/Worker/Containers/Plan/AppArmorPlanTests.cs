@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Plan;

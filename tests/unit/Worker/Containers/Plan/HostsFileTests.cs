@@ -17,6 +17,7 @@ public sealed class HostsFileTests
     {
         const string host = "127.0.0.1 localhost\n10.0.0.9 db";
         Assert.Equal(host, HostsFile.BuildForHostNetwork(host, []));
-        Assert.Equal(host + "\n10.0.0.7\tcache\n127.0.0.1\tme\n", HostsFile.BuildForHostNetwork(host, ["cache:10.0.0.7", "me=host-gateway"]));
+        Assert.Equal(
+            host + "\n10.0.0.7\tcache\n127.0.0.1\tme\n", HostsFile.BuildForHostNetwork(host, ["cache:10.0.0.7", "me=host-gateway"]));
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images;
 
@@ -44,7 +45,7 @@ public sealed class ImageDefaultsTests
     public void The_environment_has_the_engines_variables_unless_they_are_set(string configured, string expected)
     {
         var env = EnvironmentPlan.Build("h", "/root", terminal: false, configured.Split('|'));
-        Assert.Equal(expected.Replace("PATH=*", "PATH=" + Orchestrator.Shared.Model.SearchPath.Default, StringComparison.Ordinal),
+        Assert.Equal(expected.Replace("PATH=*", "PATH=" + SearchPath.Default, StringComparison.Ordinal),
             string.Join('|', env));
     }
 

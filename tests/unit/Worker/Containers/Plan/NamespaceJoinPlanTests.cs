@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Plan;
 

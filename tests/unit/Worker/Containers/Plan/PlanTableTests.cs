@@ -1,4 +1,6 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
@@ -149,7 +151,8 @@ public sealed class PlanTableTests
         Assert.Empty(ContainerNetworkPlan.Build(new HostConfig(), null, ["web"], networks, problems).Endpoints.Single().Aliases);
         // `docker run` without --network says so in both places.
         var settings = new NetworkingConfig { EndpointsConfig = new Dictionary<string, EndpointSettings?> { ["default"] = null } };
-        Assert.Equal("b", ContainerNetworkPlan.Build(new HostConfig { NetworkMode = "default" }, settings, ["web"], networks, problems).Endpoints
+        Assert.Equal(
+            "b", ContainerNetworkPlan.Build(new HostConfig { NetworkMode = "default" }, settings, ["web"], networks, problems).Endpoints
             .Single().NetworkId);
         Assert.Empty(problems);
         Assert.True(ContainerNetworkPlan.Build(new HostConfig { NetworkMode = "host" }, null, ["web"], networks, problems).HostNetwork);

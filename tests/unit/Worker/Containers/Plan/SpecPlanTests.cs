@@ -1,5 +1,5 @@
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Plan;

@@ -1,7 +1,7 @@
 using Orchestrator.Runtime;
 using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Life;
 using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Containers.Supervision;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers.Plan;
 

@@ -1,5 +1,6 @@
 using System.Text;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Trust;
 
 namespace Orchestrator.Tests.Unit.Worker.Images.Trust;

@@ -172,7 +172,8 @@ public sealed class PluginEndpointTests : IAsyncLifetime
     private (PluginEndpoints Endpoints, PluginHoldReleaser Returns, PluginHoldStore Holds) Start(Func<PluginHold, bool>? isUsed = null)
     {
         var plugins = new PluginHost(new PluginDiscovery(root, []), TimeProvider.System, NullLogger.Instance);
-        var holds = new PluginHoldStore(Path.Combine(root, "holds"), new CorruptRecordStore(Path.Combine(root, "unreadable"), NullLogger.Instance));
+        var holds =
+            new PluginHoldStore(Path.Combine(root, "holds"), new CorruptRecordStore(Path.Combine(root, "unreadable"), NullLogger.Instance));
         if (isUsed is null)
             holds.Keep(Lan);
         else

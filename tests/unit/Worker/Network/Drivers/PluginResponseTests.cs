@@ -37,7 +37,8 @@ public sealed class PluginResponseTests
         Assert.True(PluginResponsePlan.Joined(Endpoint, new() { InterfaceName = link }).NeedsDefaultGateway);
         Assert.False(PluginResponsePlan.Joined(Endpoint, new() { InterfaceName = link, DisableGatewayService = true }).NeedsDefaultGateway);
         Assert.False(
-            PluginResponsePlan.Joined(Endpoint, new() { InterfaceName = link, StaticRoutes = [new("0.0.0.0/0", 1, "")] }).NeedsDefaultGateway);
+            PluginResponsePlan.Joined(Endpoint, new() { InterfaceName = link, StaticRoutes = [new("0.0.0.0/0", 1, "")] })
+                .NeedsDefaultGateway);
         var byRoute = PluginResponsePlan.Joined(Endpoint, new() { InterfaceName = link, StaticRoutes = [new("0.0.0.0/0", 0, "10.5.0.9")] });
         Assert.Equal(("10.5.0.9", false, 0), ($"{byRoute.Gateway}", byRoute.NeedsDefaultGateway, byRoute.Routes.Length));
     }

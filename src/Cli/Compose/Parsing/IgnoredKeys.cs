@@ -1,0 +1,51 @@
+namespace Orchestrator.Cli.Compose.Parsing;
+
+/// <summary>
+/// Keys of a service that docker's <c>stack deploy</c> ignores with a warning (docker/cli, cli/compose/types), and keys that orch refuses.
+/// </summary>
+internal static class IgnoredKeys
+{
+    internal static readonly string[] Unsupported =
+    [
+        "attach", "cgroup_parent", "develop", "domainname", "external_links", "links", "mac_address",
+    ];
+
+    /// <summary>
+    /// Keys of a service's attachment to a network for which Swarm has no field. The cluster gives each replica its own address, and a
+    /// container's default route goes through the network whose name sorts first.
+    /// </summary>
+    internal static readonly string[] AttachmentKeys = ["gw_priority", "ipv4_address", "ipv6_address", "link_local_ips", "mac_address",
+        "priority"];
+
+    internal static readonly KeyValuePair<string, string>[] Deprecated =
+    [
+        new("container_name", "Setting the container name is not supported."),
+        new("expose", "Exposing ports is unnecessary - services on the same network can access each other's containers on any port."),
+    ];
+
+    /// <summary>
+    /// Keys that orch does not support and that would change what runs, each with the reason or with what to write instead.
+    /// </summary>
+    internal static readonly KeyValuePair<string, string>[] Refused =
+    [
+        new("annotations", "does not work yet"),
+        new("blkio_config", "does not work: it names devices of one host, and a service may run on any"),
+        new("cpu_count", "does not work: set deploy.resources.limits.cpus"),
+        new("cpu_percent", "does not work: set deploy.resources.limits.cpus"),
+        new("cpu_period", "does not work: set deploy.resources.limits.cpus"),
+        new("cpu_quota", "does not work: set deploy.resources.limits.cpus"),
+        new("cpu_rt_period", "does not work: real-time scheduling cannot be given to a service"),
+        new("cpu_rt_runtime", "does not work: real-time scheduling cannot be given to a service"),
+        new("credential_spec", "does not work: it is for Windows containers"),
+        new("gpus", "does not work yet: name the paths of the devices under 'devices'"),
+        new("isolation", "does not work: it is for Windows containers"),
+        new("pre_start",
+            "does not work yet: make it a separate service, and wait for that service with depends_on (service_completed_successfully)"),
+        new("provider", "does not work: orch runs containers only"),
+        new("runtime", "does not work: orch has one runtime, its own"),
+        new("storage_opt", "does not work yet"),
+        new("use_api_socket", "does not work: mount the daemon's socket as a volume"),
+        new("volume_driver", "does not work: name the driver with the volume, in 'volumes' at the top of the file"),
+        new("volumes_from", "does not work: give each service its own 'volumes'"),
+    ];
+}

@@ -1,0 +1,136 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Compose.Values;
+
+namespace Orchestrator.Cli.Compose.Parsing;
+
+/// <summary>Reads lists, and pairs in both forms of compose.</summary>
+internal sealed partial class MapReader
+{
+    internal IReadOnlyList<string> Texts(string key) => [.. Scalars(key, oneIsAList: false).Select(s => s.Text)];
+
+    internal IReadOnlyList<string> TextOrTexts(string key) => [.. Scalars(key, oneIsAList: true).Select(s => s.Text)];
+
+    internal IReadOnlyList<ScalarNode> ScalarOrScalars(string key) => Scalars(key, oneIsAList: true);
+
+    /// <summary>
+    /// Like <see cref="ScalarOrScalars"/>, but skips strings that are empty because of their variables. Compose does so only for
+    /// <c>dns</c>.
+    /// </summary>
+    internal IReadOnlyList<ScalarNode> ScalarOrFilledScalars(string key) =>
+        Take(key, ScalarType.OptionalText) is SequenceNode list ? [.. Scalars(list, key).Where(s => !s.IsEmpty)] : ScalarOrScalars(key);
+
+    internal IReadOnlyList<ComposeNode> Items(string key)
+    {
+        switch (Take(key, ScalarType.Text))
+        {
+            case null:
+                return [];
+            case SequenceNode sequence:
+                return [.. sequence.Items.Where(i => !IsUnfilled(i, key))];
+            case var node:
+                Wrong(node, key, "a list");
+                return [];
+        }
+    }
+
+    private IReadOnlyList<ScalarNode> Scalars(string key, bool oneIsAList)
+    {
+        switch (Take(key, ScalarType.Text))
+        {
+            case null:
+                return [];
+            case ScalarNode one when oneIsAList:
+                return [one];
+            case SequenceNode sequence:
+                return [.. Scalars(sequence, key).Where(i => !IsUnfilled(i, key))];
+            case var node:
+                Wrong(node, key, oneIsAList ? "a string or a list of strings" : "a list of strings");
+                return [];
+        }
+    }
+
+    /// <summary>Reports an item that is empty because of its variables.</summary>
+    private bool IsUnfilled(ComposeNode item, string key)
+    {
+        if (item is not ScalarNode { IsEmpty: true, IsNull: false })
+            return false;
+        problems.Add(item.At, $"{subject}.{key} contains an empty string: its variables are empty or not set");
+        return true;
+    }
+
+    /// <summary>All strings of a list, including those that are empty because of their variables.</summary>
+    private List<ScalarNode> Scalars(SequenceNode sequence, string key)
+    {
+        foreach (var item in sequence.Items.Where(i => i is not ScalarNode { IsNull: false }))
+            problems.Add(item.At, $"{subject}.{key} must contain strings, not {item.Kind}");
+        return [.. sequence.Items.OfType<ScalarNode>().Where(i => !i.IsNull)];
+    }
+
+    /// <summary>A command. A string is split as a shell would split it, and a list is used unchanged. Null if the key is absent.</summary>
+    internal IReadOnlyList<string>? Words(string key)
+    {
+        switch (Take(key, ScalarType.Text))
+        {
+            case null:
+                return null;
+            case ScalarNode text:
+                var words = ShellWords.Split(text.Text);
+                if (words.Error is null)
+                    return words.Value;
+                problems.Add(text.At, $"{subject}.{key}: {words.Error}");
+                return null;
+            case SequenceNode list:
+                return [.. Scalars(list, key).Select(s => s.Text)];
+            case var node:
+                Wrong(node, key, "a string or a list of strings");
+                return null;
+        }
+    }
+
+    /// <summary>
+    /// A mapping, or a list of <c>NAME=value</c>. A missing value is null. Items that are empty because of their variables are skipped.
+    /// </summary>
+    internal IReadOnlyList<PairNode> Pairs(string key, char separator = '=')
+    {
+        switch (Take(key, ScalarType.OptionalText))
+        {
+            case null:
+                return [];
+            case MappingNode mapping:
+                foreach (var entry in mapping.Entries.Where(e => e.Value is not ScalarNode))
+                    problems.Add(entry.Value.At, $"{subject}.{key}.{entry.Key} must be a string, not {entry.Value.Kind}");
+                return [.. mapping.Entries
+                    .Where(e => e.Value is ScalarNode)
+                    .Select(e => new PairNode(e.Key, e.Value is ScalarNode { IsNull: false } s ? s.Text : null, e.At))];
+            case SequenceNode list:
+                return [.. Scalars(list, key).Where(s => !s.IsEmpty).Select(s => Split(s, separator))];
+            case var node:
+                Wrong(node, key, "a mapping or a list of NAME=value");
+                return [];
+        }
+    }
+
+    /// <summary>Like <see cref="Pairs"/>, but a missing value is an empty string. If a name occurs twice, the last value is used.</summary>
+    internal Dictionary<string, string> Labels(string key)
+    {
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var pair in Pairs(key))
+        {
+            if (pair.Name.Length == 0)
+                problems.Add(pair.At, $"{subject}.{key} contains a pair without a name");
+            else
+                labels[pair.Name] = pair.Value ?? "";
+        }
+        return labels;
+    }
+
+    private static PairNode Split(ScalarNode item, char separator)
+    {
+        var at = item.Text.IndexOf('=');
+        if (at < 0 && separator != '=')
+            at = item.Text.IndexOf(separator);
+        return at < 0 ? new PairNode(item.Text, null, item.At) : new PairNode(item.Text[..at], item.Text[(at + 1)..], item.At);
+    }
+}
+
+internal sealed record PairNode(string Name, string? Value, SourceLocation At);

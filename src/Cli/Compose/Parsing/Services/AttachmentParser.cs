@@ -1,0 +1,65 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Compose.Parsing.Services;
+
+/// <summary>Parses a service's network attachments: the keys <c>networks</c> and <c>network_mode</c>.</summary>
+internal static class AttachmentParser
+{
+    internal static IReadOnlyList<ComposeAttachment> Read(MapReader body)
+    {
+        switch (body.Take("networks"))
+        {
+            case null:
+                return [];
+            case SequenceNode:
+                return [.. body.ScalarOrScalars("networks").Select(s => Plain(s.Text, s.At))];
+            case MappingNode map:
+                return [.. map.Entries.Select(e => Attachment(e, body))];
+            case var node:
+                body.Wrong(node, "networks", "a list or a mapping");
+                return [];
+        }
+    }
+
+    /// <summary>
+    /// <c>host</c> or <c>none</c>. They count only if the service joins no networks, publishes no ports and sets no <c>net.*</c> sysctls.
+    /// Other modes are ignored, as Docker does.
+    /// </summary>
+    internal static string? Mode(MapReader body, ContainerSpec container)
+    {
+        if (body.Take("network_mode") is not { } node)
+            return null;
+        if (node is ScalarNode { Text: "host" or "none" } mode && body.Take("networks") is null && body.Take("ports") is null
+            && !container.Sysctls.Keys.Any(name => name.StartsWith("net.", StringComparison.Ordinal)))
+        {
+            return mode.Text;
+        }
+
+        body.Problems.Ignore("network_mode");
+        return null;
+    }
+
+    private static ComposeAttachment Attachment(MappingEntry network, MapReader body)
+    {
+        if (network.Value is not MappingNode inner)
+        {
+            if (network.Value is not ScalarNode { IsNull: true })
+                body.Wrong(network.Value, $"networks.{network.Key}", "a mapping");
+            return Plain(network.Key, network.At);
+        }
+        var map = body.Nested(inner, $"networks.{network.Key}");
+        foreach (var key in IgnoredKeys.AttachmentKeys)
+        {
+            if (map.Take(key) is not null)
+                body.Problems.Ignore(key);
+        }
+
+        map.Refuse("interface_name", "does not work yet");
+        var attachment = new ComposeAttachment(network.Key, network.At, map.Texts("aliases"), map.Labels("driver_opts"));
+        map.Close();
+        return attachment;
+    }
+
+    private static ComposeAttachment Plain(string network, SourceLocation at) => new(network, at, [], new Dictionary<string, string>());
+}

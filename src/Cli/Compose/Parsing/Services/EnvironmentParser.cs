@@ -1,0 +1,91 @@
+using Orchestrator.Cli.Compose.Syntax;
+
+namespace Orchestrator.Cli.Compose.Parsing.Services;
+
+/// <summary>Parses a service's variables and labels. Those from files come first, and the stack file's own replace them.</summary>
+internal sealed class EnvironmentParser(ParserContext context, MapReader body)
+{
+    /// <summary>
+    /// The service's variables. A name without a value gets the shell's value. If the shell has none, the name stays without a value,
+    /// which removes the image's variable of that name.
+    /// </summary>
+    internal Dictionary<string, string?> Variables()
+    {
+        var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
+        foreach (var (path, required, at) in EnvFiles())
+        {
+            if (context.ReadText(path) is { } text)
+            {
+                foreach (var (name, value) in EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget))
+                {
+                    // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
+                    if ((value ?? context.Variable(name)) is { } known)
+                        environment[name] = known;
+                }
+            }
+            else if (required)
+            {
+                context.Problems.Add(at, $"{body.Subject}.env_file: there is no file {context.Absolute(path)}");
+            }
+        }
+        foreach (var pair in body.Pairs("environment"))
+        {
+            if (pair.Name.Length == 0)
+                context.Problems.Add(pair.At, $"{body.Subject}.environment contains a pair without a name");
+            else if (Confusables.Any(pair.Name) || (pair.Name.Any(char.IsWhiteSpace) && body.Take("environment") is SequenceNode))
+                context.Problems.Add(pair.At, $"{body.Subject}.environment: '{pair.Name}' is not a valid variable name: write NAME=value");
+            else
+                environment[pair.Name] = pair.Value ?? context.Variable(pair.Name);
+        }
+        return environment;
+    }
+
+    internal Dictionary<string, string> Labels()
+    {
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var path in body.ScalarOrScalars("label_file"))
+        {
+            if (context.ReadText(path.Text) is not { } text)
+            {
+                context.Problems.Add(path.At, $"{body.Subject}.label_file: there is no file {context.Absolute(path.Text)}");
+                continue;
+            }
+
+            foreach (var (name, value) in EnvFile.Parse(path.Text, text, context.Lookup, context.Problems, context.Budget))
+                labels[name] = value ?? "";
+        }
+
+        foreach (var (name, value) in body.Labels("labels"))
+            labels[name] = value;
+        return labels;
+    }
+
+    private List<(string Path, bool Required, SourceLocation At)> EnvFiles()
+    {
+        var files = new List<(string, bool, SourceLocation)>();
+        var node = body.Take("env_file");
+        foreach (var item in node is SequenceNode ? body.Items("env_file") : node is null ? [] : [node])
+        {
+            switch (item)
+            {
+                case ScalarNode { IsNull: false } path:
+                    files.Add((path.Text, true, path.At));
+                    break;
+                case MappingNode map:
+                    var form = body.Nested(map, "env_file");
+                    var required = form.Flag("required") ?? true;
+                    form.Refuse("format", "does not work: env files are lines of NAME=value");
+                    if (form.Text("path") is { } text)
+                        files.Add((text, required, map.At));
+                    else if (form.LocationOf("path") is null || (required && form.Lacks("path")))
+                        context.Problems.Add(map.At, $"{body.Subject}.env_file needs a 'path'");
+                    form.Close();
+                    break;
+                default:
+                    body.Wrong(item, "env_file", "a path or a list of paths");
+                    break;
+            }
+        }
+        return files;
+    }
+}

@@ -1,0 +1,40 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Cli.Compose.Parsing.Services;
+
+/// <summary>Parses the key <c>healthcheck</c>.</summary>
+internal static class HealthCheckParser
+{
+    internal static HealthConfig? Read(MapReader body)
+    {
+        if (body.Map("healthcheck") is not { } map)
+            return null;
+        var disable = map.Flag("disable") ?? false;
+        var test = Test(map);
+        var check = new HealthConfig
+        {
+            Test = test,
+            Interval = map.Duration("interval") ?? TimeSpan.Zero,
+            Timeout = map.Duration("timeout") ?? TimeSpan.Zero,
+            StartPeriod = map.Duration("start_period") ?? TimeSpan.Zero,
+            StartInterval = map.Duration("start_interval") ?? TimeSpan.Zero,
+            Retries = (int)Math.Min(map.Count("retries") ?? 0, int.MaxValue),
+        };
+        map.Close();
+        if (disable && test.Count > 0)
+            map.Problems.Add(map.LocationOf("disable")!.Value, $"{map.Subject}: test and disable can't be set at the same time");
+        if (disable)
+            return new HealthConfig { Test = ["NONE"] };
+        if (map.IsRefused("test"))
+            return null;
+        foreach (var problem in HealthValidation.Check(check, ""))
+            map.Problems.Add(map.At, $"{map.Subject}: {problem.Message}");
+        return check;
+    }
+
+    /// <summary>A test that is written as one string runs in a shell.</summary>
+    private static IReadOnlyList<string> Test(MapReader map) =>
+        map.Take("test") is ScalarNode text ? ["CMD-SHELL", text.Text] : map.Words("test") ?? [];
+}

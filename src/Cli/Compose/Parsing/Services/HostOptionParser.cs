@@ -1,0 +1,103 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Cli.Compose.Parsing.Services;
+
+/// <summary>
+/// Parses the keys for which Swarm has no field. Orch's containers support them through <see cref="ContainerExtension"/>.
+/// </summary>
+internal static class HostOptionParser
+{
+    /// <summary>The compose key of each field that <see cref="ContainerExtensionValidation"/> names.</summary>
+    private static readonly Dictionary<string, string> KeyOf = new(StringComparer.Ordinal)
+    {
+        [nameof(ContainerExtension.Devices)] = "devices",
+        [nameof(ContainerExtension.DeviceCgroupRules)] = "device_cgroup_rules",
+        [nameof(ContainerExtension.CpusetCpus)] = "cpuset",
+        [nameof(ContainerExtension.CpuShares)] = "cpu_shares",
+        [nameof(ContainerExtension.MemorySwap)] = "memswap_limit",
+        [nameof(ContainerExtension.MemorySwappiness)] = "mem_swappiness",
+    };
+
+    /// <summary>
+    /// Docker ignores these keys. Orch applies them, and ignores one whose value is invalid, refers to another container or conflicts with
+    /// the rest of the service.
+    /// </summary>
+    private static readonly (string Key, Func<ContainerExtension, string, ContainerExtension?> With)[] Dispensable =
+    [
+        ("shm_size", (own, text) => ByteSizes.Parse(text) is { Error: null } size ? own with { ShmSize = size.Value } : null),
+        ("ipc", (own, text) => own with { IpcMode = text }),
+        ("pid", (own, text) => own with { PidMode = text }),
+        ("uts", (own, text) => own with { UtsMode = text }),
+        ("cgroup", (own, text) => own with { CgroupnsMode = text }),
+        ("cgroupns_mode", (own, text) => own with { CgroupnsMode = text }),
+    ];
+
+    /// <returns>The container with these options.</returns>
+    internal static ContainerSpec Read(MapReader body, ContainerSpec container, ResourceRequirements? resources)
+    {
+        var own = new ContainerExtension
+        {
+            Privileged = body.Flag("privileged") ?? false,
+            Devices = [.. body.Items("devices").Select(d => Device(d, body)).OfType<DeviceMapping>()],
+            DeviceCgroupRules = body.Texts("device_cgroup_rules"),
+            CpusetCpus = body.TextOrNumber("cpuset"),
+            CpuShares = body.Integer("cpu_shares") ?? 0,
+            MemorySwap = body.Take("memswap_limit") is ScalarNode { Text: "-1" } ? -1 : body.Bytes("memswap_limit") ?? 0,
+            MemorySwappiness = body.Integer("mem_swappiness"),
+            OomKillDisable = body.Flag("oom_kill_disable") ?? false,
+        };
+        if (body.IsRefused("mem_limit", "deploy"))
+            own = own with { MemorySwap = 0 }; // the check compares it with the memory limit, which is unknown here
+        IReadOnlyList<Problem> Check(ContainerExtension with) =>
+            ContainerExtensionValidation.Check(new TaskSpec { ContainerSpec = container with { Orch = with }, Resources = resources });
+
+        var problems = Check(own);
+        foreach (var problem in problems)
+            body.Problems.Add(body.LocationOf(KeyOf[problem.Where]) ?? body.At, $"{body.Subject}.{KeyOf[problem.Where]}: {problem.Message}");
+        foreach (var (key, with) in Dispensable)
+        {
+            if (body.Take(key) is not { } node)
+                continue;
+            if (node is ScalarNode scalar && with(own, scalar.Text) is { } more && Check(more).Count == problems.Count)
+                own = more;
+            else
+                body.Problems.Ignore(key);
+        }
+
+        return own.IsEmpty ? container : container with { Orch = own };
+    }
+
+    private static DeviceMapping? Device(ComposeNode node, MapReader body)
+    {
+        var where = $"{body.Subject}.devices";
+        switch (node)
+        {
+            case ScalarNode { IsNull: false } scalar:
+                var parsed = DeviceSpecs.Parse(scalar.Text);
+                if (parsed.Error is null)
+                    return parsed.Value;
+                body.Problems.Add(scalar.At, $"{where}: {parsed.Error}");
+                return null;
+            case MappingNode map:
+                var reader = body.Nested(map, "devices");
+                var source = reader.Text("source");
+                var device = new DeviceMapping
+                {
+                    PathOnHost = source ?? "", PathInContainer = reader.Text("target") ?? source
+                        ?? "", CgroupPermissions = reader.Text("permissions") ?? DeviceValidation.AllAccess,
+                };
+                reader.Close();
+                if (source is not null || reader.IsRefused("source"))
+                    return source is null ? null : device;
+                body.Problems.Add(map.At, $"{where} needs a 'source', a device of the host");
+                return null;
+            default:
+                body.Wrong(node, "devices", "a list of HOST[:CONTAINER][:rwm]");
+                return null;
+        }
+    }
+}

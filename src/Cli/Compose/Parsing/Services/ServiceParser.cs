@@ -1,0 +1,58 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Cli.Compose.Parsing.Services;
+
+/// <summary>Parses the entries of <c>services</c>. Each subject of a service has a parser of its own.</summary>
+/// <param name="declaredVolumes">The names in the top-level <c>volumes</c>.</param>
+internal sealed class ServiceParser(ParserContext context, HashSet<string> declaredVolumes)
+{
+    internal ComposeService Read(MapReader body, MappingEntry entry)
+    {
+        context.Budget.At = entry.At;
+        foreach (var key in IgnoredKeys.Unsupported)
+            body.Take(key);
+        foreach (var (key, _) in IgnoredKeys.Deprecated)
+            body.Take(key);
+        foreach (var (key, sentence) in IgnoredKeys.Refused)
+            body.Refuse(key, sentence);
+
+        var service = DeployParser.Read(body, new ComposeService { Name = entry.Key, At = entry.At });
+        var (image, build, pull) = new ImageParser(context, entry.At).Read(body);
+        var container = new ContainerParser(context, declaredVolumes).Read(body);
+        var environment = new EnvironmentParser(context, body);
+        service = service with
+        {
+            Image = image,
+            Build = build,
+            Pull = pull,
+            Container = HostOptionParser.Read(body, container, service.Resources),
+            NetworkMode = AttachmentParser.Mode(body, container),
+            Environment = environment.Variables(),
+            Labels = environment.Labels(),
+            Ports = PortParser.Read(body, context.Budget),
+            Networks = AttachmentParser.Read(body),
+            Secrets = PayloadReferenceParser.Read(body, "secrets"),
+            Configs = PayloadReferenceParser.Read(body, "configs"),
+            Logging = Logging(body),
+            DependsOn = DependencyParser.Read(body),
+        };
+        body.Close();
+        return service;
+    }
+
+    private static LogDriver? Logging(MapReader body)
+    {
+        if (body.Map("logging") is not { } map)
+            return null;
+        var logging = new LogDriver { Name = map.Text("driver") ?? "", Options = map.Labels("options") };
+        map.Close();
+        if (map.IsRefused("driver", "options"))
+            return logging;
+        foreach (var (option, problem) in LogOptions.Problems(logging.Name, logging.Options).TakeWhile(_ => !map.Problems.IsFull))
+            map.Problems.Add(
+                option.Length == 0 ? map.LocationOf("driver") ?? map.At : map.LocationWithin("options", option), $"{map.Subject}: {problem}");
+        return logging;
+    }
+}

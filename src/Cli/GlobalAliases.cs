@@ -1,1 +1,0 @@
-global using Spelling = Orchestrator.Shared.Model.Spelling;

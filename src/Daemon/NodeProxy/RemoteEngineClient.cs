@@ -1,0 +1,84 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Daemon.NodeProxy;
+
+/// <summary>The complete response of a node's engine.</summary>
+internal readonly record struct NodeResponse(int Status, string ContentType, byte[] Body);
+
+/// <summary>Makes short calls to the engines of other nodes. Each call has its own connection.</summary>
+internal sealed class RemoteEngineClient(NodeLinks links)
+{
+    /// <exception cref="NodeUnreachableException">The node does not answer, or the connection broke.</exception>
+    internal async Task<NodeResponse> AskAsync(
+        ClusterState state, NodeId node, HttpMethod method, string path, byte[]? body, CancellationToken stop)
+    {
+        await using var connection = await links.EngineAsync(state, node, stop);
+        using var http = new HttpMessageInvoker(new SocketsHttpHandler
+        {
+            ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(connection),
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            AutomaticDecompression = DecompressionMethods.None,
+            ActivityHeadersPropagator = null,
+        });
+        using var request = new HttpRequestMessage(method, new Uri("http://orch" + path))
+        {
+            Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        if (body is not null)
+        {
+            request.Content = new ByteArrayContent(body);
+            request.Content.Headers.ContentType = new("application/json");
+        }
+
+        try
+        {
+            using var response = await http.SendAsync(request, stop);
+            return new((int)response.StatusCode, response.Content.Headers.ContentType?.ToString() ?? "",
+                await response.Content.ReadAsByteArrayAsync(stop));
+        }
+        catch (Exception failure) when (failure is HttpRequestException or IOException)
+        {
+            throw new NodeUnreachableException(
+                $"the connection to {NodeLinks.Describe(state, node)} broke: {failure.GetBaseException().Message}", failure);
+        }
+    }
+
+    /// <summary>Finds an exec's node by asking all nodes that run tasks; null if no node that answers in time has it.</summary>
+    internal async Task<NodeId?> FindExecAsync(
+        ClusterState state, NodeId self, string exec, TimeSpan timeout, TimeProvider time, CancellationToken stop)
+    {
+        var nodes = state.Tasks.Values.Where(t => t.Status.ContainerStatus is not null).Select(t => t.NodeId)
+            .Where(n => n != self && state.Nodes.ContainsKey(n)).Distinct().ToList();
+        using var late = new CancellationTokenSource(timeout, time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        var asked = nodes.ConvertAll(node => HasAsync(state, node, exec, both.Token));
+        NodeId? found = null;
+        await foreach (var response in Task.WhenEach(asked))
+        {
+            if (found is null && (found = await response) is not null)
+                await both.CancelAsync();
+        }
+
+        stop.ThrowIfCancellationRequested();
+        return found;
+    }
+
+    private async Task<NodeId?> HasAsync(ClusterState state, NodeId node, string exec, CancellationToken stop)
+    {
+        try
+        {
+            return (await AskAsync(state, node, HttpMethod.Get, $"/exec/{exec}/json", body: null, stop)).Status == StatusCodes.Status200OK
+                ? node
+                : null;
+        }
+        catch (Exception silent) when (silent is NodeUnreachableException or OperationCanceledException)
+        {
+            return null; // the exec could not be reached there anyway
+        }
+    }
+}

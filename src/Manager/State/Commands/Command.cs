@@ -1,0 +1,155 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+
+namespace Orchestrator.Manager.State.Commands;
+
+/// <summary>One log entry's payload. Ids and times are made by the proposer, so that Apply is a function of state and command.</summary>
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
+[JsonDerivedType(typeof(InitSwarm), "swarm-init")]
+[JsonDerivedType(typeof(UpdateSwarm), "swarm-update")]
+[JsonDerivedType(typeof(SetSecurity), "swarm-security")]
+[JsonDerivedType(typeof(UpdateNode), "node-update")]
+[JsonDerivedType(typeof(RemoveNode), "node-remove")]
+[JsonDerivedType(typeof(CreateService), "service-create")]
+[JsonDerivedType(typeof(UpdateService), "service-update")]
+[JsonDerivedType(typeof(RemoveService), "service-remove")]
+[JsonDerivedType(typeof(CreateNetwork), "network-create")]
+[JsonDerivedType(typeof(RemoveNetwork), "network-remove")]
+[JsonDerivedType(typeof(CreateSecret), "secret-create")]
+[JsonDerivedType(typeof(UpdateSecret), "secret-update")]
+[JsonDerivedType(typeof(RemoveSecret), "secret-remove")]
+[JsonDerivedType(typeof(CreateConfig), "config-create")]
+[JsonDerivedType(typeof(UpdateConfigLabels), "config-update")]
+[JsonDerivedType(typeof(RemoveConfig), "config-remove")]
+[JsonDerivedType(typeof(DeployStack), "stack-deploy")]
+[JsonDerivedType(typeof(SetRegistry), "registry-set")]
+[JsonDerivedType(typeof(CreateRegistryToken), "registry-token-create")]
+[JsonDerivedType(typeof(RemoveRegistryToken), "registry-token-remove")]
+[JsonDerivedType(typeof(PutManifest), "registry-manifest-put")]
+[JsonDerivedType(typeof(RemoveManifest), "registry-manifest-remove")]
+[JsonDerivedType(typeof(Turn), "turn")]
+[JsonDerivedType(typeof(CreateTasks), "tasks-create")]
+[JsonDerivedType(typeof(SetDesiredStates), "tasks-desire")]
+[JsonDerivedType(typeof(AttachTasks), "tasks-attach")]
+[JsonDerivedType(typeof(PlaceTasks), "tasks-place")]
+[JsonDerivedType(typeof(ExplainTasks), "tasks-explain")]
+[JsonDerivedType(typeof(DeleteTasks), "tasks-delete")]
+[JsonDerivedType(typeof(ReportTasks), "tasks-report")]
+[JsonDerivedType(typeof(SetUpdateStatus), "service-update-status")]
+[JsonDerivedType(typeof(RollBackService), "service-rollback")]
+[JsonDerivedType(typeof(SetServicePorts), "service-ports")]
+[JsonDerivedType(typeof(SetVirtualAddresses), "service-addresses")]
+[JsonDerivedType(typeof(DeleteServices), "services-delete")]
+[JsonDerivedType(typeof(AllocateNetwork), "network-allocate")]
+[JsonDerivedType(typeof(DeleteNetworks), "networks-delete")]
+[JsonDerivedType(typeof(AttachContainers), "containers-attach")]
+[JsonDerivedType(typeof(AddressContainers), "containers-address")]
+[JsonDerivedType(typeof(JoinNode), "node-join")]
+[JsonDerivedType(typeof(RegisterNode), "node-register")]
+[JsonDerivedType(typeof(SetNodeState), "node-state")]
+[JsonDerivedType(typeof(ConfirmNodeTls), "node-tls")]
+[JsonDerivedType(typeof(SetManager), "node-manager")]
+[JsonDerivedType(typeof(LeaveNode), "node-leave")]
+[JsonDerivedType(typeof(ForceNewCluster), "swarm-begin-anew")]
+public abstract record Command
+{
+    /// <summary>The proposer's clock; becomes CreatedAt and UpdatedAt.</summary>
+    public required DateTimeOffset At { get; init; }
+
+    /// <summary>A retried command has the same id, and Apply returns the outcome of the first.</summary>
+    public string? RequestId { get; init; }
+
+    /// <summary>
+    /// The client whose request it is: a user of the manager's host, such as <c>root</c>, or the subject of a certificate, such as
+    /// <c>CN=alice</c>. Null: the cluster's own work. Release 0.1.0 does not read it.
+    /// </summary>
+    public string? By { get; init; }
+
+    /// <summary>
+    /// The rules by which every manager applies it (<see cref="Apply.ApplyRules"/>). The leader sets them, for the entry as a whole.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Rules { get; init; }
+}
+
+/// <summary>The first entry of a cluster: creates the cluster and its first node.</summary>
+public sealed record InitSwarm(Swarm Swarm, Node FirstNode) : Command
+{
+    /// <summary>The cluster's CA and tokens. Null in the entries of clusters that were created before nodes had certificates.</summary>
+    public ClusterSecurity? Security { get; init; }
+}
+
+internal sealed record UpdateSwarm(ulong Version, SwarmSpec Spec) : Command
+{
+    /// <summary>New tokens or a rotation of the CA. Either the spec and these change or neither does.</summary>
+    public SetSecurity? Security { get; init; }
+}
+
+/// <summary>Replaces the cluster's security as a whole.</summary>
+/// <param name="Version">The version that the new one was made from; zero if there was none.</param>
+public sealed record SetSecurity(ulong Version, ClusterSecurity Security) : Command;
+
+internal sealed record UpdateNode(NodeId Id, ulong Version, NodeSpec Spec) : Command;
+
+internal sealed record RemoveNode(NodeId Id, bool Force) : Command;
+
+/// <summary>A node leaves the cluster: it becomes a worker that is down, and its tasks are replaced.</summary>
+internal sealed record LeaveNode(NodeId Id) : Command;
+
+/// <summary>
+/// Raft was started again with one manager (<c>--force-new-cluster</c>). Every other manager becomes a worker that is down until it reports
+/// again.
+/// </summary>
+/// <param name="Address">The remaining manager's present address, <c>host:port</c>.</param>
+/// <param name="Member">Its member number, which stays the same, as its journal does. Null: derived from its node's id.</param>
+public sealed record ForceNewCluster(NodeId Self, string Address, ulong? Member = null) : Command;
+
+internal sealed record CreateService(ServiceId Id, ServiceSpec Spec) : Command
+{
+    /// <summary>Credentials for the registry of its image, if there are any.</summary>
+    public RegistryAuth? Registry { get; init; }
+}
+
+/// <param name="Rollback">True: the previous spec becomes the spec again; <paramref name="Spec"/> is ignored.</param>
+internal sealed record UpdateService(ServiceId Id, ulong Version, ServiceSpec Spec, bool Rollback = false) : Command
+{
+    /// <summary>Credentials for the registry of its image; null keeps the present ones.</summary>
+    public RegistryAuth? Registry { get; init; }
+}
+
+internal sealed record RemoveService(ServiceId Id) : Command;
+
+internal sealed record CreateNetwork(NetworkId Id, NetworkCreateRequest Spec) : Command;
+
+internal sealed record RemoveNetwork(NetworkId Id) : Command;
+
+internal sealed record CreateSecret(string Id, SecretSpec Spec) : Command;
+
+internal sealed record UpdateSecret(string Id, ulong Version, SecretSpec Spec) : Command;
+
+internal sealed record RemoveSecret(string Id) : Command;
+
+internal sealed record CreateConfig(string Id, ConfigSpec Spec) : Command;
+
+public sealed record UpdateConfigLabels(string Id, ulong Version, ConfigSpec Spec) : Command;
+
+internal sealed record RemoveConfig(string Id) : Command;
+
+/// <summary>
+/// Deploys a whole stack in one entry. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.
+/// </summary>
+internal sealed record DeployStack(
+    string Name, StackSpec Spec, IReadOnlyList<NetworkId> NetworkIds, IReadOnlyList<ServiceId> ServiceIds) : Command
+{
+    public IReadOnlyList<NetworkId> NetworkIds { get; init => field = value ?? []; } = NetworkIds ?? [];
+    public IReadOnlyList<ServiceId> ServiceIds { get; init => field = value ?? []; } = ServiceIds ?? [];
+    public IReadOnlyList<string> SecretIds { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<string> ConfigIds { get; init => field = value ?? []; } = [];
+
+    /// <summary>Registry credentials, by the name of the service whose image needs them.</summary>
+    public IReadOnlyDictionary<string, RegistryAuth> Registries { get; init => field = value ?? NoRegistries; } = NoRegistries;
+
+    private static readonly IReadOnlyDictionary<string, RegistryAuth> NoRegistries =
+        System.Collections.Frozen.FrozenDictionary<string, RegistryAuth>.Empty;
+}

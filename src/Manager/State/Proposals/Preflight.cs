@@ -1,0 +1,97 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Manager.State.Proposals;
+
+/// <summary>
+/// Refuses specs that are wrong whatever the state, before they reach the log. These checks are not in Apply, because its rules may never
+/// change for entries that are already written. A refusal also lists the problems that Apply would find, so that the user sees all of them
+/// at once.
+/// </summary>
+internal static class Preflight
+{
+    internal static Refusal? Check(ClusterState state, Command command)
+    {
+        var problems = command switch
+        {
+            InitSwarm init => SwarmValidation.Check(init.Swarm),
+            UpdateSwarm update => SwarmValidation.CheckSpec(update.Spec),
+            CreateService create => Service(state, create.Spec),
+            UpdateService { Rollback: false } update => Service(state, Kept(state, update)),
+            CreateSecret create => PayloadValidation.Check(create.Spec),
+            CreateConfig create => PayloadValidation.Check(create.Spec),
+            CreateNetwork create => Network(state, create.Spec),
+            DeployStack deploy => Stack(state, deploy),
+            SetRegistry set => Registry(state, set.Spec is { } spec ? RegistryValidation.Check(spec) : []),
+            CreateRegistryToken create => Registry(state, RegistryValidation.Check(create.Token)),
+            RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
+            _ => [],
+        };
+        if (problems.Count == 0)
+            return null;
+        var also = CommandApplier.DryRun(state, command).Outcome.Refusal?.Problems ?? [];
+        return new(RefusalKind.Invalid, [.. problems, .. also]);
+    }
+
+    /// <summary>The new spec with the settings that the service keeps when an update leaves them out.</summary>
+    private static ServiceSpec Kept(ClusterState state, UpdateService update) =>
+        state.Services.TryGetValue(update.Id, out var service) ? ServiceSteps.KeepOwn(update.Spec, service.Spec) : update.Spec;
+
+    private static List<Problem> Network(ClusterState state, NetworkCreateRequest spec)
+    {
+        var config = spec.Ipam?.Config ?? [];
+        (ClusterCapability Capability, string Where, bool IsUsed)[] settings =
+        [
+            (ClusterCapabilities.EncryptedNetworks, $"Options.{NetworkEncryption.Option}", NetworkEncryption.IsOn(spec.Options)),
+            (ClusterCapabilities.CustomIngress, "Ingress", spec.Ingress),
+            (ClusterCapabilities.CustomIpam, "IPAM.Config", config.Count > 1),
+            (ClusterCapabilities.CustomIpam, "IPAM.Config.AuxiliaryAddresses", config.Any(c => c.AuxiliaryAddresses?.Count > 0)),
+        ];
+        return [.. NetworkValidation.Check(spec), .. HostRanges.Refuse(state, spec),
+            .. settings.Where(s => s.IsUsed).SelectMany(s => s.Capability.Check(state.Nodes.Values, s.Where))];
+    }
+
+    /// <summary>An older manager could not read the entry, and would remember another outcome for it.</summary>
+    private static IReadOnlyList<Problem> Registry(ClusterState state, IReadOnlyList<Problem> others) =>
+        [.. ClusterCapabilities.Registry.Check(state.Nodes.Values), .. others];
+
+    private static string? Difference(IReadOnlyDictionary<string, string> existing, IReadOnlyDictionary<string, string> wanted)
+    {
+        if (NetworkMtu.FromOptions(existing) != NetworkMtu.FromOptions(wanted))
+            return "with another MTU";
+        return NetworkEncryption.IsOn(existing) == NetworkEncryption.IsOn(wanted)
+            ? null
+            : NetworkEncryption.IsOn(wanted) ? "without encryption" : "with encryption";
+    }
+
+    private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec) =>
+        [.. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.Nodes.Values)];
+
+    private static List<Problem> Stack(ClusterState state, DeployStack deploy)
+    {
+        var problems = new List<Problem>();
+        foreach (var network in deploy.Spec.Networks)
+        {
+            problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));
+            if (state.Networks.Values.FirstOrDefault(n => n.Name == network.Name) is { } existing
+                && Difference(existing.Options, network.Options) is { } difference)
+                problems.Add(
+                    new($"networks.{network.Name}",
+                        $"network {network.Name} exists {difference}: networks can't be changed, remove it first"));
+        }
+
+        foreach (var payload in deploy.Spec.Secrets.Concat<PayloadSpec>(deploy.Spec.Configs))
+        {
+            var where = $"{(payload is SecretSpec ? "secrets" : "configs")}.{payload.Name}";
+            problems.AddRange(PayloadValidation.Check(payload, dataNeeded: false).Select(p => p with { Where = $"{where}.{p.Where}" }));
+        }
+
+        foreach (var service in deploy.Spec.Services)
+            problems.AddRange(Service(state, service).Select(p => p with { Where = $"services.{service.Name}.{p.Where}" }));
+        return problems;
+    }
+}

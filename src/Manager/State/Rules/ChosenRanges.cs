@@ -1,0 +1,45 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>
+/// Distinguishes address ranges that the cluster chose from those that a user asked for. Only a network with chosen ranges gets another one
+/// when it is full, and the stack that it belongs to is shown without them.
+/// </summary>
+/// <remarks>
+/// A subnet that a user asked for is stored with an <c>IPRange</c>. Unless the user gave that, too, it is the whole subnet. Managers of
+/// every release keep this value and behave the same. Earlier releases did not store it: there a range counts as chosen if its size and
+/// pool are those that the cluster would have used.
+/// </remarks>
+internal static class ChosenRanges
+{
+    private const string DefaultPool = "10.0.0.0/8";
+
+    /// <summary>Used when nothing in the default pool is free: many hosts have a route to all of it.</summary>
+    private const string NextPool = "172.16.0.0/12";
+
+    /// <summary>The pools that ranges are chosen from, in this order.</summary>
+    internal static IReadOnlyList<Ipv4Subnet> Pools(Swarm swarm) =>
+        [.. (swarm.DefaultAddrPool is [] or [DefaultPool] ? [DefaultPool, NextPool] : swarm.DefaultAddrPool).Select(Ipv4Subnet.Parse)
+            .OfType<Ipv4Subnet>()];
+
+    /// <summary>Marks a subnet as one that a user asked for.</summary>
+    internal static IpamConfig AskedFor(IpamConfig config) =>
+        config with { IpRange = string.IsNullOrEmpty(config.IpRange) ? config.Subnet : config.IpRange };
+
+    internal static bool Are(Swarm swarm, Network network) => network.Ingress
+        || (network.Ipam.Config is [var first, ..] && string.IsNullOrEmpty(first.IpRange) && Ipv4Subnet.Parse(first.Subnet) is { } subnet
+            && subnet.PrefixLength == (int)swarm.SubnetSize && Pools(swarm).Any(pool => pool.Contains(subnet)));
+
+    /// <summary>The network as the API shows it: without the marks.</summary>
+    internal static Network Shown(Network network) => network.Ipam.Config.Any(c => c.IpRange is not null && c.IpRange == c.Subnet)
+        ? network with
+        {
+            Ipam = network.Ipam with
+            {
+                Config = [.. network.Ipam.Config.Select(c => c.IpRange == c.Subnet ? c with { IpRange = null } : c)],
+            },
+        }
+        : network;
+}

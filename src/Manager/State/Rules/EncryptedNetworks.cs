@@ -1,0 +1,20 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>
+/// Decides which nodes can have the cluster's encrypted networks: those whose kernel can encrypt, and the only node of a cluster, which has
+/// no tunnels.
+/// </summary>
+internal static class EncryptedNetworks
+{
+    internal static bool CanHave(ClusterState state, Node node, Network network) =>
+        !NetworkEncryption.IsOn(network.Options) || state.Nodes.Count == 1 || node.Description?.TunnelKey is not null;
+
+    /// <summary>Returns the reason why a container of the node cannot be attached to the network; null: it can.</summary>
+    internal static string? Refuse(ClusterState state, NodeId id, Network network) =>
+        state.Nodes.TryGetValue(id, out var node) && !CanHave(state, node, network)
+            ? $"network {network.Name} is encrypted, and the kernel of node {node.Description?.Hostname} has no IPsec"
+            : null;
+}

@@ -1,0 +1,65 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>Finds conflicts between networks' subnets and the address ranges that hosts use themselves.</summary>
+internal static class HostRanges
+{
+    private const int MaxNamed = 3;
+
+    /// <summary>The host's own range that overlaps the subnet; null if the host has reported none.</summary>
+    internal static UsedRange? Against(Node node, Ipv4Subnet subnet) =>
+        node.Description?.UsedRanges.FirstOrDefault(used => Ipv4Subnet.Parse(used.Subnet)?.Overlaps(subnet) == true);
+
+    /// <summary>
+    /// For the operator of a node: which of the cluster's networks its host cannot have, and what to do; null: it can have all.
+    /// </summary>
+    internal static string? DescribeConflicts(ClusterState state, Node node)
+    {
+        var conflicts = state.Networks.Values.OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
+            .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
+                .Select(subnet => Against(node, subnet)).FirstOrDefault(used => used is not null)))
+            .Where(found => found.Used is not null
+                && !state.Tasks.Values.Any(
+                    t => t.NodeId == node.Id && t.RunningSince is not null
+                        && t.NetworksAttachments.Any(a => a.NetworkId == found.Network.Id)))
+            .Select(found => $"network {found.Network.Name} ({string.Join(", ", found.Network.Ipam.Config.Select(c => c.Subnet))}) cannot be used on this node, because it overlaps {found.Used!.By}: "
+                + (ChosenRanges.Are(state.Swarm!, found.Network)
+                    ? "scale its services to 0 and back, and it gets another subnet"
+                    : "create it again with another subnet"))
+            .ToList();
+        return conflicts.Count == 0 ? null : string.Join("; ", conflicts);
+    }
+
+    /// <summary>One problem for each requested subnet that is free on no node.</summary>
+    internal static IEnumerable<Problem> Refuse(ClusterState state, NetworkCreateRequest wanted) =>
+        from asked in Asked(state, wanted)
+        where asked.Others == 0
+        select new Problem("IPAM.Config.Subnet", $"subnet {asked.Subnet} is free on no node: {asked.Reasons}");
+
+    /// <summary>One warning for each requested subnet that is in use on some nodes.</summary>
+    internal static IEnumerable<string> Warn(ClusterState state, NetworkCreateRequest wanted) =>
+        from asked in Asked(state, wanted)
+        where asked.Others > 0
+        select $"network {wanted.Name}: its tasks cannot run on every node, because subnet {asked.Subnet} is in use: {asked.Reasons}";
+
+    /// <summary>
+    /// The requested subnets that overlap hosts' own ranges. A network that exists already is not checked, because hosts keep it.
+    /// </summary>
+    private static IEnumerable<(Ipv4Subnet Subnet, string Reasons, int Others)> Asked(ClusterState state, NetworkCreateRequest wanted)
+    {
+        if (state.Networks.Values.Any(n => n.Name == wanted.Name))
+            yield break;
+        var nodes = state.Nodes.Values.Where(n => n.Status.State != NodeState.Down).ToList();
+        foreach (var subnet in (wanted.Ipam?.Config ?? []).Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>())
+        {
+            var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet))).Where(a => a.Used is not null).ToList();
+            if (against.Count == 0)
+                continue;
+            var named = against.Take(MaxNamed).Select(a => $"on {a.Hostname} it overlaps {a.Used!.By}");
+            var more = against.Count > MaxNamed ? $"; the same on {against.Count - MaxNamed} more" : "";
+            yield return (subnet, string.Join("; ", named) + more, nodes.Count - against.Count);
+        }
+    }
+}

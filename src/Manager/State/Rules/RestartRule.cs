@@ -1,0 +1,64 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>
+/// Evaluates a service's restart policy. Attempts are counted in the history of the task's slot, which reaping keeps long enough.
+/// </summary>
+internal static class RestartRule
+{
+    private static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>The shortest delay after a rejected task, even if the policy has none: nothing has changed on its node yet.</summary>
+    private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(1);
+
+    /// <summary>The delay between the task's end and the next attempt.</summary>
+    internal static TimeSpan Delay(ServiceTask ended)
+    {
+        var delay = ended.Spec.RestartPolicy?.Delay ?? DefaultDelay;
+        return ended.Status.State == TaskState.Rejected && delay < AfterRejection ? AfterRejection : delay;
+    }
+
+    /// <summary>The task ended although no stop was requested.</summary>
+    internal static bool EndedByItself(ServiceTask task) =>
+        task.Status.State is TaskState.Complete or TaskState.Failed or TaskState.Rejected;
+
+    /// <summary>
+    /// The task ended by itself, and that uses up an attempt. A task whose host had a route to its network's addresses does not: the
+    /// scheduler would have let it wait, had it known of the route.
+    /// </summary>
+    internal static bool WasAttempt(ServiceTask task) => EndedByItself(task) && !task.Status.RangeTaken;
+
+    /// <summary>The task has done its work: it was a job's, or it is restarted only after a failure, and it succeeded.</summary>
+    internal static bool IsDone(ServiceTask task) => task.Status.State == TaskState.Complete
+        && (task.JobIteration is not null || task.Spec.RestartPolicy?.Condition is RestartCondition.OnFailure or RestartCondition.None);
+
+    /// <summary>Whether a task that ended by itself is followed by another one.</summary>
+    /// <param name="slot">All tasks of the slot, oldest first.</param>
+    internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot, DateTimeOffset at)
+    {
+        if (task.Status.RangeTaken)
+            return true;
+        var policy = task.Spec.RestartPolicy ?? new();
+        if (policy.Condition == RestartCondition.None || IsDone(task))
+            return false;
+        if (policy.MaxAttempts is not ({ } max and > 0))
+            return true;
+        var restarts = Restarts(slot, task);
+        if (policy.Window is { } window && window > TimeSpan.Zero)
+            restarts = restarts.Where(t => t.CreatedAt > at - window);
+        return (ulong)restarts.Count() < max;
+    }
+
+    /// <summary>
+    /// Whether a task that has to leave its node, or was lost with it, is replaced on another one. This does not count as a restart.
+    /// </summary>
+    internal static bool MayMove(ServiceTask task) => task.Spec.RestartPolicy?.Condition != RestartCondition.None;
+
+    /// <summary>The tasks of this spec version that were made because the one before ended by itself.</summary>
+    private static IEnumerable<ServiceTask> Restarts(IReadOnlyList<ServiceTask> slot, ServiceTask task)
+    {
+        var same = slot.Where(t => t.SpecVersion == task.SpecVersion).ToList();
+        return same.Skip(1).Where((_, i) => WasAttempt(same[i]));
+    }
+}

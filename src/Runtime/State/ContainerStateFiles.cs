@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Runtime.State;
+
+/// <summary>
+/// The state files of a container, with the facts that the next shim needs and the kernel does not know. Each file is written once, in the
+/// directory of the container's FIFOs. Only the kernel knows whether the container runs. A file that cannot be read was being written when
+/// the shim died.
+/// </summary>
+public sealed class ContainerStateFiles(string directory)
+{
+    private string LaunchPath => Path.Combine(directory, "launch.json");
+
+    private string StartedPath => Path.Combine(directory, "started.json");
+
+    private string ExitPath => Path.Combine(directory, "exit.json");
+
+    public LaunchRecord? Launch => Read(LaunchPath, StateFileJson.Default.LaunchRecord);
+
+    public StartedRecord? Started => Read(StartedPath, StateFileJson.Default.StartedRecord);
+
+    public ContainerExit? Exit => Read(ExitPath, StateFileJson.Default.ContainerExit);
+
+    /// <summary>Written before anything is created for the container.</summary>
+    public void Write(LaunchRecord entry) =>
+        File.WriteAllBytes(LaunchPath, JsonSerializer.SerializeToUtf8Bytes(entry, StateFileJson.Default.LaunchRecord));
+
+    /// <summary>
+    /// Written when the container's program has been executed. From now on the next shim takes the container over; before that it removes
+    /// it as a leftover.
+    /// </summary>
+    public void Write(StartedRecord entry) =>
+        File.WriteAllBytes(StartedPath, JsonSerializer.SerializeToUtf8Bytes(entry, StateFileJson.Default.StartedRecord));
+
+    /// <summary>Written when the container's status has been collected, because the kernel reports it only once.</summary>
+    public void Write(ContainerExit exit) =>
+        File.WriteAllBytes(ExitPath, JsonSerializer.SerializeToUtf8Bytes(exit, StateFileJson.Default.ContainerExit));
+
+    /// <summary>
+    /// Removes the directory. The started record is deleted first, so that at every moment the container is either complete or a leftover.
+    /// </summary>
+    public void Delete()
+    {
+        File.Delete(StartedPath);
+        Directory.Delete(directory, recursive: true);
+    }
+
+    private static T? Read<T>(string path, JsonTypeInfo<T> type) where T : class
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), type);
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException or JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>The state file of a container that is about to be launched.</summary>
+public sealed record LaunchRecord
+{
+    public required string Id { get; init; }
+    public required string CgroupsPath { get; init; }
+    public required LogTarget Log { get; init; }
+
+    /// <summary>Without the filter if it is the default one.</summary>
+    [JsonPropertyName("Traits")]
+    public ProcessSettings Settings { get; init => field = value ?? new ProcessSettings(); } = new();
+
+    /// <summary>If the container has the default filter, the capabilities for which it is compiled.</summary>
+    public ImmutableArray<string>? DefaultFilterFor { get; init; }
+
+    public static LaunchRecord From(LaunchRequest request, string cgroupsPath, ProcessSettings settings)
+    {
+        var own = request.Spec.Linux.Seccomp is not null || settings.Filter is null;
+        return new LaunchRecord
+        {
+            Id = request.Id,
+            CgroupsPath = cgroupsPath,
+            Log = request.Log,
+            Settings = own ? settings : settings with { Filter = null },
+            DefaultFilterFor = own ? null : request.Spec.Process.Capabilities?.Bounding ?? [],
+        };
+    }
+}
+
+/// <summary>The state file that identifies a started container's first process.</summary>
+/// <param name="Pid">The process's pid on the host.</param>
+/// <param name="StartTime">See <see cref="ProcessStat.StartTime"/>.</param>
+/// <param name="StartedAt">The start time that the runtime reported.</param>
+public sealed record StartedRecord(int Pid, ulong StartTime, DateTimeOffset StartedAt);
+
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(LaunchRecord))]
+[JsonSerializable(typeof(StartedRecord))]
+[JsonSerializable(typeof(ContainerExit))]
+[JsonSerializable(typeof(ImmutableArray<string>))]
+public sealed partial class StateFileJson : JsonSerializerContext;

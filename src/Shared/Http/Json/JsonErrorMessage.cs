@@ -1,0 +1,53 @@
+using System.Text.Json;
+
+namespace Orchestrator.Shared.Http.Json;
+
+/// <summary>Describes a JSON body that does not fit its type. The serialiser's own message would name our .NET types.</summary>
+internal static class JsonErrorMessage
+{
+    private const int MaxShownLength = 40;
+    private const string Serialisers = "The JSON value could not be converted";
+
+    /// <summary>The field and, when it is short, its value: <c>Availability can't be "asleep"</c>.</summary>
+    internal static string Describe(JsonElement body, JsonException failure)
+    {
+        var path = failure.Path is { Length: > 2 } full && full.StartsWith("$.", StringComparison.Ordinal) ? full[2..] : "the body";
+        if (!failure.Message.StartsWith(Serialisers, StringComparison.Ordinal))
+            return $"{path}: {failure.Message}"; // a message of our own converters, or one that names a missing member
+        return At(body, failure.Path ?? "$") is { } found ? $"{path} can't be {Show(found)}" : $"{path} has a value of the wrong type";
+    }
+
+    /// <summary>Null when the path has a key with dots or brackets, which this cannot follow.</summary>
+    private static JsonElement? At(JsonElement body, string path)
+    {
+        var at = body;
+        foreach (var step in path.Replace("[", ".[", StringComparison.Ordinal).Split('.').Skip(1))
+        {
+            if (step.StartsWith('['))
+            {
+                if (at.ValueKind != JsonValueKind.Array || !int.TryParse(step.Trim('[', ']'), out var index) || index < 0
+                    || index >= at.GetArrayLength())
+                    return null;
+                at = at[index];
+            }
+            else if (at.ValueKind == JsonValueKind.Object && at.TryGetProperty(step, out var next))
+            {
+                at = next;
+            }
+            else
+            {
+                return null;
+            }
+        }
+
+        return at;
+    }
+
+    private static string Show(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => "an object",
+        JsonValueKind.Array => "a list",
+        JsonValueKind.String when value.GetString()!.Length > MaxShownLength => "this text",
+        _ => value.GetRawText(),
+    };
+}

@@ -1,0 +1,25 @@
+namespace Orchestrator.Shared.Model.Engine;
+
+/// <summary>The options that select a part of a log.</summary>
+public sealed record LogQuery
+{
+    public bool Stdout { get; init; } = true;
+    public bool Stderr { get; init; } = true;
+    public bool Follow { get; init; }
+    /// <summary>The number of latest records to return; null: all.</summary>
+    public int? Tail { get; init; }
+    public DateTimeOffset? Since { get; init; }
+    public DateTimeOffset? Until { get; init; }
+}
+
+/// <summary>One write of a container, up to a line.</summary>
+public sealed record LogRecord
+{
+    public required DateTimeOffset Time { get; init; }
+    /// <summary><c>stdout</c> or <c>stderr</c>.</summary>
+    public required string Stream { get; init; }
+    /// <summary>The bytes with their line end, as written.</summary>
+    public required ReadOnlyMemory<byte> Line { get; init; }
+    /// <summary>The labels, variables and tag that the log driver was configured to add; null if it adds nothing.</summary>
+    public IReadOnlyDictionary<string, string>? Attributes { get; init; }
+}

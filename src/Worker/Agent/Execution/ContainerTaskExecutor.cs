@@ -1,0 +1,328 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.Health;
+using Orchestrator.Worker.Containers.Payloads;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Worker.Agent.Execution;
+
+/// <summary>Runs tasks as containers of this host. It finds a task's container by its name, which includes the task's ID.</summary>
+internal sealed class ContainerTaskExecutor(
+    ContainerHost containers, INetworks networks, TaskImages images, EndpointEpoch epoch, ILogger log) : ITaskExecutor
+{
+    private const int CannotStart = 126;
+
+    // The IDs of the cluster's networks that this node needs; null until the manager has sent them.
+    private volatile HashSet<string>? requiredNetworks;
+
+    /// <summary>The ports on which each service's last task on this host listened.</summary>
+    private readonly ConcurrentDictionary<ServiceId, ImmutableHashSet<ContainerPort>> listened = new();
+
+    /// <summary>
+    /// Networks that could not be created. They are tried again when a task needs them, because the cause may be gone by then.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, Shared.Model.Network> missing = new(StringComparer.Ordinal);
+
+    private readonly TaskCompletionSource payloadsKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile NodePayloads payloads = NodePayloads.None;
+
+    internal required string NodeHostname { get; init; }
+
+    public void UsePayloads(NodePayloads now)
+    {
+        var before = payloads;
+        payloads = now;
+        payloadsKnown.TrySetResult();
+        if (before.Logins != now.Logins)
+            images.RecheckCredentials();
+    }
+
+    public async Task RestoreFilesAsync(TaskAssignment task, CancellationToken stop)
+    {
+        if (TaskFilesPlan.Needs(task) && containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { } found)
+            containers.RestoreFiles(found.Id, await FilesAsync(task, stop));
+    }
+
+    public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) =>
+        networks.ApplyTunnelsAsync(NetworkTables.From(table), stop);
+
+    public async Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> all, CancellationToken stop)
+    {
+        requiredNetworks = [.. all.Select(n => n.Id.Value)];
+        missing.Clear();
+        foreach (var network in all)
+        {
+            try
+            {
+                await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+            {
+                missing[network.Id.Value] = network; // tried again for each task on it; the other networks are still created
+                log.NetworkFailed(network.Name, e.Message);
+            }
+        }
+    }
+
+    public async Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop)
+    {
+        foreach (var odd in NetworkTables.Unreadable(table))
+            log.AddressUnreadable(odd);
+        await networks.ApplyServicesAsync(NetworkTables.From(table, epoch.Value), stop);
+    }
+
+    /// <remarks>The service's registry credentials are not stored on disk, so a download waits until the manager has sent them.</remarks>
+    public async Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop)
+    {
+        try
+        {
+            if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null || images.Has(task.Task))
+                return;
+            await payloadsKnown.Task.WaitAsync(stop);
+            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), report, stop);
+        }
+        catch (ImageException e)
+        {
+            throw new TaskFailedException(e.Message, e); // an invalid name
+        }
+    }
+
+    public async Task PrepareAsync(TaskAssignment task, CancellationToken stop)
+    {
+        var name = TaskContainerPlan.NameOf(task.Task);
+        if (containers.TryFind(name) is not null)
+            return;
+        var request = TaskContainerPlan.Build(task, NodeHostname);
+        var files = await FilesAsync(task, stop);
+        try
+        {
+            await CreateMissingNetworksAsync(task.Task, stop);
+            await containers.CreateAsync(request, name, files, stop);
+        }
+        catch (Exception e) when (e is ImageException or InvalidContainerException or ContainerConflictException or NetworkException
+            or IOException or UnauthorizedAccessException)
+        {
+            throw new TaskFailedException(e.Message, e);
+        }
+    }
+
+    private async Task CreateMissingNetworksAsync(ServiceTask task, CancellationToken stop)
+    {
+        foreach (var id in task.NetworksAttachments.Select(TaskContainerPlan.IdOf))
+        {
+            if (!missing.TryGetValue(id, out var network))
+                continue;
+            try
+            {
+                await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
+                missing.TryRemove(id, out _);
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+            {
+                // A network that could not get further subnets keeps working with those that it has.
+                if (!(await networks.ListNetworksAsync(stop)).Any(n => n.Id == id))
+                    throw new TaskFailedException(
+                        e is NetworkException ? e.Message : $"network {network.Name} cannot be created on this node: {e.Message}", e);
+            }
+        }
+    }
+
+    public async Task<TaskStart> StartAsync(TaskAssignment task, CancellationToken stop)
+    {
+        var found = containers.TryFind(TaskContainerPlan.NameOf(task.Task))
+            ?? throw new TaskFailedException("starting container failed: its container was removed");
+        var earlier = found.State.Status != ContainerStatus.Created;
+        if (!earlier)
+        {
+            await RestoreFilesAsync(task, stop);
+            try
+            {
+                await containers.StartAsync(found.Id, stop);
+            }
+            catch (Exception e) when (e is ContainerStartException or ContainerNotFoundException or ContainerConflictException)
+            {
+                throw new TaskFailedException($"starting container failed: {e.Message}", e)
+                {
+                    Container = new TaskContainerStatus
+                    {
+                        ContainerId = found.Id, ExitCode = e is ContainerStartException start ? start.ExitCode : 128,
+                    },
+                };
+            }
+        }
+
+        var now = containers.TryFind(found.Id) ?? found;
+        return new TaskStart(Status(now)!, earlier, now.State.StartedAt ?? default);
+    }
+
+    public async Task<ExecResult?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop)
+    {
+        var name = TaskContainerPlan.NameOf(task.Task);
+        var program = new ExecCreateRequest
+        {
+            Cmd = hook.Command, User = hook.User, Privileged = hook.Privileged, WorkingDir = hook.Dir, Env = hook.Env,
+        };
+        try
+        {
+            return await containers.Execs.RunAsync(name, program, stop);
+        }
+        catch (Exception e) when (e is ContainerNotFoundException or ContainerConflictException)
+        {
+            return containers.TryFind(name) is { IsRunning: true } ? new ExecResult(CannotStart, e.Message) : null; // somebody paused it
+        }
+    }
+
+    public async Task<TaskExit> WaitAsync(TaskAssignment task, CancellationToken stop)
+    {
+        var name = TaskContainerPlan.NameOf(task.Task);
+        try
+        {
+            var id = containers.TryFind(name)?.Id ?? throw new ContainerNotFoundException(name);
+            await containers.WaitAsync(id, WaitCondition.NotRunning, stop);
+
+            // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
+            await containers.SettledAsync(id, stop);
+            var ended = containers.TryFind(id) ?? throw new ContainerNotFoundException(id);
+            return new TaskExit
+            {
+                Container = Status(ended)!,
+                OutOfMemory = ended.State.OomKilled,
+                Unknown = ended.State.ExitUnknown ? ended.State.Error : null,
+            };
+        }
+        catch (ContainerNotFoundException)
+        {
+            return new TaskExit
+            {
+                Container = task.Task.Status.ContainerStatus ?? new TaskContainerStatus(),
+                Unknown = "its container was removed",
+            };
+        }
+    }
+
+    public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
+            yield return Health(container.State.Health);
+    }
+
+    public async Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) =>
+        containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
+            ? await networks.ListListeningPortsAsync(found.Id, stop)
+            : null;
+
+    public Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop) =>
+        containers.Usage.ReadCpuTimeAsync(TaskContainerPlan.NameOf(task.Task), stop);
+
+    public async Task<ImmutableHashSet<ContainerPort>> ReadSiblingPortsAsync(TaskAssignment task, CancellationToken stop)
+    {
+        var oldest = OfService(task).Where(c => c.IsRunning && c.Container.Name != TaskContainerPlan.NameOf(task.Task))
+            .MinBy(c => c.State.StartedAt);
+        return oldest is not null
+            ? await networks.ListListeningPortsAsync(oldest.Id, stop)
+            : listened.GetValueOrDefault(task.Task.ServiceId, []);
+    }
+
+    private IEnumerable<ContainerSnapshot> OfService(TaskAssignment task) =>
+        containers.Snapshots().Where(c => c.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId) == task.Task.ServiceId.Value);
+
+    public async Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop) =>
+        containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
+            ? await networks.ReadClientsAsync(found.Id, stop)
+            : ClientActivity.None;
+
+    private static TaskHealth Health(ContainerHealth? health) => health is null ? TaskHealth.Unchecked : new(
+        health.Status switch
+        {
+            HealthStatus.Healthy => HealthState.Healthy,
+            HealthStatus.Unhealthy => HealthState.Unhealthy,
+            _ => HealthState.Starting,
+        },
+        HealthPlan.FailureOutput(health));
+
+    public async Task<TaskContainerStatus?> StopAsync(TaskAssignment task, TimeSpan grace, CancellationToken stop)
+    {
+        var name = TaskContainerPlan.NameOf(task.Task);
+        if (containers.TryFind(name) is not { } found)
+            return null;
+        if (task.Task.Spec.Networks.Count > 0 && await ReadListeningPortsAsync(task, stop) is { IsEmpty: false } ports)
+            listened[task.Task.ServiceId] = ports;
+        try
+        {
+            await containers.StopAsync(found.Id, grace, null, stop);
+            await containers.SettledAsync(found.Id, stop);
+        }
+        catch (ContainerNotFoundException)
+        {
+            return null;
+        }
+
+        return Status(containers.TryFind(found.Id));
+    }
+
+    public async Task RemoveAsync(TaskAssignment task, CancellationToken stop)
+    {
+        if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { } found)
+            await RemoveAsync(found.Id, stop);
+        if (!OfService(task).Any())
+            listened.TryRemove(task.Task.ServiceId, out _);
+    }
+
+    public async Task RemoveStraysAsync(IReadOnlySet<TaskId> known, CancellationToken stop)
+    {
+        var strays = containers.Snapshots()
+            .Where(c => c.Container.Config.Labels.TryGetValue(TaskLabels.TaskId, out var id) && !known.Contains(new TaskId(id)));
+        await Task.WhenAll(strays.Select(s => RemoveAsync(s.Id, stop))); // a container that cannot be removed does not stop the others
+    }
+
+    public async Task PruneNetworksAsync(CancellationToken stop)
+    {
+        if (requiredNetworks is not { } keep)
+            return;
+        foreach (var network in await networks.ListNetworksAsync(stop))
+        {
+            if (!network.IsOfCluster || keep.Contains(network.Id))
+                continue;
+            try
+            {
+                await networks.RemoveNetworkAsync(network.Id, stop);
+            }
+            catch (NetworkException)
+            {
+                // A container is still attached. This is tried again when the next task is removed.
+            }
+        }
+    }
+
+    /// <summary>After a daemon's start, waits for the manager: secrets and configs are not stored on disk.</summary>
+    private async Task<ContainerFiles> FilesAsync(TaskAssignment task, CancellationToken stop)
+    {
+        if (!TaskFilesPlan.Needs(task))
+            return ContainerFiles.None;
+        await payloadsKnown.Task.WaitAsync(stop);
+        return TaskFilesPlan.Build(task, payloads, NodeHostname);
+    }
+
+    private async Task RemoveAsync(string id, CancellationToken stop)
+    {
+        try
+        {
+            await containers.RemoveAsync(id, new() { Force = true, Volumes = true }, stop);
+        }
+        catch (ContainerNotFoundException)
+        {
+            // It is already gone.
+        }
+    }
+
+    private static TaskContainerStatus? Status(ContainerSnapshot? snapshot) => snapshot is null
+        ? null
+        : new TaskContainerStatus { ContainerId = snapshot.Id, Pid = snapshot.State.Pid, ExitCode = snapshot.State.ExitCode };
+}

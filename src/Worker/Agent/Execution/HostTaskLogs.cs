@@ -1,0 +1,57 @@
+using System.Runtime.CompilerServices;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Events;
+
+namespace Orchestrator.Worker.Agent.Execution;
+
+/// <summary>Logs of the tasks whose containers are on this host.</summary>
+internal sealed class HostTaskLogs(ContainerHost containers, EngineEvents events) : ITaskLogs
+{
+    public async IAsyncEnumerable<LogRecord> ReadAsync(ServiceTask task, LogQuery query, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var name = TaskContainerPlan.NameOf(task);
+        if (query.Follow && !HasStarted(name))
+            await UntilStartedAsync(name, stop);
+        if (containers.TryFind(name) is not { } found)
+            yield break;
+        await using var records = containers.ReadLogsAsync(found.Id, query, stop).GetAsyncEnumerator(stop);
+        while (await NextAsync(records, found.Id))
+            yield return records.Current;
+    }
+
+    /// <summary>Returns false at the end of the log, also if the container is removed while the log is read.</summary>
+    private async Task<bool> NextAsync(IAsyncEnumerator<LogRecord> records, string container)
+    {
+        try
+        {
+            return await records.MoveNextAsync();
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException && containers.TryFind(container) is null)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Waits for the container's start: a client may follow the log of a task that has not started yet.</summary>
+    private async Task UntilStartedAsync(string name, CancellationToken stop)
+    {
+        using var enough = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var watch = events.Watch(null, enough.Token); // before the second check, so that no start is missed
+        if (!HasStarted(name))
+        {
+            await foreach (var happened in watch)
+            {
+                if (happened.Type == "container" && HasStarted(name))
+                    break;
+            }
+        }
+
+        await enough.CancelAsync();
+    }
+
+    private bool HasStarted(string name) => containers.TryFind(name) is { State: var state }
+        && (state.Status != ContainerStatus.Created || state.Error.Length > 0);
+}

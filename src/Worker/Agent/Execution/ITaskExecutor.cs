@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Worker.Agent.Execution;
+
+/// <summary>
+/// Carries out the agent's decisions on the host. One implementation runs containers, the other belongs to the simulation.
+/// </summary>
+internal interface ITaskExecutor
+{
+    /// <summary>Sets up the routes to tasks on other nodes exactly as in the table.</summary>
+    Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop);
+
+    /// <summary>
+    /// Creates these networks. The list is complete: other networks of the cluster are removed once no container is attached to them.
+    /// </summary>
+    Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> networks, CancellationToken stop);
+
+    /// <summary>Sets names, virtual addresses and published ports exactly as in the table.</summary>
+    Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop);
+
+    /// <summary>
+    /// Replaces the secrets, configs and registry credentials of this node's tasks. Tasks that need any wait for the first call.
+    /// </summary>
+    void UsePayloads(NodePayloads payloads);
+
+    /// <summary>
+    /// Gives a container from an earlier daemon its secrets and configs again. Does nothing if there is no container or it needs none.
+    /// </summary>
+    Task RestoreFilesAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>Downloads the task's image unless this host has it.</summary>
+    /// <param name="report">Called when the download has to wait after an earlier failure, and with null when the wait is over.</param>
+    /// <exception cref="TaskFailedException">The image cannot be downloaded.</exception>
+    Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop);
+
+    /// <summary>Creates the task's container unless it exists.</summary>
+    /// <exception cref="TaskFailedException">The container cannot be created on this host.</exception>
+    Task PrepareAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>Starts the task's container unless it runs or has already run.</summary>
+    /// <exception cref="TaskFailedException">The container could not be started.</exception>
+    Task<TaskStart> StartAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>Runs a hook in the task's container to its end; null when the container does not run.</summary>
+    /// <exception cref="OperationCanceledException">The hook was killed because the call was cancelled.</exception>
+    Task<ExecResult?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop);
+
+    /// <summary>Completes when the task's container has ended; at once if it has already ended or does not exist.</summary>
+    Task<TaskExit> WaitAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>Yields the container's health now and at each change; ends when the container is gone.</summary>
+    IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>
+    /// The ports on which the task's program can be reached from outside its container; null when the container does not run.
+    /// </summary>
+    Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>The CPU time that the task's program has used so far.</summary>
+    Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>
+    /// The ports on which another task of the same service listens on this host or, if none runs here, on which the last one listened.
+    /// </summary>
+    Task<ImmutableHashSet<ContainerPort>> ReadSiblingPortsAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>Whether clients are connected to the task now, and whether one of them waits for a response.</summary>
+    Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>
+    /// Sends the container the task's stop signal and kills it after the grace period. Does nothing if the container does not run.
+    /// </summary>
+    Task<TaskContainerStatus?> StopAsync(TaskAssignment task, TimeSpan grace, CancellationToken stop);
+
+    /// <summary>Removes the container, if it exists, and everything it wrote.</summary>
+    Task RemoveAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>
+    /// Removes the containers of all other tasks: those left from an earlier cluster or from task records that were lost.
+    /// </summary>
+    Task RemoveStraysAsync(IReadOnlySet<TaskId> known, CancellationToken stop);
+
+    /// <summary>Removes the cluster's networks that are no longer needed and have no endpoints.</summary>
+    Task PruneNetworksAsync(CancellationToken stop);
+}
+
+/// <param name="Earlier">An earlier daemon started the container.</param>
+internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, DateTimeOffset At);
+
+/// <summary>The exit status of a task's container.</summary>
+internal sealed record TaskExit
+{
+    public required TaskContainerStatus Container { get; init; }
+    public bool OutOfMemory { get; init; }
+
+    /// <summary>The reason why the exit code is not known, for example because the container was removed; null when it is known.</summary>
+    public string? Unknown { get; init; }
+}
+
+internal enum HealthState
+{
+    /// <summary>The container has no health check and counts as healthy.</summary>
+    Unchecked,
+    Starting,
+    Healthy,
+    Unhealthy,
+}
+
+/// <param name="FailureOutput">The output of the last probe if it failed; else null.</param>
+internal sealed record TaskHealth(HealthState State, string? FailureOutput)
+{
+    internal static TaskHealth Unchecked { get; } = new(HealthState.Unchecked, null);
+}
+
+/// <summary>A task cannot go on; the message is the error that <c>service ps</c> shows.</summary>
+internal sealed class TaskFailedException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    public TaskContainerStatus? Container { get; init; }
+}

@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using System.Net;
+using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Overlay;
+
+namespace Orchestrator.Worker.Agent.Execution;
+
+/// <summary>Converts the manager's networks and endpoints to this host's types.</summary>
+internal static class NetworkTables
+{
+    internal static HostNetwork From(Shared.Model.Network network) => new()
+    {
+        Id = network.Id.Value,
+        Name = network.Name,
+        Driver = network.Driver,
+        Internal = network.Internal,
+        Subnets = [.. network.Ipam.Config.Where(c => !string.IsNullOrEmpty(c.Subnet)).Select(c => SubnetOf(c.Subnet!, c.Gateway))],
+        Mtu = NetworkMtu.FromOptions(network.Options),
+    };
+
+    /// <param name="epoch">Added to the version, so that the tables of another cluster count as newer than those of the former one.</param>
+    internal static ServiceTable From(EndpointTable table, ulong epoch) => new()
+    {
+        Version = epoch + table.Version,
+        Ports =
+        [
+            .. table.Ports.Where(p => p.HostIp is null || AddressText.TryRead(p.HostIp, out _)).Select(p => new PublishedPort
+            {
+                ServiceId = p.ServiceId.Value,
+                ServiceName = p.ServiceName,
+                Protocol = From(p.Protocol),
+                Port = p.PublishedPort,
+                TargetPort = p.TargetPort,
+                HostIp = p.HostIp is null ? null : IPAddress.Parse(p.HostIp),
+                Backends = [.. Read(p.Backends).Select(b => new Backend(b))],
+            }),
+        ],
+        Names = [.. table.Names.Select(n => new ServiceName(n.NetworkId.Value, n.Name, [.. Read(n.Addresses)]))],
+        VirtualAddresses =
+        [
+            .. table.VirtualAddresses.SelectMany(
+                v => Read([v.Address]).Select(a => new VirtualAddress(v.NetworkId.Value, a, [.. Read(v.Backends)]))),
+        ],
+    };
+
+    internal static TunnelTable From(OverlayTable table) => new()
+    {
+        Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
+        Port = table.Port,
+        Peers = [.. Read(table.Peers)],
+        Probed = [.. Read(table.Probed)],
+        Networks = [.. table.Networks.Select(n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan) { IsEncrypted = n.Encrypted })],
+        Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],
+        Endpoints =
+        [
+            .. table.Endpoints.SelectMany(
+                e => Read([e.Address])
+                    .Zip(Read([e.Peer]), (address, peer) => new Network.Overlay.TunnelEndpoint(e.NetworkId.Value, address, peer))),
+        ],
+    };
+
+    /// <summary>Every address that a published port, a virtual address or a service's name leads to.</summary>
+    internal static ImmutableHashSet<string> Backends(EndpointTable? table) =>
+        table is null
+            ? []
+            : [.. table.Ports.SelectMany(p => p.Backends), .. table.VirtualAddresses.SelectMany(v => v.Backends), .. DnsAddresses(table)];
+
+    /// <summary>
+    /// The addresses that clients get from a look-up of a service's name, without those of <c>tasks.NAME</c>: its clients choose among all
+    /// tasks.
+    /// </summary>
+    internal static ImmutableHashSet<string> DnsAddresses(EndpointTable? table) =>
+        table is null
+            ? []
+            : [.. table.Names.Where(n => !n.Name.StartsWith("tasks.", StringComparison.Ordinal)).SelectMany(n => n.Addresses)];
+
+    internal static PortProtocol From(string protocol) =>
+        protocol switch { "udp" => PortProtocol.Udp, "sctp" => PortProtocol.Sctp, _ => PortProtocol.Tcp };
+
+    /// <summary>The invalid addresses in the table, for the log.</summary>
+    internal static IEnumerable<string> Unreadable(EndpointTable table) =>
+        table.Ports.SelectMany(p => p.HostIp is { } own ? p.Backends.Append(own) : p.Backends)
+            .Concat(table.Names.SelectMany(n => n.Addresses)).Concat(table.VirtualAddresses.SelectMany(v => v.Backends.Append(v.Address)))
+            .Where(a => !AddressText.TryRead(a, out _)).Distinct(StringComparer.Ordinal);
+
+    /// <summary>Skips invalid addresses, so that one of them does not cost the whole table: the addresses come from many nodes.</summary>
+    private static IEnumerable<IPAddress> Read(IEnumerable<string> addresses) =>
+        addresses.Select(a => AddressText.TryRead(a, out var read) ? read : null).OfType<IPAddress>();
+
+    private static Subnet SubnetOf(string prefix, string? gateway)
+    {
+        var network = IPNetwork.Parse(prefix);
+        return new Subnet(network, string.IsNullOrEmpty(gateway) ? First(network) : IPAddress.Parse(gateway.Split('/')[0]));
+    }
+
+    private static IPAddress First(IPNetwork network)
+    {
+        var bytes = network.BaseAddress.GetAddressBytes();
+        bytes[^1]++;
+        return new IPAddress(bytes);
+    }
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Agent.Execution;
+
+/// <summary>
+/// The secrets, configs and registry credentials that the manager has sent to this node, by ID. They are kept in memory only.
+/// </summary>
+internal sealed record NodePayloads(
+    ImmutableDictionary<string, AssignedPayload> Secrets, ImmutableDictionary<string, AssignedPayload> Configs)
+{
+    public ImmutableDictionary<string, AssignedLogin> Logins { get; init; } = ImmutableDictionary.Create<string, AssignedLogin>(
+        StringComparer.Ordinal);
+
+    internal static NodePayloads None { get; } = new(
+        ImmutableDictionary.Create<string, AssignedPayload>(StringComparer.Ordinal), ImmutableDictionary.Create<string, AssignedPayload>(
+            StringComparer.Ordinal));
+
+    internal NodePayloads After(Assignments assignments) => new(
+        Secrets.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Secrets.Select(s => KeyValuePair.Create(s.Id, s))),
+        Configs.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Configs.Select(c => KeyValuePair.Create(c.Id, c))))
+    {
+        Logins = Logins.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Logins.Select(l => KeyValuePair.Create(l.Id, l))),
+    };
+
+    /// <summary>The credentials of the task's service for the registry of the task's own image, which may be an older one.</summary>
+    internal RegistryAuth LoginOf(ServiceTask task) =>
+        Logins.Values.FirstOrDefault(l => l.ServiceId == task.ServiceId && l.Credentials.IsFor(task.Spec.ContainerSpec?.Image ?? ""))
+            ?.Credentials ?? RegistryAuth.Anonymous;
+}

@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Worker.Agent.Readiness;
+
+/// <summary>
+/// Decides on which ports a task's program must listen before the task gets traffic: earlier connections would be refused.
+/// </summary>
+internal static class ReadinessPlan
+{
+    /// <summary>
+    /// From here on the kernel chooses ports itself (<c>ip_local_port_range</c>), so another task of the service gets a different one.
+    /// </summary>
+    private const int FirstEphemeralPort = 32768;
+
+    private const int MaxReported = 32;
+
+    private static readonly TimeSpan FirstScanDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>
+    /// Whether the task gets traffic by the cluster's rules. Jobs serve no clients, and a task on its host's network is reached without the
+    /// rules.
+    /// </summary>
+    internal static bool HasClients(ServiceTask task) =>
+        task.JobIteration is null && !task.NetworksAttachments.Any(a => a.Network?.Name is "host" or "none");
+
+    /// <summary>The target ports of everything that the service publishes.</summary>
+    internal static ImmutableHashSet<ContainerPort> Published(ServiceTask task, EndpointTable table) =>
+    [
+        .. table.Ports.Where(p => p.ServiceId == task.ServiceId).Select(p => (p.Protocol, p.TargetPort))
+            .Concat(task.HostPorts.Select(p => (p.Protocol, p.TargetPort)))
+            .Select(p => new ContainerPort(NetworkTables.From(p.Protocol), p.TargetPort))
+            .Where(p => p.Protocol != PortProtocol.Sctp), // the kernel does not list the sockets that listen there
+    ];
+
+    /// <summary>
+    /// Whether clients reach the task by its service's name or address alone. Nothing says which ports they connect to, but the service's
+    /// other tasks listen on them.
+    /// </summary>
+    /// <param name="table">Null: no manager has sent it yet.</param>
+    internal static bool IsInternalOnly(ServiceTask task, EndpointTable? table) =>
+        HasClients(task) && task.Spec.Networks.Count > 0 && (table is null || Published(task, table).IsEmpty);
+
+    /// <summary>The ports as a task's status has them: in order, and not so many that they would fill the log.</summary>
+    internal static IReadOnlyList<string> Reported(ImmutableHashSet<ContainerPort> listened) =>
+        [.. InOrder(StablePorts(listened)).Take(MaxReported).Select(p => p.ToString())];
+
+    /// <summary>Parses the ports that another node has reported. Invalid entries are skipped.</summary>
+    internal static ImmutableHashSet<ContainerPort> Read(IReadOnlyList<string> reported) =>
+    [
+        .. reported.Select(text => text.Split('/') is [var number, var protocol and ("tcp" or "udp")]
+                && ushort.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            ? new ContainerPort(NetworkTables.From(protocol), port)
+            : (ContainerPort?)null).OfType<ContainerPort>(),
+    ];
+
+    /// <summary>Returns the time until the next scan of a running task's ports, or null when scanning is over.</summary>
+    /// <remarks>Programs open their ports when they start.</remarks>
+    internal static TimeSpan? NextScanDelay(TimeSpan waited, AgentOptions options) =>
+        waited >= options.BusyListenTimeout ? null : FirstScanDelay + (waited / 2);
+
+    /// <summary>The ports of another task of the service on which this one will listen, too.</summary>
+    internal static ImmutableHashSet<ContainerPort> StablePorts(ImmutableHashSet<ContainerPort> listened) =>
+        [.. listened.Where(p => p.Port < FirstEphemeralPort)];
+
+    /// <summary>The time until the next check: short compared with the time that the program has taken so far.</summary>
+    internal static TimeSpan PollInterval(TimeSpan waited)
+    {
+        var pause = waited / 8;
+        return pause < MinPollInterval ? MinPollInterval : pause > MaxPollInterval ? MaxPollInterval : pause;
+    }
+
+    /// <summary>
+    /// Whether the program may still begin to listen. A program that uses no CPU and does not listen yet will hardly begin.
+    /// </summary>
+    /// <param name="waited">The time since the task was started.</param>
+    /// <param name="lastBusy">The value of <paramref name="waited"/> when the program was last seen using CPU.</param>
+    internal static bool MayStillListen(TimeSpan waited, TimeSpan lastBusy, AgentOptions options) =>
+        waited < options.IdleListenTimeout || (waited < options.BusyListenTimeout && waited - lastBusy < IdleThreshold(options));
+
+    /// <summary>The time without CPU use after which a program counts as idle.</summary>
+    internal static TimeSpan IdleThreshold(AgentOptions options) => options.IdleListenTimeout / 2;
+
+    /// <summary>The text that <c>service ps</c> shows for a waiting task.</summary>
+    internal static string WaitMessage(IEnumerable<ContainerPort> missing) => $"waiting for a program to listen on port {List(missing)}";
+
+    internal static string List(IEnumerable<ContainerPort> ports) => string.Join(", ", InOrder(ports));
+
+    private static IEnumerable<ContainerPort> InOrder(IEnumerable<ContainerPort> ports) =>
+        ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol);
+}

@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Tasks;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Worker.Agent.Readiness;
+
+/// <summary>A change of a task's readiness.</summary>
+/// <param name="WaitReason">The reason why the task waits; null: it can get traffic.</param>
+/// <param name="Ports">The ports to report to the managers; empty: none, or no change.</param>
+internal sealed record ReadinessUpdate(string? WaitReason, IReadOnlyList<string> Ports);
+
+/// <summary>Checks a started task until its program listens on the ports that clients will use.</summary>
+/// <param name="task">A task with a started container and no health check.</param>
+/// <param name="expectedPorts">The ports to wait for if the service publishes none.</param>
+/// <param name="before">How long an earlier daemon has already waited.</param>
+internal sealed class ReadinessProbe(
+    TaskRunnerServices services, TaskAssignment task, ImmutableHashSet<ContainerPort> expectedPorts, TimeSpan before)
+{
+    /// <summary>A shorter wait is not reported: the managers would store two states of the task where one is enough.</summary>
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
+
+    private readonly long began = services.Time.GetTimestamp();
+    private TimeSpan cpuTime;
+    private TimeSpan lastBusy;
+
+    private TimeSpan Waited => before + services.Time.GetElapsedTime(began);
+
+    /// <summary>Null when there is nothing to wait for.</summary>
+    internal static async Task<ReadinessProbe?> BeginAsync(
+        TaskRunnerServices services, TaskAssignment task, DateTimeOffset started, CancellationToken stop)
+    {
+        if (!ReadinessPlan.HasClients(task.Task))
+            return null;
+        var expectedPorts = ReadinessPlan.IsInternalOnly(task.Task, services.Endpoints())
+            ? await ExpectedPortsAsync(services, task, stop)
+            : [];
+        var age = services.Time.GetUtcNow() - started;
+        var watch = new ReadinessProbe(services, task, expectedPorts, age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        return watch.Awaited() is { IsEmpty: true } ? null : watch;
+    }
+
+    /// <summary>
+    /// The ports observed on this host come first: they are newer than any report, and managers before release 0.10.0 pass none on.
+    /// </summary>
+    private static async Task<ImmutableHashSet<ContainerPort>> ExpectedPortsAsync(
+        TaskRunnerServices services, TaskAssignment task, CancellationToken stop) =>
+        ReadinessPlan.StablePorts(await services.Executor.ReadSiblingPortsAsync(task, stop)) is { IsEmpty: false } here
+            ? here
+            : ReadinessPlan.Read(task.OthersListen);
+
+    /// <summary>
+    /// Yields what the task waits for if that takes long, and last that it can get traffic. Ends without that if the container has ended.
+    /// </summary>
+    internal async IAsyncEnumerable<ReadinessUpdate> WatchAsync([EnumeratorCancellation] CancellationToken stop)
+    {
+        string? reported = null;
+        while (await services.Executor.ReadListeningPortsAsync(task, stop) is { } listened)
+        {
+            var missing = Awaited()?.Except(listened);
+            if (missing is not { IsEmpty: true } && await MayStillListenAsync(stop))
+            {
+                if (missing is not null && Waited >= ReportDelay && ReadinessPlan.WaitMessage(missing) is var waits && waits != reported)
+                    yield return new(reported = waits, []);
+                await Task.Delay(ReadinessPlan.PollInterval(Waited), services.Time, stop);
+                continue;
+            }
+
+            if (missing is { IsEmpty: false })
+                services.Log.NotListening(task.Task.Id, TaskContainerPlan.NameOf(task.Task), ReadinessPlan.List(missing), Waited);
+            yield return new(null, expectedPorts.IsEmpty ? [] : ReadinessPlan.Reported(listened));
+            yield break;
+        }
+    }
+
+    private async Task<bool> MayStillListenAsync(CancellationToken stop)
+    {
+        if (Waited >= services.Options.IdleListenTimeout - ReadinessPlan.IdleThreshold(services.Options)
+            && await services.Executor.ReadCpuTimeAsync(task, stop) is var now && now > cpuTime)
+            (cpuTime, lastBusy) = (now, Waited);
+        return ReadinessPlan.MayStillListen(Waited, lastBusy, services.Options);
+    }
+
+    /// <summary>Read at every check, because the service's ports may change during the wait. Null: no manager has sent them yet.</summary>
+    private ImmutableHashSet<ContainerPort>? Awaited() =>
+        services.Endpoints() is { } table
+            ? ReadinessPlan.Published(task.Task, table) is { IsEmpty: false } published ? published : expectedPorts
+            : null;
+}

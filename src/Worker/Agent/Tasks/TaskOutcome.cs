@@ -1,0 +1,45 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Worker.Agent.Tasks;
+
+/// <summary>Builds the status of a task that has ended, with Swarm's messages where Swarm has any.</summary>
+internal static class TaskOutcome
+{
+    internal static ServiceTaskStatus FromExit(TaskExit exit, DateTimeOffset now)
+    {
+        var code = exit.Container.ExitCode;
+        var failed = code != 0 || exit.Unknown is not null;
+        return new ServiceTaskStatus
+        {
+            Timestamp = now,
+            State = failed ? TaskState.Failed : TaskState.Complete,
+            Message = failed ? "started" : "finished",
+            Err = exit.Unknown is { } why ? $"task: {why}"
+                : exit.OutOfMemory ? $"task: non-zero exit ({code}): out of memory, the limit was reached"
+                : failed ? $"task: non-zero exit ({code})"
+                : null,
+            ContainerStatus = exit.Container,
+        };
+    }
+
+    /// <summary>The message that <c>service ps</c> shows for a task whose container was found unhealthy.</summary>
+    internal static string Unhealthy(TaskHealth health) => $"unhealthy container: {health.FailureOutput ?? "its health check failed"}";
+
+    /// <summary>
+    /// The message that <c>service ps</c> shows until a container's health check succeeds for the first time; null: none.
+    /// </summary>
+    internal static string? NotYetHealthy(TaskHealth health) => health.FailureOutput is { } output ? $"health check: {output}" : null;
+
+    /// <summary>A task that fails before its start is rejected, not failed: it never ran on this node.</summary>
+    internal static ServiceTaskStatus Failure(TaskState during, TaskFailedException failure, DateTimeOffset now) => new()
+    {
+        Timestamp = now,
+        State = during < TaskState.Starting ? TaskState.Rejected : TaskState.Failed,
+        Message = during < TaskState.Starting ? "preparing" : "starting",
+        Err = failure.Message,
+        ContainerStatus = failure.Container,
+        RangeTaken = failure.InnerException is NetworkException { RangeTaken: true },
+    };
+}

@@ -1,0 +1,116 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Agent.Execution;
+
+namespace Orchestrator.Worker.Agent.Tasks;
+
+/// <summary>The hooks that run in a service's containers after their start and before their stop.</summary>
+internal sealed partial class TaskRunner
+{
+    private const int Killed = 137;
+
+    /// <summary>The maximum time between the end of a container's programs and the report that the container has ended.</summary>
+    private static readonly TimeSpan ExitReportTimeout = TimeSpan.FromSeconds(1);
+
+    private HookState hookState;
+    private string? hookFailure;
+    private (Task Done, CancellationTokenSource Stop)? hooks;
+    private bool preStopped;
+
+    private LifecycleHooks Hooks => assignment.Task.Spec.ContainerSpec?.Hooks ?? new();
+
+    /// <summary>The hooks run beside the loop, so that the task can be stopped during them.</summary>
+    private void BeginHooks(CancellationToken stop)
+    {
+        hookState = HookState.Running;
+        var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        hooks = (PostStartAsync(Hooks.PostStart, ends.Token), ends);
+    }
+
+    private async Task PostStartAsync(IReadOnlyList<LifecycleHook> all, CancellationToken stop)
+    {
+        string? failure = null;
+        try
+        {
+            foreach (var hook in all)
+            {
+                // A container that ends kills its hook. Then the container's end is reported, not the hook's.
+                if (await services.Executor.RunHookAsync(assignment, hook, stop) is not { } end
+                    || (end.ExitCode == Killed && await HasEndedAsync(stop)))
+                    return;
+                if (end.ExitCode == 0)
+                    continue;
+                failure = TaskHookPlan.Failure("post_start", hook, end);
+                break;
+            }
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            failure = $"post_start hooks: {e.Message}";
+        }
+
+        await inbox.SendAsync(new Message { Hooks = new HooksResult(failure) }, stop);
+    }
+
+    private async Task<bool> HasEndedAsync(CancellationToken stop)
+    {
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var ended = services.Executor.WaitAsync(assignment, cancellation.Token);
+        await Task.WhenAny(ended, Task.Delay(ExitReportTimeout, services.Time, cancellation.Token));
+        cancellation.Cancel();
+        await ((Task)ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return ended.IsCompletedSuccessfully;
+    }
+
+    private async Task EndHooksAsync()
+    {
+        if (hooks is not { } running)
+            return;
+        hooks = null;
+        running.Stop.Cancel();
+        await running.Done.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        running.Stop.Dispose();
+    }
+
+    /// <summary>
+    /// Runs the pre_stop hooks, then stops the container with its signal or by a kill, all within the task's grace period.
+    /// </summary>
+    private async Task<TaskContainerStatus?> StopContainerAsync(CancellationToken stop)
+    {
+        await EndHooksAsync();
+        var grace = assignment.Task.Spec.ContainerSpec?.StopGracePeriod ?? TaskContainerPlan.DefaultGrace;
+        if (Hooks.PreStop.Count > 0 && !preStopped)
+        {
+            preStopped = true; // once, even if the stop fails and is tried again; only a restarted daemon runs the hooks again
+            var began = services.Time.GetTimestamp();
+            await PreStopAsync(TaskHookPlan.PreStopTimeout(grace), stop);
+            grace -= services.Time.GetElapsedTime(began);
+        }
+
+        return await services.Executor.StopAsync(assignment, grace > TimeSpan.Zero ? grace : TimeSpan.Zero, stop);
+    }
+
+    private async Task PreStopAsync(TimeSpan timeout, CancellationToken stop)
+    {
+        using var over = new CancellationTokenSource(timeout.Clamp(), services.Time);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
+        foreach (var hook in Hooks.PreStop)
+        {
+            try
+            {
+                if (await services.Executor.RunHookAsync(assignment, hook, ends.Token) is not { } end)
+                    return;
+                if (end.ExitCode != 0)
+                    services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), TaskHookPlan.Failure("pre_stop", hook, end));
+            }
+            catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+            {
+                services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), TaskHookPlan.TookTooLong("pre_stop", hook, timeout));
+                return;
+            }
+        }
+    }
+
+    /// <param name="Failure">Null when all hooks succeeded.</param>
+    private sealed record HooksResult(string? Failure);
+}

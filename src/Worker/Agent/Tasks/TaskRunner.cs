@@ -1,0 +1,372 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Readiness;
+
+namespace Orchestrator.Worker.Agent.Tasks;
+
+/// <summary>The dependencies that the task runners of one agent share.</summary>
+internal sealed record TaskRunnerServices(
+    ITaskExecutor Executor, StatusReporter Reporter, TaskRecords Records, BackendAddresses Backends, Func<EndpointTable?> Endpoints,
+    AgentOptions Options, SemaphoreSlim Slots,
+    TimeProvider Time, ILogger Log)
+{
+    internal required LoopWork Work { get; init; }
+}
+
+/// <summary>Runs one task on this node, as its only owner: brings the task to its desired state one step at a time.</summary>
+internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssignment first)
+{
+    /// <summary>The maximum time that an unhealthy task waits until ports and names no longer lead to it.</summary>
+    private static readonly TimeSpan DeregistrationTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The time between two reports of why a task does not get traffic yet.</summary>
+    private static readonly TimeSpan NotReadyReportInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Large: one step may take as long as a pull or a grace period, and a full inbox would hold up the node's other tasks.
+    /// </summary>
+    private readonly Mailbox<Message> inbox = new(4096, OverflowPolicy.Wait);
+    private TaskAssignment assignment = first;
+    private ServiceTaskStatus status = first.Task.Status;
+    private TaskState desired = first.Task.DesiredState;
+    private bool drains;
+    private Task? watch;
+    private TaskExit? pendingExit;
+    private TaskHealth health = TaskHealth.Unchecked;
+    private ReadinessProbe? listening;
+    private string? listenWait;
+    private IReadOnlyList<string> listens = first.Task.Status.Listens;
+    private DateTimeOffset notReadyReportedAt;
+    private bool started;
+    private bool finished;
+
+    internal TaskId Id { get; } = first.Task.Id;
+
+    /// <summary>The addresses at which others reach the task.</summary>
+    internal IReadOnlyCollection<string> Addresses { get; } = [.. first.Task.NetworksAttachments.SelectMany(a => a.Addresses)
+        .Select(a => a.Split('/')[0])];
+
+    /// <param name="drainFirst">The task got new connections until a moment ago.</param>
+    internal ValueTask<bool> AssignAsync(TaskAssignment task, bool drainFirst, CancellationToken stop) =>
+        inbox.SendAsync(new Message { Assigned = task, DrainFirst = drainFirst }, stop);
+
+    /// <summary>Removes the task's container, because the manager has forgotten the task.</summary>
+    internal ValueTask<bool> RemoveAsync(CancellationToken stop) => inbox.SendAsync(new Message { Removed = true }, stop);
+
+    /// <summary>
+    /// Runs until the task is removed from this node, or until cancelled; the container keeps running after a cancellation.
+    /// </summary>
+    internal async Task RunAsync(bool adopted, CancellationToken stop)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            services.Records.Save(Current());
+            if (adopted)
+                await services.Reporter.EnqueueAsync(Id, status, stop); // the last state may never have been acknowledged
+            var attempt = 0;
+            while (!finished)
+            {
+                if (pendingExit is { } exit && !status.State.IsTerminal())
+                    await ReportAsync(TaskOutcome.FromExit(exit, services.Time.GetUtcNow()), stop);
+                pendingExit = null;
+                var work = TaskStep.Next(
+                    desired, status.State,
+                    new ObservedContainer(started, watch is not null, health.State, hookState, Listens: listening is null));
+                if (work == TaskAction.None)
+                {
+                    await ReportNotReadyAsync(stop);
+                    if (status.State == TaskState.Running && !listens.SequenceEqual(status.Listens))
+                        await ReportAsync(status with { Listens = listens }, stop);
+                    if (!await inbox.Reader.WaitToReadAsync(stop))
+                        return;
+                }
+                else
+                {
+                    try
+                    {
+                        await DoAsync(work, ends.Token);
+                        attempt = 0;
+                    }
+                    catch (Exception e) when (!stop.IsCancellationRequested)
+                    {
+                        // The host failed, not the task. Stopping and removing are repeated until they succeed.
+                        var delay = services.Options.Retry.Delay(++attempt, services.Options.Jitter());
+                        services.Work.ReportFailure($"{work} of task {Id}", e);
+                        await Task.Delay(delay, services.Time, stop);
+                    }
+                }
+
+                Drain();
+            }
+        }
+        finally
+        {
+            ends.Cancel();
+            await EndHooksAsync();
+            if (watch is not null)
+                await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            watch = null; // after a failure the runner runs again
+        }
+    }
+
+    private async Task DoAsync(TaskAction work, CancellationToken stop)
+    {
+        switch (work)
+        {
+            case TaskAction.Accept:
+                await ReportAsync(TaskState.Accepted, "accepted", stop);
+                break;
+            case TaskAction.BeginPreparing:
+                await ReportAsync(TaskState.Preparing, "preparing", stop);
+                break;
+            case TaskAction.Prepare:
+                if (!await FetchImageAsync(stop))
+                    break;
+                await AttemptAsync(async () =>
+                {
+                    await services.Executor.PrepareAsync(assignment, stop);
+                    await ReportAsync(TaskState.Ready, "prepared", stop);
+                }, stop);
+                break;
+            case TaskAction.BeginStarting:
+                await ReportAsync(TaskState.Starting, "starting", stop);
+                break;
+            case TaskAction.Start:
+                await AttemptAsync(async () =>
+                {
+                    var start = await services.Executor.StartAsync(assignment, stop);
+                    started = true;
+                    health = await HealthAsync(stop);
+                    hookState = TaskHookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
+                    listening = health.State == HealthState.Unchecked
+                        ? await ReadinessProbe.BeginAsync(services, assignment, start.At, stop)
+                        : null;
+                    if (listening is null || hookState != HookState.Done)
+                        await ReportStartAsync(start.Container, stop);
+                    else
+                        // Reported only if the wait takes long.
+                        status = Status(TaskState.Starting, "starting") with { ContainerStatus = start.Container };
+                }, stop);
+                break;
+            case TaskAction.Watch:
+                watch = Task.WhenAll(WatchAsync(stop), WatchHealthAsync(stop), WatchListeningAsync(stop));
+                break;
+            case TaskAction.BeginHooks:
+                BeginHooks(stop);
+                break;
+            case TaskAction.EndHooks:
+                hookState = HookState.Done;
+                await ReportStartAsync(status.ContainerStatus, stop);
+                break;
+            case TaskAction.Run:
+                await ReportAsync(TaskState.Running, "started", stop);
+                break;
+            case TaskAction.Fail:
+                await FailAsync(stop);
+                break;
+            case TaskAction.Stop:
+                await StopAsync(stop);
+                break;
+            case TaskAction.Remove:
+                await services.Executor.RemoveAsync(assignment, stop);
+                services.Records.Delete(Id);
+                finished = true;
+                break;
+            case TaskAction.None:
+            default:
+                throw new System.Diagnostics.UnreachableException();
+        }
+    }
+
+    /// <summary>Reports that the container has started. The task runs at once if there is nothing to wait for.</summary>
+    private ValueTask<bool> ReportStartAsync(TaskContainerStatus? container, CancellationToken stop)
+    {
+        var runs = hookState == HookState.Done && health.State is HealthState.Unchecked or HealthState.Healthy && listening is null;
+        var next = runs
+            ? Status(TaskState.Running, "started")
+            : Status(TaskState.Starting, hookState == HookState.Done ? "starting" : "running post_start hooks");
+        return ReportAsync(next with { ContainerStatus = container }, stop);
+    }
+
+    /// <summary>
+    /// Limits how many containers are created and started at once, so that a node can get a hundred tasks at the same time.
+    /// </summary>
+    private async Task AttemptAsync(Func<Task> work, CancellationToken stop)
+    {
+        await services.Slots.WaitAsync(stop);
+        try
+        {
+            await work();
+        }
+        catch (TaskFailedException e)
+        {
+            await ReportAsync(TaskOutcome.Failure(status.State, e, services.Time.GetUtcNow()), stop);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+        {
+            // Repeating after an unexpected failure would hide it, so the task fails with the reason, and the manager decides what follows.
+            // The container may run.
+            services.Work.ReportFailure($"creating or starting task {Id}", e);
+            await services.Work.TryAsync($"stopping task {Id}", () => services.Executor.StopAsync(assignment, TimeSpan.Zero, stop), stop);
+            await ReportAsync(TaskOutcome.Failure(status.State, new(e.Message, e), services.Time.GetUtcNow()), stop);
+        }
+        finally
+        {
+            services.Slots.Release();
+        }
+    }
+
+    private async Task StopAsync(CancellationToken stop)
+    {
+        if (drains && status.State == TaskState.Running)
+            await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
+        drains = false;
+        var container = await StopContainerAsync(stop);
+        await ReportAsync(Status(TaskState.Shutdown, "shutdown") with { ContainerStatus = container ?? status.ContainerStatus }, stop);
+    }
+
+    /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
+    private async Task FailAsync(CancellationToken stop)
+    {
+        var why = hookState == HookState.Failed ? hookFailure ?? TaskHookPlan.InterruptedMessage : TaskOutcome.Unhealthy(health);
+        if (status.State == TaskState.Running)
+        {
+            await ReportAsync(Status(TaskState.Running, "started") with { Err = why }, stop);
+            if (await services.Backends.UntilUnusedAsync(Addresses, DeregistrationTimeout, stop))
+                await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
+        }
+
+        var container = await StopContainerAsync(stop);
+        await ReportAsync(
+            Status(TaskState.Failed, "started") with { Err = why, ContainerStatus = container ?? status.ContainerStatus }, stop);
+    }
+
+    /// <summary>Reports why a task does not get traffic yet, but not after every probe.</summary>
+    private async Task ReportNotReadyAsync(CancellationToken stop)
+    {
+        var now = services.Time.GetUtcNow();
+        if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait) is not { } waitReason
+            || status.Err == waitReason
+            || (status.Err is not null && now - notReadyReportedAt < NotReadyReportInterval))
+            return;
+        notReadyReportedAt = now;
+        await ReportAsync(Status(TaskState.Starting, "starting") with { Err = waitReason }, stop);
+    }
+
+    private async Task<TaskHealth> HealthAsync(CancellationToken stop)
+    {
+        await foreach (var now in services.Executor.WatchHealthAsync(assignment, stop))
+            return now;
+        return TaskHealth.Unchecked;
+    }
+
+    private async Task WatchHealthAsync(CancellationToken stop)
+    {
+        await services.Work.UntilDoneAsync($"watching the health of task {Id}", async () =>
+        {
+            await foreach (var now in services.Executor.WatchHealthAsync(assignment, stop))
+            {
+                if (now.State != HealthState.Unchecked)
+                    await inbox.SendAsync(new Message { Health = now }, stop);
+            }
+        }, stop);
+    }
+
+    private async Task WatchListeningAsync(CancellationToken stop)
+    {
+        if (health.State != HealthState.Unchecked)
+            return;
+        if (listening is { } wait)
+            await PassOnAsync($"waiting until the program of task {Id} listens", wait.WatchAsync(stop));
+        await PassOnAsync($"looking at the ports of task {Id}", PortDiscovery.WatchAsync(services, assignment, stop));
+
+        Task PassOnAsync(string operation, IAsyncEnumerable<ReadinessUpdate> source) => services.Work.UntilDoneAsync(operation, async () =>
+        {
+            await foreach (var update in source)
+                await inbox.SendAsync(new Message { Listening = update }, stop);
+        }, stop);
+    }
+
+    private async Task WatchAsync(CancellationToken stop)
+    {
+        await services.Work.UntilDoneAsync($"waiting for the end of task {Id}", async () =>
+        {
+            var exit = await services.Executor.WaitAsync(assignment, stop);
+            await inbox.SendAsync(new Message { Exit = exit }, stop);
+        }, stop);
+    }
+
+    private void Drain()
+    {
+        while (inbox.Reader.TryRead(out var message))
+        {
+            if (message.Assigned is { } next)
+            {
+                // What was observed here is newer than what the manager has stored.
+                assignment = next;
+                desired = (TaskState)Math.Max((int)desired, (int)next.Task.DesiredState);
+                drains |= message.DrainFirst;
+                services.Records.Save(Current());
+            }
+
+            if (message.Removed)
+                desired = TaskState.Remove;
+            if (message.Health is { } now)
+                health = now;
+            if (message.Exit is { } exit)
+                pendingExit = exit;
+            if (message.Listening is { } update)
+                (listening, listenWait) = (update.WaitReason is null ? null : listening, update.WaitReason);
+            if (message.Listening is { Ports: { Count: > 0 } ports })
+                listens = ports;
+            if (message.Hooks is { } end)
+                (hookState, hookFailure) = (end.Failure is null ? HookState.Succeeded : HookState.Failed, end.Failure);
+            if (message.Image is { } image)
+                imageWait = image.Wait;
+        }
+    }
+
+    private ServiceTaskStatus Status(TaskState state, string message) => new()
+    {
+        Timestamp = services.Time.GetUtcNow(),
+        State = state,
+        Message = message,
+        ContainerStatus = status.ContainerStatus,
+        RunsHooks = state == TaskState.Starting && hookState != HookState.Done,
+        Listens = listens,
+    };
+
+    private ValueTask<bool> ReportAsync(TaskState state, string message, CancellationToken stop) =>
+        ReportAsync(Status(state, message), stop);
+
+    private ValueTask<bool> ReportAsync(ServiceTaskStatus next, CancellationToken stop)
+    {
+        status = next;
+        // The other states last milliseconds and can be read from the container again. Only the progress of its hooks cannot.
+        if (next.State is TaskState.Ready or TaskState.Running || next.State.IsTerminal() || Hooks.PostStart.Count > 0)
+            services.Records.Save(Current());
+        if (next.Err is { } reason)
+            services.Log.TaskEnded(Id, TaskContainerPlan.NameOf(assignment.Task), next.State, reason);
+        else
+            services.Log.TaskStateChanged(Id, TaskContainerPlan.NameOf(assignment.Task), next.State);
+        return services.Reporter.EnqueueAsync(Id, next, stop);
+    }
+
+    private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = status, DesiredState = desired } };
+
+    private sealed record Message
+    {
+        public TaskAssignment? Assigned { get; init; }
+        public bool DrainFirst { get; init; }
+        public bool Removed { get; init; }
+        public TaskExit? Exit { get; init; }
+        public TaskHealth? Health { get; init; }
+        public HooksResult? Hooks { get; init; }
+        public PullStatus? Image { get; init; }
+        public ReadinessUpdate? Listening { get; init; }
+    }
+}
