@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 /// <summary>Compares the members of every answer and every body with the Engine API's own description.</summary>
 public sealed class SpecMembersTests
 {
-    private static readonly Dictionary<string, Type> Answers = new()
+    internal static readonly Dictionary<string, Type> Answers = new()
     {
         ["GET /containers/json"] = typeof(IReadOnlyList<ContainerSummary>),
         ["POST /containers/create"] = typeof(ContainerCreateReply),

@@ -1,0 +1,74 @@
+using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Files;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Unit.Shared.Http;
+using Orchestrator.Worker.Images;
+
+namespace Orchestrator.Tests.Unit.Compatibility;
+
+/// <summary>The members of this version's responses, as the lines of <c>responses.txt</c>.</summary>
+internal static class ResponseList
+{
+    /// <summary>Responses that the Engine API's specification does not describe. <see cref="SpecMembersTests"/> has the others.</summary>
+    private static readonly Dictionary<string, Type> Undocumented = new()
+    {
+        ["POST /secrets/create"] = typeof(CreatedReply),
+        ["POST /configs/create"] = typeof(CreatedReply),
+        ["GET /orch/audit"] = typeof(EventMessage),
+        ["GET /orch/health"] = typeof(HealthReply),
+        ["GET /orch/manifests/{name}"] = typeof(ListedManifest),
+        ["PUT /orch/manifests/{name}"] = typeof(CreatedReply),
+        ["GET /orch/registry"] = typeof(RegistryStatus),
+        ["GET /orch/registry/images"] = typeof(IReadOnlyList<RegistryTag>),
+        ["DELETE /orch/registry/images/{name}"] = typeof(RegistryRemoveReply),
+        ["GET /orch/registry/nodes"] = typeof(IReadOnlyList<RegistryNodeStatus>),
+        ["GET /orch/registry/tokens"] = typeof(IReadOnlyList<RegistryToken>),
+        ["POST /orch/registry/tokens"] = typeof(RegistryTokenReply),
+        ["GET /orch/stacks"] = typeof(IReadOnlyList<StackSummary>),
+        ["GET /orch/stacks/{name}"] = typeof(StackSpec),
+        ["PUT /orch/stacks/{name}"] = typeof(StackReply),
+        ["DELETE /orch/stacks/{name}"] = typeof(StackReply),
+        ["POST /orch/stacks/{name}/preview"] = typeof(StackPreview),
+        ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
+        ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
+        ["GET /orch/watch"] = typeof(WatchedChanges),
+    };
+
+    private static readonly string[] ProgressRoutes =
+    [
+        "POST /build", "POST /orch/build", "POST /images/create", "POST /images/load", "POST /images/{name}/push", "POST /plugins/pull",
+        "POST /plugins/{name}/push", "POST /plugins/{name}/upgrade",
+    ];
+
+    /// <summary>Routes whose responses have more members for clients of older API versions.</summary>
+    private static readonly string[] VersionedRoutes = ["GET /images/{name}/json", "GET /info"];
+
+    /// <summary>The contract of each route that responds with JSON. Every placeholder is <c>{name}</c>.</summary>
+    internal static Dictionary<string, JsonTypeInfo> Contracts()
+    {
+        var contracts = SpecMembersTests.Answers.Concat(Undocumented).ToDictionary(
+            route => route.Key.Replace("{id}", "{name}", StringComparison.Ordinal),
+            route => AnswerJson.Contract(route.Value, ApiVersion.Newest));
+        foreach (var route in ProgressRoutes)
+            contracts.Add(route, ImageJson.Default.GetTypeInfo(typeof(ProgressMessage))!);
+        contracts.Add("GET /orch/containers/{name}/files", PathStatJson.Default.GetTypeInfo(typeof(IReadOnlyList<PathStat>))!);
+        return contracts;
+    }
+
+    /// <summary>Lines such as <c>GET /nodes [].Spec.Role string always</c>; see <see cref="JsonPaths"/>.</summary>
+    internal static IEnumerable<string> Members()
+    {
+        var contracts = Contracts();
+        foreach (var route in VersionedRoutes)
+        {
+            contracts.Add(
+                route.Replace(" /", $" /v{ApiVersion.Oldest}/", StringComparison.Ordinal),
+                AnswerJson.Contract(contracts[route].Type, ApiVersion.Oldest));
+        }
+
+        contracts.Add("error", ModelJson.Options.GetTypeInfo(typeof(ErrorReply)));
+        contracts.Add("error-with-problems", ModelJson.Options.GetTypeInfo(typeof(ProblemsReply)));
+        return contracts.SelectMany(route => JsonPaths.List(route.Value).Select(line => $"{route.Key} {line}"));
+    }
+}

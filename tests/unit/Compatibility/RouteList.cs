@@ -1,0 +1,47 @@
+using System.Reflection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Daemon.Metrics;
+using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.Registry;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Http;
+using Orchestrator.Worker.Api;
+
+namespace Orchestrator.Tests.Unit.Compatibility;
+
+/// <summary>The API routes of this version, as the lines of <c>routes.txt</c>.</summary>
+internal static class RouteList
+{
+    /// <summary>Lines such as <c>GET /containers/{name}/json</c>. No client sees a placeholder's name, so all have the same.</summary>
+    internal static IEnumerable<string> Routes()
+    {
+        var field = typeof(ApiRouter).GetFields(BindingFlags.NonPublic | BindingFlags.Instance)
+            .Single(candidate => candidate.FieldType.IsAssignableTo(typeof(IEnumerable<ApiRoute>)));
+        return ((IEnumerable<ApiRoute>)field.GetValue(CreateRouter())!)
+            .Select(route => $"{route.Method} /{string.Join('/', route.Template.Select(Segment))}");
+    }
+
+    private static string Segment(string segment) => segment switch
+    {
+        ['{', .., '*', '}'] => "{name*}",
+        ['{', ..] => "{name}",
+        _ => segment,
+    };
+
+    /// <summary>Maps what the daemon maps. No handler runs, so none needs its dependencies.</summary>
+    private static ApiRouter CreateRouter()
+    {
+        var time = TimeProvider.System;
+        var router = new ApiRouter("", time, NullLogger<ApiRouter>.Instance);
+        EngineApi.Map(router, new EngineParts
+        {
+            Containers = null!, Images = null!, Volumes = null!, Networks = null!, Plugins = null!, Events = null!, BuildRunner = null!,
+            Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
+        });
+        ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
+        new StorageApi(null!, null!, time).Map(router);
+        new RegistryNodesApi(null!, time).Map(router);
+        new WatchRoutes(null!, null!).Map(router);
+        return router;
+    }
+}
