@@ -48,7 +48,8 @@ internal sealed class OrchHost : IAsyncDisposable
 
     /// <summary>Makes the host and starts its daemon.</summary>
     /// <param name="wire">What its link leads to; null: the machine that runs the tests.</param>
-    internal static async Task<OrchHost> StartAsync(HostSwitch? wire = null)
+    /// <param name="prepare">Runs before the daemon's first start.</param>
+    internal static async Task<OrchHost> StartAsync(HostSwitch? wire = null, Func<OrchHost, Task>? prepare = null)
     {
         Assert.SkipWhen(Obstacle is not null, Obstacle ?? "");
         var root = Directory.CreateTempSubdirectory("orch-host-").FullName;
@@ -95,6 +96,8 @@ internal sealed class OrchHost : IAsyncDisposable
                     await host.InsideAsync("ip", "route", "add", "unreachable", server);
             }
 
+            if (prepare is not null)
+                await prepare(host);
             await host.StartDaemonAsync();
             return host;
         }

@@ -1,0 +1,44 @@
+using Orchestrator.Tests.Integration.Fixtures;
+
+namespace Orchestrator.Tests.Integration.Compatibility;
+
+/// <summary>A fixture that a released version wrote: the files in <c>Released/VERSION</c>, made by <c>make-fixtures</c>.</summary>
+internal sealed class ReleasedFixture(string version)
+{
+    /// <summary>The address that the fixture's manager advertises.</summary>
+    internal const string Address = "192.0.2.1";
+
+    internal const string Passphrase = "the fixture's passphrase";
+    internal const string DataRoot = "data-root.tar.gz";
+    internal const string Backup = "swarm.orch-backup";
+    internal const string Image = "image.tar.gz";
+
+    private static readonly string Released = Checkout.At("tests/integration/Compatibility/Released");
+
+    /// <summary>The versions whose fixtures have the file.</summary>
+    internal static TheoryData<string> Versions(string file) =>
+    [
+        .. Directory.GetDirectories(Released).Where(directory => File.Exists(Path.Combine(directory, file)))
+            .Select(directory => Path.GetFileName(directory)).Order(StringComparer.Ordinal),
+    ];
+
+    internal string At(string file) => Path.Combine(Released, version, file);
+
+    /// <summary>The id that the released version gave to an object.</summary>
+    internal string Id(string kind) => File.ReadLines(At("ids.txt")).Select(line => line.Split(' ')).Single(words => words[0] == kind)[1];
+
+    /// <summary>Starts a host with the fixture's address and an empty data root.</summary>
+    internal static Task<OrchHost> StartEmptyHostAsync() => OrchHost.StartAsync(prepare: AddAddressAsync);
+
+    /// <summary>Starts a host with the fixture's address and a copy of its data root.</summary>
+    internal Task<OrchHost> StartHostAsync() => OrchHost.StartAsync(prepare: async host =>
+    {
+        await AddAddressAsync(host);
+        var data = Directory.CreateDirectory($"{host.Root}/data").FullName;
+        (await Shell.RunAsync("tar", ["-C", data, "--xattrs", "--xattrs-include=trusted.*", "--numeric-owner", "-xzf", At(DataRoot)]))
+            .Succeeded();
+    });
+
+    private static async Task AddAddressAsync(OrchHost host) =>
+        (await host.InsideAsync("ip", "address", "add", $"{Address}/24", "dev", "up0")).Succeeded();
+}
