@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 /// <summary>Compares the members of every response and every body with the Engine API's own description.</summary>
 public sealed class SpecMembersTests
 {
-    private static readonly Dictionary<string, Type> Responses = new()
+    internal static readonly Dictionary<string, Type> Responses = new()
     {
         ["GET /containers/json"] = typeof(IReadOnlyList<ContainerSummary>),
         ["POST /containers/create"] = typeof(ContainerCreateReply),
