@@ -11,7 +11,6 @@ namespace Orchestrator.Tests.Integration.Api;
 /// <summary>An <c>orch daemon</c> on roots of its own, driven over its socket; everything of it is gone afterwards.</summary>
 internal sealed class DaemonProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Timeout = Shell.Timeout;
     private readonly StringBuilder log = new();
     private Process? process;
 
@@ -29,7 +28,7 @@ internal sealed class DaemonProcess : IAsyncDisposable
         })
         {
             BaseAddress = new Uri("http://orch"),
-            Timeout = Timeout,
+            Timeout = TestTimeout.Default,
         };
     }
 
@@ -108,7 +107,7 @@ internal sealed class DaemonProcess : IAsyncDisposable
     internal async Task<int> StopAsync()
     {
         await RunAsync("kill", "-TERM", process!.Id.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        await process.WaitForExitAsync().WaitAsync(Timeout);
+        await process.WaitForExitAsync().WaitAsync(TestTimeout.Default);
         return process.ExitCode;
     }
 
@@ -139,8 +138,8 @@ internal sealed class DaemonProcess : IAsyncDisposable
                 RedirectStandardError = true, RedirectStandardOutput = true, UseShellExecute = false,
             })!;
         var error = tool.StandardError.ReadToEndAsync();
-        var output = await tool.StandardOutput.ReadToEndAsync().WaitAsync(Timeout);
-        await tool.WaitForExitAsync().WaitAsync(Timeout);
+        var output = await tool.StandardOutput.ReadToEndAsync().WaitAsync(TestTimeout.Default);
+        await tool.WaitForExitAsync().WaitAsync(TestTimeout.Default);
         return (tool.ExitCode, output, await error);
     }
 
@@ -149,7 +148,7 @@ internal sealed class DaemonProcess : IAsyncDisposable
         var clock = Stopwatch.StartNew();
         while (!await holds())
         {
-            if (clock.Elapsed > Timeout)
+            if (clock.Elapsed > TestTimeout.Default)
                 throw new TimeoutException($"not reached: {what}\n{Log}");
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
         }

@@ -139,7 +139,7 @@ public sealed class ForegroundTests : IAsyncLifetime
             await Shell.RunAsync("kill", ["-TERM", $"{process.Id}"]);
             Assert.Equal(
                 "got\n", await process.StandardOutput.ReadToEndAsync(CancellationToken.None)
-                    .WaitAsync(Shell.Timeout, TimeProvider.System));
+                    .WaitAsync(TestTimeout.Default, TimeProvider.System));
             await process.WaitForExitAsync(CancellationToken.None);
             Assert.Equal(9, process.ExitCode);
             (await host.DockerAsync("rm", "trap")).Succeeded();

@@ -12,7 +12,6 @@ namespace Orchestrator.Tests.Integration.Control;
 /// <summary>The manager on its real journal, with an agent that obeys at once.</summary>
 public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
 {
-    private static readonly TimeSpan Timeout = Shell.Timeout;
     private static readonly NodeId Node = new("node-1");
     private readonly string root = Directory.CreateTempSubdirectory("orch-manager-").FullName;
 
@@ -134,7 +133,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
 
     private static async Task UntilAsync(ManagerHost host, Func<ClusterState, bool> holds)
     {
-        using var late = new CancellationTokenSource(Timeout);
+        using var late = new CancellationTokenSource(TestTimeout.Default);
         var changes = host.Cluster.WatchAsync(late.Token);
         if (holds(host.Cluster.Current))
             return;

@@ -132,7 +132,7 @@ internal sealed class OrchHost : IAsyncDisposable
         if (daemon is null)
             return;
         await Shell.RunAsync("kill", [signal, $"{daemon.Id}"]);
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5), TimeProvider.System);
+        using var limit = new CancellationTokenSource(TestTimeout.Default, TimeProvider.System);
         await daemon.WaitForExitAsync(limit.Token);
         earlierDaemons.Add(daemon);
         daemon = null;
@@ -204,7 +204,7 @@ internal sealed class OrchHost : IAsyncDisposable
         finally
         {
             // Needs no daemon; the host's mounts go with its namespace.
-            using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5), TimeProvider.System);
+            using var limit = new CancellationTokenSource(TestTimeout.Default, TimeProvider.System);
             await HostTeardown.RunAsync(
                 $"{Root}/data", $"{Root}/exec", NullLoggerFactory.Instance, limit.Token, $"/proc/{holder.Id}/ns/net");
             holder.Kill();

@@ -19,11 +19,6 @@ internal static class Shell
     /// </summary>
     internal static string Now => TimeProvider.System.GetUtcNow().ToString("O", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// The timeout for something that must happen: longer than the slowest machine takes. Only a test that fails waits so long.
-    /// </summary>
-    internal static TimeSpan Timeout { get; } = TimeSpan.FromMinutes(5);
-
     internal static async Task<ShellResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input = null,
         IReadOnlyDictionary<string, string>? environment = null, TimeSpan? limit = null)
     {
@@ -42,7 +37,7 @@ internal static class Shell
         if (input is not null)
             await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
-        using var deadline = new CancellationTokenSource(limit ?? Timeout, TimeProvider.System);
+        using var deadline = new CancellationTokenSource(limit ?? TestTimeout.Default, TimeProvider.System);
         try
         {
             await process.WaitForExitAsync(deadline.Token);
@@ -68,7 +63,7 @@ internal static class Shell
             var last = await ask();
             if (good(last))
                 return last;
-            if (TimeProvider.System.GetElapsedTime(began) > (limit ?? Timeout))
+            if (TimeProvider.System.GetElapsedTime(began) > (limit ?? TestTimeout.Default))
                 throw new TimeoutException($"{what} did not come true; last seen: {Show(last)}");
             await Task.Delay(
                 TimeSpan.FromMilliseconds(Math.Clamp(2 * TimeProvider.System.GetElapsedTime(asked).TotalMilliseconds, 50, 500)),
@@ -79,7 +74,7 @@ internal static class Shell
     /// <summary>Returns as soon as it is so, without a step in between that takes long.</summary>
     internal static async Task AtOnceAsync(Func<bool> isSo)
     {
-        using var limit = new CancellationTokenSource(Timeout, TimeProvider.System);
+        using var limit = new CancellationTokenSource(TestTimeout.Default, TimeProvider.System);
         while (!isSo())
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, limit.Token);
     }

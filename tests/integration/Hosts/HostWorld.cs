@@ -22,7 +22,6 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal const string Image = "busybox:latest";
 
     /// <summary>Only there so that a broken test ends.</summary>
-    private static readonly TimeSpan Timeout = Shell.Timeout;
 
     private readonly string name = "hw" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3));
     private readonly StringBuilder output = new();
@@ -48,7 +47,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
         }
     }
 
-    internal static CancellationToken Soon => new CancellationTokenSource(Timeout).Token;
+    internal static CancellationToken Soon => new CancellationTokenSource(TestTimeout.Default).Token;
 
     private string Netns => $"/run/netns/{name}";
 
@@ -105,7 +104,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
         if (host is not { } running)
             return;
         host = null;
-        await running.DisposeAsync().AsTask().WaitAsync(Timeout);
+        await running.DisposeAsync().AsTask().WaitAsync(TestTimeout.Default);
         running.Images.Dispose();
     }
 
@@ -113,10 +112,10 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     /// <param name="frozen">What it does at the containers waits for ever; the rest of it is stopped.</param>
     internal async Task AbandonDaemonAsync(Task frozen)
     {
-        await frozen.WaitAsync(Timeout);
+        await frozen.WaitAsync(TestTimeout.Default);
         var running = Host;
         host = null;
-        await running.AbandonAsync().AsTask().WaitAsync(Timeout);
+        await running.AbandonAsync().AsTask().WaitAsync(TestTimeout.Default);
         running.Images.Dispose();
     }
 
@@ -138,7 +137,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     }
 
     internal Task<ContainerInspect> UntilAsync(string id, string what, Func<ContainerInspect, bool> holds) =>
-        Shell.EventuallyAsync(what, () => Task.FromResult(Containers.Inspect(id)), holds, Timeout);
+        Shell.EventuallyAsync(what, () => Task.FromResult(Containers.Inspect(id)), holds, TestTimeout.Default);
 
     /// <summary>The container's output on one stream: between the two there is no order.</summary>
     internal async Task<string> OutputAsync(string id, string stream = "stdout")
@@ -151,17 +150,17 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     }
 
     internal Task UntilOutputAsync(string id, string text) =>
-        Shell.EventuallyAsync($"'{text}' in the log", () => OutputAsync(id), o => o.Contains(text, StringComparison.Ordinal), Timeout);
+        Shell.EventuallyAsync($"'{text}' in the log", () => OutputAsync(id), o => o.Contains(text, StringComparison.Ordinal), TestTimeout.Default);
 
     /// <summary>Runs a program of the machine where the host's links and rules are.</summary>
     internal async Task<string> InsideAsync(params string[] command) =>
-        (await Shell.RunAsync("nsenter", [$"--net={Netns}", .. command], limit: Timeout)).Succeeded().Output;
+        (await Shell.RunAsync("nsenter", [$"--net={Netns}", .. command], limit: TestTimeout.Default)).Succeeded().Output;
 
     internal Task<string> FetchAsync(int port) => Shell.EventuallyAsync(
         $"an answer on port {port}",
         async () => (await Shell.RunAsync(
-            "nsenter", [$"--net={Netns}", "curl", "-sS", "--max-time", "60", $"http://127.0.0.1:{port}/"], limit: Timeout)).Output,
-        page => page.Length > 0, Timeout);
+            "nsenter", [$"--net={Netns}", "curl", "-sS", "--max-time", "60", $"http://127.0.0.1:{port}/"], limit: TestTimeout.Default)).Output,
+        page => page.Length > 0, TestTimeout.Default);
 
     internal async Task<int> ShimPidAsync() => (await PidsAsync($"shim --exec-root {ExecRoot}")) switch
     {
@@ -173,7 +172,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     internal static async Task KillAsync(int pid)
     {
         (await Shell.RunAsync("kill", ["-KILL", pid.ToString(CultureInfo.InvariantCulture)])).Succeeded();
-        await Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(IsAlive(pid)), alive => !alive, Timeout);
+        await Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(IsAlive(pid)), alive => !alive, TestTimeout.Default);
     }
 
     /// <summary>Whether a process exists and is no zombie.</summary>
@@ -191,7 +190,7 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
     }
 
     internal async Task<IReadOnlyList<string>> TeardownAsync() =>
-        await HostTeardown.RunAsync(DataRoot, ExecRoot, NullLoggerFactory.Instance, Soon, Netns).WaitAsync(Timeout);
+        await HostTeardown.RunAsync(DataRoot, ExecRoot, NullLoggerFactory.Instance, Soon, Netns).WaitAsync(TestTimeout.Default);
 
     /// <summary>Lists this host's resources on the machine, except files.</summary>
     internal async Task<ImmutableArray<string>> TracesAsync()

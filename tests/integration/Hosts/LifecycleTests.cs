@@ -28,7 +28,7 @@ public sealed class LifecycleTests
         Assert.Equal("page\n", await world.FetchAsync(18080));
         await Shell.EventuallyAsync("the line of stderr", () => world.OutputAsync(id, "stderr"), text => text == "noise\n");
 
-        Assert.True(await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon));
+        Assert.True(await world.Containers.StopAsync(id, TestTimeout.Default, null, HostWorld.Soon));
         var ended = world.Containers.Inspect(id).State;
         Assert.Equal((ContainerRunState.Exited, 7, 0), (ended.Status, ended.ExitCode, ended.Pid));
         Assert.Equal("ready\nbye\n", await world.OutputAsync(id));

@@ -66,7 +66,7 @@ public sealed class MemoryFilesTests
         var pid = world.Containers.Inspect(id).State.Pid;
         Assert.Equal("hunter2", await File.ReadAllTextAsync($"/proc/{pid}/root/run/secrets/token"));
 
-        await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, TestTimeout.Default, null, HostWorld.Soon);
         var refused = await Assert.ThrowsAsync<ContainerStartException>(() => world.Containers.StartAsync(id, HostWorld.Soon));
         Assert.Contains("its secrets and configs (/run/secrets/token, /etc/deep/er/app.conf) are not available yet", refused.Message,
             StringComparison.Ordinal);

@@ -39,7 +39,7 @@ public sealed class PauseTests
         Assert.Equal((ContainerRunState.Running, false),
             (world.Containers.Inspect(id).State.Status, world.Containers.Inspect(id).State.Paused));
         await Assert.ThrowsAsync<ContainerConflictException>(() => world.Containers.UnpauseAsync(id, HostWorld.Soon));
-        await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, TestTimeout.Default, null, HostWorld.Soon);
         Assert.Equal(3, world.Containers.Inspect(id).State.ExitCode);
     }
 
@@ -50,7 +50,7 @@ public sealed class PauseTests
         var obeys = await world.RunAsync(HostWorld.Script(Counts));
         await world.UntilOutputAsync(obeys, "up");
         await world.Containers.PauseAsync(obeys, HostWorld.Soon);
-        await world.Containers.StopAsync(obeys, Shell.Timeout, null, HostWorld.Soon);
+        await world.Containers.StopAsync(obeys, TestTimeout.Default, null, HostWorld.Soon);
         Assert.Equal(
             (3, "told"), (world.Containers.Inspect(obeys).State.ExitCode, (await world.OutputAsync(obeys)).Trim().Split('\n')[^1]));
 

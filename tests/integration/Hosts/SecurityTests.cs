@@ -162,7 +162,7 @@ public sealed class SecurityTests
         var id = await world.RunAsync(HostWorld.Script(
             "trap 'echo stopped; exit 9' TERM; (sleep 0.05 &); until set -- /proc/[0-9]*; [ $# -eq 2 ]; do :; done; echo $$; echo ready; while :; do sleep 0.05; done", new HostConfig { Init = true }));
         await world.UntilOutputAsync(id, "ready");
-        await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon);
+        await world.Containers.StopAsync(id, TestTimeout.Default, null, HostWorld.Soon);
         Assert.Equal("2\nready\nstopped\n", await world.OutputAsync(id));
         Assert.Equal(9, world.Containers.Inspect(id).State.ExitCode);
     }

@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Integration.Network;
 internal static class NamespaceClient
 {
     /// <summary>Only there so that a broken test ends.</summary>
-    internal static readonly TimeSpan Deadline = Shell.Timeout;
+    internal static readonly TimeSpan Deadline = TestTimeout.Default;
 
     /// <summary>Sends a line to a TCP server, and returns its response.</summary>
     internal static async Task<string> FetchAsync(string ns, string address, int port)

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Integration.Raft;
 
 public sealed class MemberChangeTests : IDisposable
 {
-    private readonly CancellationTokenSource giveUp = new(Shell.Timeout);
+    private readonly CancellationTokenSource giveUp = new(TestTimeout.Default);
     private readonly TemporaryDirectory root = new();
 
     public void Dispose()

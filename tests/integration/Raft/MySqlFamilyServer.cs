@@ -51,7 +51,7 @@ public abstract class MySqlFamilyServer : IDisposable
             ?? throw new InvalidOperationException($"{program} cannot be started");
         for (var began = Stopwatch.GetTimestamp(); !IsUp();)
         {
-            if (Stopwatch.GetElapsedTime(began) > Shell.Timeout || server.HasExited)
+            if (Stopwatch.GetElapsedTime(began) > TestTimeout.Default || server.HasExited)
                 throw new InvalidOperationException($"{program} does not start: " + File.ReadAllText(root["log.err"]));
             server.WaitForExit(100);
         }

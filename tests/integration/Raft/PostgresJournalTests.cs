@@ -120,7 +120,7 @@ public sealed class PostgresJournalTests : RowJournalContract, IClassFixture<Pos
     [Fact]
     public async Task An_outage_has_a_reason_until_the_server_is_back()
     {
-        var options = Options with { ServerTimeout = Shell.Timeout };
+        var options = Options with { ServerTimeout = TestTimeout.Default };
         await using var journal = Journals.Open(options);
         await journal.OpenAsync(default);
         server.Crash();

@@ -34,7 +34,7 @@ public sealed class PostgresServer : IDisposable
     {
         for (var began = Stopwatch.GetTimestamp(); !TryConnect();)
         {
-            if (Stopwatch.GetElapsedTime(began) > Shell.Timeout)
+            if (Stopwatch.GetElapsedTime(began) > TestTimeout.Default)
                 throw new InvalidOperationException("the PostgreSQL server does not start");
             if (server is not { HasExited: false })
                 Launch(settings); // what a crash left may still hold its memory for a moment

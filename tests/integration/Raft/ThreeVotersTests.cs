@@ -6,7 +6,6 @@ namespace Orchestrator.Tests.Integration.Raft;
 
 public sealed class ThreeVotersTests : IDisposable
 {
-    private static readonly TimeSpan Generous = Shell.Timeout;
     private readonly TemporaryDirectory root = new();
 
     public void Dispose() => root.Dispose();
@@ -14,7 +13,7 @@ public sealed class ThreeVotersTests : IDisposable
     [Fact]
     public async Task Three_voters_elect_replicate_survive_the_leaders_end_and_bring_it_back_by_snapshot()
     {
-        using var giveUp = new CancellationTokenSource(Generous);
+        using var giveUp = new CancellationTokenSource(TestTimeout.Default);
         var ports = Voter.PortsOf(3);
         var voters = new Dictionary<PeerId, Voter>();
         try

@@ -59,7 +59,7 @@ public sealed class InputTests
                 "terminal",
                 new ExecLaunch { ExecId = "exec", Process = new OciProcess { Args = ["sh", "-c", "exit 5"], Env = ["PATH=/bin"] } },
                 CancellationToken.None))
-                Assert.Equal(5, (await exec.Ended.WaitAsync(TimeSpan.FromMinutes(2))).ExitCode);
+                Assert.Equal(5, (await exec.Ended.WaitAsync(TestTimeout.Default)).ExitCode);
             await WriteLineAsync(host, "stdin", "three");
             await host.Runtime.SignalAsync("stdin", 9, CancellationToken.None);
             Assert.Equal(137, (await host.ExitAsync("stdin")).ExitCode);

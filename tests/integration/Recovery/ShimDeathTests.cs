@@ -35,7 +35,7 @@ public sealed class ShimDeathTests
         Assert.Equal(before.Select(s => (s.Pid, s.StartedAt)), after.Select(c => (c.State.Pid, c.State.StartedAt)));
         Assert.All(after, c => Assert.Equal((true, 0), (c.State.Running, c.RestartCount)));
         Assert.Equal("page\n", await world.FetchAsync(18080));
-        Assert.True(await world.Containers.StopAsync(plain, Shell.Timeout, null, HostWorld.Soon));
+        Assert.True(await world.Containers.StopAsync(plain, TestTimeout.Default, null, HostWorld.Soon));
         var ended = world.Containers.Inspect(plain).State;
         Assert.Equal((ContainerRunState.Exited, 7, ""), (ended.Status, ended.ExitCode, ended.Error));
         Assert.Equal("half whole\nbye\n", await world.OutputAsync(plain));

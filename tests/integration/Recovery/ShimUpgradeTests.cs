@@ -34,7 +34,7 @@ public sealed class ShimUpgradeTests
         Assert.Equal((true, before.Pid, before.StartedAt), (after.Running, after.Pid, after.StartedAt));
         await File.WriteAllTextAsync($"/proc/{before.Pid}/root/go", "");
         await Shell.AtOnceAsync(() => File.Exists($"/proc/{before.Pid}/root/counted"));
-        Assert.True(await world.Containers.StopAsync(id, Shell.Timeout, null, HostWorld.Soon));
+        Assert.True(await world.Containers.StopAsync(id, TestTimeout.Default, null, HostWorld.Soon));
         Assert.Equal(5, world.Containers.Inspect(id).State.ExitCode);
         var lines = (await world.OutputAsync(id)).TrimEnd('\n').Split('\n');
         Assert.Equal("end bye", lines[^1]);

@@ -40,11 +40,11 @@ public sealed class BusyTests
         var waits = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var session = Session(registry, new NotedTime { Endless = waits });
         var call = session.SendAsync(HttpMethod.Get, "v2/", null, leaving.Token);
-        await waits.Task.WaitAsync(Shell.Timeout, TestContext.Current.CancellationToken);
+        await waits.Task.WaitAsync(TestTimeout.Default, TestContext.Current.CancellationToken);
         Assert.False(call.IsCompleted);
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => call.WaitAsync(Shell.Timeout, TestContext.Current.CancellationToken));
+            () => call.WaitAsync(TestTimeout.Default, TestContext.Current.CancellationToken));
         Assert.Single(registry.Requests);
     }
 

@@ -57,7 +57,7 @@ internal sealed class SharingWorld : IAsyncDisposable
     private async Task AddAsync(string id)
     {
         var store = await StoreFixture.StartAsync(
-            new() { Members = (_, address) => Connect(id, address), MemberConnectTimeout = Shell.Timeout });
+            new() { Members = (_, address) => Connect(id, address), MemberConnectTimeout = TestTimeout.Default });
         var member = new Member(id, $"127.0.0.1:{FreePorts.Next()}", store);
         var images = new SharedImages(store.Store);
         Members.Add(member);

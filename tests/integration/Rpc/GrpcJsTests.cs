@@ -8,8 +8,6 @@ namespace Orchestrator.Tests.Integration.Rpc;
 /// <summary>The npm client @grpc/grpc-js, which shares no code with ours, as the judge of the protocol.</summary>
 public sealed class GrpcJsTests
 {
-    private static readonly TimeSpan Generous = Shell.Timeout;
-
     [Fact]
     public async Task The_stock_client_gets_messages_streams_deadlines_and_statuses_as_it_expects()
     {
@@ -52,7 +50,7 @@ public sealed class GrpcJsTests
 
     private static async Task<(int Code, string Output)> RunAsync(string directory, string program, params string[] arguments)
     {
-        using var giveUp = new CancellationTokenSource(Generous);
+        using var giveUp = new CancellationTokenSource(TestTimeout.Default);
         using var process = new Process
         {
             StartInfo = new(program, arguments)

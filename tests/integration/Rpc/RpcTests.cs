@@ -6,8 +6,6 @@ namespace Orchestrator.Tests.Integration.Rpc;
 
 public sealed class RpcTests
 {
-    private static readonly TimeSpan Generous = Shell.Timeout;
-
     [Fact]
     public async Task A_unary_call_brings_its_message_and_metadata_there_and_back()
     {
@@ -72,14 +70,14 @@ public sealed class RpcTests
         await using var host = await RpcHost.StartAsync(EchoService.Server(() => cancelled.TrySetResult()));
         using var channel = new RpcChannel(host.Client);
         // On a busy machine a short deadline passes before the call has reached its handler.
-        for (var timeout = TimeSpan.FromMilliseconds(50); !cancelled.Task.IsCompleted && timeout < Generous; timeout *= 2)
+        for (var timeout = TimeSpan.FromMilliseconds(50); !cancelled.Task.IsCompleted && timeout < TestTimeout.Default; timeout *= 2)
         {
             var late = await Assert.ThrowsAsync<RpcException>(
                 () => channel.CallAsync(EchoService.Unary, new("wait", 0), new() { Timeout = timeout }));
             Assert.Equal(RpcStatus.DeadlineExceeded, late.Status);
         }
 
-        await cancelled.Task.WaitAsync(Generous);
+        await cancelled.Task.WaitAsync(TestTimeout.Default);
     }
 
     [Fact]
@@ -88,14 +86,14 @@ public sealed class RpcTests
         var cancelled = new TaskCompletionSource();
         await using var host = await RpcHost.StartAsync(EchoService.Server(() => cancelled.TrySetResult()));
         using var channel = new RpcChannel(host.Client);
-        for (var timeout = TimeSpan.FromMilliseconds(100); !cancelled.Task.IsCompleted && timeout < Generous; timeout *= 2)
+        for (var timeout = TimeSpan.FromMilliseconds(100); !cancelled.Task.IsCompleted && timeout < TestTimeout.Default; timeout *= 2)
         {
             using var stop = new CancellationTokenSource(timeout);
             await Assert.ThrowsAnyAsync<OperationCanceledException>(
                 () => channel.CallAsync(EchoService.Unary, new("wait", 0), stop: stop.Token));
         }
 
-        await cancelled.Task.WaitAsync(Generous);
+        await cancelled.Task.WaitAsync(TestTimeout.Default);
     }
 
     [Fact]

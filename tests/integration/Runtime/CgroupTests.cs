@@ -226,7 +226,7 @@ public sealed class CgroupTests
         await host.Runtime.PauseAsync("burn", CancellationToken.None);
         await host.Runtime.ResumeAsync("burn", CancellationToken.None);
         Assert.False((await host.Runtime.ListAsync(CancellationToken.None)).Single(c => c.Id == "burn").Paused);
-        using var deadline = new CancellationTokenSource(Shell.Timeout);
+        using var deadline = new CancellationTokenSource(TestTimeout.Default);
         while (await CpuAsync(host, "burn") <= stood)
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, deadline.Token);
         await host.Runtime.PauseAsync("burn", CancellationToken.None);

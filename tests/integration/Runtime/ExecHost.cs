@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Integration.Runtime;
 /// <summary>Common steps of tests of execs and sessions.</summary>
 internal static class ExecHost
 {
-    internal static readonly TimeSpan Deadline = Shell.Timeout;
+    internal static readonly TimeSpan Deadline = TestTimeout.Default;
 
     private static int counter;
 

@@ -45,7 +45,7 @@ public sealed class LimitTests
                 new OciResources { Cpu = new OciCpu { Quota = 20_000, Period = 100_000, Shares = 512 } }));
         var stat = host.CgroupDirectories().Select(d => $"{d}/burn/cpu.stat")
             .First(f => File.Exists(f) && File.ReadAllText(f).Contains("nr_throttled", StringComparison.Ordinal));
-        using var deadline = new CancellationTokenSource(Shell.Timeout);
+        using var deadline = new CancellationTokenSource(TestTimeout.Default);
         while (File.ReadLines(stat).Where(l => l.StartsWith("nr_throttled ", StringComparison.Ordinal))
             .Sum(l => long.Parse(l[13..], CultureInfo.InvariantCulture)) < 3)
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, deadline.Token);

@@ -13,7 +13,6 @@ namespace Orchestrator.Tests.Integration.Runtime;
 internal sealed class RuntimeHost : IAsyncDisposable
 {
     internal const string Busybox = "/bin/busybox";
-    private static readonly TimeSpan Deadline = Fixtures.Shell.Timeout;
     private static int counter;
 
     private readonly string instance = $"orch-test-{Environment.ProcessId}-{Interlocked.Increment(ref counter)}";
@@ -150,7 +149,7 @@ internal sealed class RuntimeHost : IAsyncDisposable
 
     internal async Task<ContainerExit> ExitAsync(string id)
     {
-        using var deadline = new CancellationTokenSource(Deadline);
+        using var deadline = new CancellationTokenSource(TestTimeout.Default);
         await foreach (var exit in Runtime.WatchExitsAsync(deadline.Token))
         {
             if (exit.Id == id)
@@ -170,7 +169,7 @@ internal sealed class RuntimeHost : IAsyncDisposable
 
     internal async Task WaitForOutputAsync(string id, string line)
     {
-        using var deadline = new CancellationTokenSource(Deadline);
+        using var deadline = new CancellationTokenSource(TestTimeout.Default);
         while (!Output(id).Contains(line))
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, deadline.Token);
     }

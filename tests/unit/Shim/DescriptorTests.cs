@@ -56,7 +56,7 @@ public sealed class DescriptorTests
                     }
                     Assert.Equal(files.Count, next);
                     // The other end may answer before the sender has come to closing its own.
-                    Assert.True(SpinWait.SpinUntil(() => files.TrueForAll(f => f.IsClosed), TimeSpan.FromMinutes(2)));
+                    Assert.True(SpinWait.SpinUntil(() => files.TrueForAll(f => f.IsClosed), TestTimeout.Default));
                 });
             }
             await stop.CancelAsync();
@@ -88,7 +88,7 @@ public sealed class DescriptorTests
             writer.Dispose();
             var end = Task.Factory.StartNew(
                 () => RandomRead(mine), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            Assert.Equal(0, await end.WaitAsync(TimeSpan.FromMinutes(2)));
+            Assert.Equal(0, await end.WaitAsync(TestTimeout.Default));
         }
         File.Delete(path);
     }

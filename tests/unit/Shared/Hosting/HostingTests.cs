@@ -50,10 +50,10 @@ public sealed class HostingTests
                 await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
             },
             LoopFailurePolicy.Restart);
-        await third.Task.WaitAsync(TimeSpan.FromMinutes(2));
+        await third.Task.WaitAsync(TestTimeout.Default);
         Assert.False(supervisor.Failed.IsCompleted);
         supervisor.Start("owner", _ => throw new InvalidOperationException("broken invariant"), LoopFailurePolicy.FailHost);
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => supervisor.Failed.WaitAsync(TimeSpan.FromMinutes(2)));
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => supervisor.Failed.WaitAsync(TestTimeout.Default));
         Assert.Equal("broken invariant", failure.Message);
         await supervisor.StopAsync();
         Assert.Throws<ObjectDisposedException>(() => supervisor.Start("late", _ => Task.CompletedTask, LoopFailurePolicy.Restart));

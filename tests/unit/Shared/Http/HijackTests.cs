@@ -211,7 +211,7 @@ public sealed class HijackTests : IAsyncLifetime
 
     private static async Task<string> ReceiveTextAsync(Socket socket, string until)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2), TimeProvider.System);
+        using var limit = new CancellationTokenSource(TestTimeout.Default, TimeProvider.System);
         var heard = "";
         var buffer = new byte[4096];
         while (!heard.Contains(until, StringComparison.Ordinal))
@@ -284,9 +284,9 @@ public sealed class HijackTests : IAsyncLifetime
         using var waiting = await DialAsync();
         await SendTextAsync(waiting, Post("/taken", "{}", upgrade: true));
         await ReceiveTextAsync(waiting, "\r\n\r\n");
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2), TimeProvider.System);
+        using var timeout = new CancellationTokenSource(TestTimeout.Default, TimeProvider.System);
         await host.StopAsync(timeout.Token);
-        await cut.Task.WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System, None);
+        await cut.Task.WaitAsync(TestTimeout.Default, TimeProvider.System, None);
         Assert.False(timeout.IsCancellationRequested);
     }
 }

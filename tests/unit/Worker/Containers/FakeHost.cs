@@ -77,7 +77,7 @@ internal sealed class FakeHost : IAsyncDisposable
     /// <summary>Waits by condition; the deadline is only there so that a broken test ends.</summary>
     internal static async Task UntilAsync(Func<bool> condition, string what)
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var deadline = new CancellationTokenSource(TestTimeout.Default);
         while (!condition())
         {
             Assert.False(deadline.IsCancellationRequested, $"waited in vain until {what}");

@@ -28,7 +28,7 @@ public sealed class StdioStreamTests : IDisposable
         });
         using var stream = new StdioStream(
             new HijackedConnection(toDaemon.Reader, toClient.Writer, stopping.Token), program, TimeProvider.System);
-        var end = await stream.RunAsync().WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System, CancellationToken.None);
+        var end = await stream.RunAsync().WaitAsync(TestTimeout.Default, TimeProvider.System, CancellationToken.None);
         await toClient.Writer.CompleteAsync();
         return end;
     }

@@ -150,7 +150,7 @@ public sealed class ExecHostTests
         exec.Release();
         // More than any pipe holds: it is taken only when somebody reads.
         await execs[0].Program.Output.Writer.WriteAsync(new byte[1 << 20], None).AsTask()
-            .WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System, None);
+            .WaitAsync(TestTimeout.Default, TimeProvider.System, None);
         execs[0].End(0);
         await exec.Done;
     }

@@ -130,7 +130,7 @@ public sealed class LogDriverTests : IDisposable
         }
 
         ended.SetResult();
-        await following.WaitAsync(TimeSpan.FromMinutes(2));
+        await following.WaitAsync(TestTimeout.Default);
         Assert.Equal(Enumerable.Range(0, 200), seen);
 
         int Seen()
@@ -192,7 +192,7 @@ public sealed class LogDriverTests : IDisposable
         }))
         {
             Assert.True(buffer.TryAdd("123456"u8));
-            entered.Wait(TimeSpan.FromMinutes(2));
+            entered.Wait(TestTimeout.Default);
             Assert.True(buffer.TryAdd("123456"u8));
             Assert.False(buffer.TryAdd("123456"u8));
             Assert.True(buffer.TryAdd("1234"u8));

@@ -117,7 +117,7 @@ public sealed class LogReaderTests : IDisposable
         }
 
         ended.SetResult();
-        await following.WaitAsync(TimeSpan.FromMinutes(2));
+        await following.WaitAsync(TestTimeout.Default);
         Assert.Equal(Enumerable.Range(1, 40).Select(i => i.ToString(CultureInfo.InvariantCulture)), seen);
 
         Task Seen(int count) => FakeHost.UntilAsync(() =>

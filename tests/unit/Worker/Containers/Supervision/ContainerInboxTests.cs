@@ -75,7 +75,7 @@ public sealed class ContainerInboxTests
         });
         await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System); // the timer meets the full inbox
         var running = inbox.RunAsync();
-        await came.Task.WaitAsync(TimeSpan.FromMinutes(2));
+        await came.Task.WaitAsync(TestTimeout.Default);
         await timer.DropAsync();
         inbox.Close();
         await running;
