@@ -1,11 +1,8 @@
-using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
-using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Records;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
@@ -19,63 +16,49 @@ internal static class JsonPaths
 {
     internal static IEnumerable<string> List(JsonTypeInfo contract) => Walk(new("", ""), contract, converter: null, []);
 
-    private static IEnumerable<string> Walk(Place place, JsonTypeInfo contract, JsonConverter? converter, ImmutableList<Type> parents)
+    private static IEnumerable<string> Walk(Position at, JsonTypeInfo contract, JsonConverter? converter, ImmutableList<Type> parents)
     {
         if (Nullable.GetUnderlyingType(contract.Type) is { } inner && converter is null)
-            return Walk(place, contract.Options.GetTypeInfo(inner), converter: null, parents);
+            return Walk(at, contract.Options.GetTypeInfo(inner), converter: null, parents);
         if (converter is not null || contract.Kind == JsonTypeInfoKind.None)
-            return Scalar(place, contract, converter ?? contract.Converter);
+            return Scalar(at, contract, converter ?? contract.Converter);
         if (contract.Kind == JsonTypeInfoKind.Object)
-            return (parents.Contains(contract.Type) ? [] : Members(place, contract, parents)).Append(place.Line("object"));
+            return (parents.Contains(contract.Type) ? [] : Members(at, contract, parents)).Append(at.Line("object"));
         var (kind, step) = contract.Kind == JsonTypeInfoKind.Dictionary ? ("object", ".*") : ("array", "[]");
-        return Walk(new(place.Path + step, ""), contract.Options.GetTypeInfo(contract.ElementType!), converter: null, parents)
-            .Append(place.Line(kind));
+        return Walk(new(at.Path + step, ""), contract.Options.GetTypeInfo(contract.ElementType!), converter: null, parents)
+            .Append(at.Line(kind));
     }
 
-    private static IEnumerable<string> Members(Place owner, JsonTypeInfo contract, ImmutableList<Type> parents)
+    private static IEnumerable<string> Members(Position owner, JsonTypeInfo contract, ImmutableList<Type> parents)
     {
-        var empty = Sample(contract.Type, Fill.Nothing);
+        var empty = JsonSamples.Create(contract.Type, Fill.Nothing);
         var written = JsonSerializer.SerializeToElement(empty, contract);
         return contract.Properties.Where(property => property.Get is not null && !property.IsExtensionData).SelectMany(property =>
         {
-            var place = new Place($"{owner.Path}.{property.Name}", written.TryGetProperty(property.Name, out _) ? " always" : "");
+            var at = new Position($"{owner.Path}.{property.Name}", written.TryGetProperty(property.Name, out _) ? " always" : "");
             return property.CustomConverter is ResponseJson.ConstantConverter
-                ? Constant(place, written.GetProperty(property.Name))
-                : Walk(place, contract.Options.GetTypeInfo(property.PropertyType), property.CustomConverter, parents.Add(contract.Type));
+                ? Constant(at, written.GetProperty(property.Name))
+                : Walk(at, contract.Options.GetTypeInfo(property.PropertyType), property.CustomConverter, parents.Add(contract.Type));
         });
     }
 
-    /// <summary>Only its converter knows the JSON type of such a value, so a sample is written.</summary>
-    private static IEnumerable<string> Scalar(Place place, JsonTypeInfo contract, JsonConverter converter)
+    private static IEnumerable<string> Scalar(Position at, JsonTypeInfo contract, JsonConverter converter)
     {
         var type = Nullable.GetUnderlyingType(contract.Type) ?? contract.Type;
-        yield return place.Line(Kind(Write(Sample(type, Fill.Everything), converter, contract.Options)));
+        yield return at.Line(JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(type), converter, contract.Options)));
         foreach (var value in type.IsEnum ? Enum.GetValues(type) : Array.Empty<object>())
-            yield return $"{place.Path} = {Write(value, converter, contract.Options).GetRawText()}";
+            yield return $"{at.Path} = {JsonSamples.Write(value, converter, contract.Options).GetRawText()}";
     }
 
-    private static IEnumerable<string> Constant(Place place, JsonElement value) => value.ValueKind switch
+    private static IEnumerable<string> Constant(Position at, JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.Null => [place.Path],
+        JsonValueKind.Null => [at.Path],
         JsonValueKind.Object => value.EnumerateObject()
-            .SelectMany(member => Constant(place with { Path = $"{place.Path}.{member.Name}" }, member.Value)).Append(place.Line("object")),
-        _ => [place.Line(Kind(value))],
+            .SelectMany(member => Constant(at with { Path = $"{at.Path}.{member.Name}" }, member.Value)).Append(at.Line("object")),
+        _ => [at.Line(JsonSamples.Kind(value))],
     };
 
-    private static object Sample(Type type, Fill fill) => new RecordGenerator(new SeededRandom(1), fill).Make(type);
-
-    private static JsonElement Write(object value, JsonConverter converter, JsonSerializerOptions options)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(buffer))
-            converter.GetType().GetMethod(nameof(JsonConverter<>.Write))!.Invoke(converter, [writer, value, options]);
-        return JsonElement.Parse(buffer.WrittenSpan);
-    }
-
-    private static string Kind(JsonElement value) =>
-        value.ValueKind is JsonValueKind.True or JsonValueKind.False ? "boolean" : value.ValueKind.ToString().ToLowerInvariant();
-
-    private readonly record struct Place(string Path, string Suffix)
+    private readonly record struct Position(string Path, string Suffix)
     {
         internal string Line(string kind) => $"{(Path.Length == 0 ? "." : Path)} {kind}{Suffix}";
     }

@@ -1,28 +1,23 @@
-using Orchestrator.Shared.Hosting;
-
 namespace Orchestrator.Tests.Unit.Compatibility;
 
 /// <summary>
 /// Compatibility with released versions: this version has every line of the lists in <c>Released</c>. A line may gain words at its end.
-/// <c>ORCH_RELEASED=write</c> writes this version's lists.
 /// </summary>
 public sealed class ReleasedListTests
 {
     private const int MaxShown = 50;
 
-    private static readonly string Released = Checkout.At("tests/unit/Compatibility/Released");
+    [Fact]
+    public void Every_released_command_exists() => AssertKept("commands", CommandList.Commands());
 
     [Fact]
-    public void Every_released_command_exists() => AssertKept("commands.txt", CommandList.Commands());
+    public void Every_released_flag_exists() => AssertKept("flags", CommandList.Flags());
 
     [Fact]
-    public void Every_released_flag_exists() => AssertKept("flags.txt", CommandList.Flags());
+    public void Every_released_route_exists() => AssertKept("routes", RouteList.Routes());
 
     [Fact]
-    public void Every_released_route_exists() => AssertKept("routes.txt", RouteList.Routes());
-
-    [Fact]
-    public void Every_released_member_of_a_response_exists() => AssertKept("responses.txt", ResponseList.Members());
+    public void Every_released_member_of_a_response_exists() => AssertKept("responses", ResponseList.Members());
 
     /// <summary>Keeps a new route from being released without its members.</summary>
     [Fact]
@@ -39,18 +34,14 @@ public sealed class ReleasedListTests
     {
         var current = new SortedSet<string>(lines, StringComparer.Ordinal);
         var kept = current.SelectMany(Prefixes).ToHashSet(StringComparer.Ordinal);
-        var files = Directory.GetDirectories(Released).Select(version => Path.Combine(version, name)).Where(File.Exists).ToList();
-        Assert.NotEmpty(files);
         var missing = (
-            from file in files.Order(StringComparer.Ordinal)
-            from line in File.ReadLines(file)
+            from version in ReleasedLists.Versions(name)
+            from line in ReleasedLists.Read(name, version)
             where !kept.Contains(line)
-            select $"{Path.GetRelativePath(Released, file)}: {line}").ToList();
+            select $"{version}/{name}.txt: {line}").ToList();
         if (missing.Count > 0)
             Assert.Fail($"This version lacks what a released version has ({missing.Count}):\n{string.Join('\n', missing.Take(MaxShown))}");
-
-        if (Environment.GetEnvironmentVariable("ORCH_RELEASED") == "write")
-            File.WriteAllLines(Path.Combine(Directory.CreateDirectory(Path.Combine(Released, Release.Version)).FullName, name), current);
+        ReleasedLists.WriteIfAsked(name, current);
     }
 
     private static IEnumerable<string> Prefixes(string line)

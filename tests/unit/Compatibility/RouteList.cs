@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Metrics;
-using Orchestrator.Daemon.Reach;
+using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
@@ -36,7 +36,7 @@ internal static class RouteList
         EngineApi.Map(router, new EngineDependencies
         {
             Containers = null!, Images = null!, Volumes = null!, Networks = null!, Plugins = null!, Events = null!, BuildRunner = null!,
-            Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
+            Builds = null!, Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
         });
         ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
         new StorageApi(null!, null!, time).Map(router);

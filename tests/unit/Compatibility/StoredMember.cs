@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Orchestrator.Tests.Doubles;
-using Orchestrator.Tests.Unit.Records;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
 
@@ -61,34 +59,17 @@ internal sealed record StoredMember(string Path, string Type, bool IsRequired = 
         });
     }
 
-    /// <summary>A converter has no contract to read, so it writes samples.</summary>
     private static IEnumerable<StoredMember> WalkValue(string path, JsonConverter converter, JsonSerializerOptions options)
     {
         var type = Unwrap(converter.Type!);
-        yield return new(
-            path, Write(converter, new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options).ValueKind switch
-        {
-            JsonValueKind.True or JsonValueKind.False => "boolean",
-            JsonValueKind.Number when type != typeof(double) && type != typeof(float) && type != typeof(decimal) => "integer",
-            var kind => kind.ToString().ToLowerInvariant(),
-        });
+        var kind = JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(type), converter, options));
+        var isFraction = type == typeof(double) || type == typeof(float) || type == typeof(decimal);
+        yield return new(path, kind == "number" && !isFraction ? "integer" : kind);
         foreach (var value in type.IsEnum ? Enum.GetValues(type) : Array.Empty<object>())
         {
-            var written = Write(converter, value, options);
+            var written = JsonSamples.Write(value, converter, options);
             yield return new($"{path}={written}", written.ValueKind == JsonValueKind.Number ? $"value:{value}" : "value");
         }
-    }
-
-    private static JsonElement Write(JsonConverter converter, object value, JsonSerializerOptions options)
-    {
-        using var text = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(text))
-        {
-            typeof(JsonConverter<>).MakeGenericType(converter.Type!).GetMethod(nameof(JsonConverter<>.Write))!
-                .Invoke(converter, [writer, value, options]);
-        }
-
-        return JsonElement.Parse(text.ToArray());
     }
 
     private static JsonConverter Create(JsonConverter converter, Type type, JsonSerializerOptions options) =>

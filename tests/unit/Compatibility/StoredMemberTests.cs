@@ -12,8 +12,6 @@ public sealed class StoredMemberTests
     private const string Replicated = "stored-replicated";
     private const string Local = "stored-local";
 
-    private static readonly string Lists = Checkout.At("tests/unit/Compatibility/Released");
-
     [Theory]
     [InlineData(Replicated)]
     [InlineData(Local)]
@@ -21,7 +19,7 @@ public sealed class StoredMemberTests
     {
         var current = GetCurrent(list).ToDictionary(m => m.Path);
         AssertNone(
-            from release in GetReleases(list)
+            from release in ReleasedLists.Versions(list)
             from member in Read(list, release).Values
             let now = current.GetValueOrDefault(member.Path)
             where now?.Type != member.Type
@@ -32,7 +30,7 @@ public sealed class StoredMemberTests
     [InlineData(Replicated)]
     [InlineData(Local)]
     public void A_released_object_requires_no_new_member(string list) => AssertNone(
-        from release in GetReleases(list)
+        from release in ReleasedLists.Versions(list)
         let released = Read(list, release)
         from member in GetCurrent(list)
         where member.IsRequired && released.ContainsKey(member.Path[..member.Path.LastIndexOf('.')])
@@ -42,7 +40,7 @@ public sealed class StoredMemberTests
     [Fact]
     public void A_new_replicated_member_has_a_capability()
     {
-        var release = GetReleases(Replicated).Max()!;
+        var release = ReleasedLists.Versions(Replicated)[^1];
         var released = Read(Replicated, release);
         var named = ClusterCapabilities.All.Where(c => c.Release > release).SelectMany(c => c.StoredMembers).ToList();
         AssertNone(
@@ -56,7 +54,7 @@ public sealed class StoredMemberTests
     [Fact]
     public void A_capability_names_only_new_members()
     {
-        var release = GetReleases(Replicated).Max()!;
+        var release = ReleasedLists.Versions(Replicated)[^1];
         var released = Read(Replicated, release);
         AssertNone(
             from capability in ClusterCapabilities.All
@@ -67,19 +65,18 @@ public sealed class StoredMemberTests
             select $"{capability.Name}: {name} names no stored member, or one that release {release} has");
     }
 
-    /// <summary>With <c>ORCH_WRITE_STORED=1</c> it first writes the lists of this tree's version, for its release.</summary>
     [Theory]
     [InlineData(Replicated)]
     [InlineData(Local)]
     public void The_list_of_a_released_version_is_complete(string list)
     {
-        var path = GetPath(list, Version.Parse(Release.Version));
         var lines = GetCurrent(list).ConvertAll(member => member.ToString());
-        if (Environment.GetEnvironmentVariable("ORCH_WRITE_STORED") == "1")
-            File.WriteAllLines(path, lines);
-        Assert.NotEmpty(GetReleases(list));
-        if (File.Exists(path))
-            AssertNone(lines.Except(File.ReadLines(path)).Select(line => $"{line}: {Release.Version} is released, so raise the version"));
+        ReleasedLists.WriteIfAsked(list, lines);
+        AssertNone(
+            from release in ReleasedLists.Versions(list)
+            where release == Version.Parse(Release.Version)
+            from line in lines.Except(ReleasedLists.Read(list, release))
+            select $"{line}: {release} is released, so raise the version");
     }
 
     /// <summary>Whether the path ends with the name, or lies below such a path.</summary>
@@ -91,14 +88,8 @@ public sealed class StoredMemberTests
 
     private static List<StoredMember> GetCurrent(string list) => list == Replicated ? StoredTypes.Replicated : StoredTypes.Local;
 
-    private static string GetPath(string list, Version release) => Path.Combine(Lists, $"{list}-{release}.txt");
-
-    private static IEnumerable<Version> GetReleases(string list) =>
-        Directory.GetFiles(Lists, $"{list}-*.txt")
-            .Select(file => Version.Parse(Path.GetFileNameWithoutExtension(file)[(list.Length + 1)..]));
-
     private static Dictionary<string, StoredMember> Read(string list, Version release) =>
-        File.ReadLines(GetPath(list, release)).Select(StoredMember.Parse).ToDictionary(member => member.Path);
+        ReleasedLists.Read(list, release).Select(StoredMember.Parse).ToDictionary(member => member.Path);
 
     private static void AssertNone(IEnumerable<string> problems)
     {
