@@ -1,0 +1,35 @@
+using System.IO.Enumeration;
+
+namespace Orchestrator.Tests.Unit.Architecture;
+
+/// <summary>The table by which <c>./test quick</c> chooses tests follows the folders and classes that exist.</summary>
+public sealed class QuickTableTests
+{
+    private static readonly string[][] Rows =
+    [
+        .. File.ReadLines(Checkout.At("tests/quick.txt")).Where(line => !line.StartsWith('#'))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+    ];
+
+    [Fact]
+    public void Every_source_file_has_a_row() => Assert.DoesNotContain(
+        Checkout.Sources(), source => !Rows.Any(row => source.StartsWith(Checkout.At(row[0]), StringComparison.Ordinal)));
+
+    [Fact]
+    public void Every_row_names_a_directory_that_no_earlier_row_covers() => Assert.Empty(
+        from row in Rows.Index()
+        let prefix = row.Item[0]
+        where !Directory.Exists(Checkout.At(prefix)) || Rows[..row.Index].Any(r => prefix.StartsWith(r[0], StringComparison.Ordinal))
+        select prefix);
+
+    [Fact]
+    public void Every_pattern_matches_a_class()
+    {
+        var root = Checkout.At("tests/integration");
+        var classes = Directory.EnumerateFiles(root, "*Tests.cs", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(root, file)[..^".cs".Length].Replace('/', '.')).Append("simulation").ToList();
+
+        Assert.DoesNotContain(
+            Rows.SelectMany(row => row[1..]), pattern => !classes.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
+    }
+}
