@@ -13,7 +13,7 @@ public sealed unsafe partial class Epoll : IDisposable
     private const uint In = 1;
     private const uint Out = 4;
     private const ulong WakeToken = ulong.MaxValue;
-    private const int LargestEvent = 16;
+    private const int MaxEventBytes = 16;
 
     // struct epoll_event: 32 bits of events, then the token. Only x86-64 has no gap between them.
     private static readonly int TokenOffset = ByArchitecture.Choose(x64: 4, arm64: 8);
@@ -35,7 +35,7 @@ public sealed unsafe partial class Epoll : IDisposable
     /// <summary>A descriptor can be added only once. To wait for reading and writing, add a duplicate as well.</summary>
     public void Add(SafeFileHandle fd, ulong token, bool writing = false)
     {
-        var item = stackalloc byte[LargestEvent];
+        var item = stackalloc byte[MaxEventBytes];
         *(uint*)item = writing ? Out : In;
         *(ulong*)(item + TokenOffset) = token;
         if (epoll_ctl(epoll, ControlAdd, fd, item) == -1)
@@ -57,7 +57,7 @@ public sealed unsafe partial class Epoll : IDisposable
     public int Wait(Span<ulong> tokens)
     {
         var maxEvents = Math.Min(tokens.Length, 64);
-        var events = stackalloc byte[64 * LargestEvent];
+        var events = stackalloc byte[64 * MaxEventBytes];
         int count;
         while ((count = epoll_wait(epoll, events, maxEvents, -1)) == -1)
         {

@@ -17,9 +17,9 @@ internal static class MtuWarning
         IHostNetworks host, IEnumerable<NetworkCreateRequest> networks, CancellationToken stop)
     {
         var asked = networks.Select(n => (n.Name, Mtu: NetworkMtu.FromOptions(n.Options))).Where(n => n.Mtu is not null).ToList();
-        if (asked.Count == 0 || await host.TunnelMtuAsync(stop) is not { } largest)
+        if (asked.Count == 0 || await host.TunnelMtuAsync(stop) is not { } maxMtu)
             return [];
-        return [.. asked.Where(n => n.Mtu > largest).Select(n =>
-            $"network {n.Name} has an MTU of {largest}, not {n.Mtu}: longer packets do not fit into the tunnels between the hosts")];
+        return [.. asked.Where(n => n.Mtu > maxMtu).Select(n =>
+            $"network {n.Name} has an MTU of {maxMtu}, not {n.Mtu}: longer packets do not fit into the tunnels between the hosts")];
     }
 }

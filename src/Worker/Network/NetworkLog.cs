@@ -58,6 +58,6 @@ internal static partial class NetworkLog
     internal static partial void AddressesNotReplayed(this ILogger log, string network, string reason);
 
     [LoggerMessage(14, LogLevel.Warning,
-        "Network {Network} has an MTU of {Largest}, not {Asked}: longer packets do not fit into the tunnels to other hosts")]
-    internal static partial void MtuLowered(this ILogger log, string network, int asked, int largest);
+        "Network {Network} has an MTU of {MaxMtu}, not {Asked}: longer packets do not fit into the tunnels to other hosts")]
+    internal static partial void MtuLowered(this ILogger log, string network, int asked, int maxMtu);
 }

@@ -212,10 +212,10 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     /// </summary>
     private int MtuOf(HostNetwork network)
     {
-        var largest = kernel.Tunnels.MtuOf(network.Id);
-        if (network.Mtu > largest)
-            log.MtuLowered(network.Name, network.Mtu.Value, largest.Value);
-        return network.Mtu > largest ? largest.Value : network.Mtu ?? largest ?? kernel.Bridges.UplinkMtu();
+        var maxMtu = kernel.Tunnels.MtuOf(network.Id);
+        if (network.Mtu > maxMtu)
+            log.MtuLowered(network.Name, network.Mtu.Value, maxMtu.Value);
+        return network.Mtu > maxMtu ? maxMtu.Value : network.Mtu ?? maxMtu ?? kernel.Bridges.UplinkMtu();
     }
 
     private void Save() => store.SaveNetworks(new NetworksFile([.. state.Networks.Values.Select(network => network.Network)]));

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>What <c>writes</c> was asked for.</summary>
+/// <summary>The arguments of the benchmark <c>writes</c>.</summary>
 /// <param name="Rounds">Of each side, in turn.</param>
 /// <param name="Clients">How many write at once, one figure after another.</param>
 /// <param name="SyncDelay">Milliseconds that each fsync takes longer on both sides; null: as the disk is.</param>

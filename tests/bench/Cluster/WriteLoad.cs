@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>What a number of clients achieved that each write, wait for the acknowledgement and write again.</summary>
+/// <summary>The throughput and latency of clients that each write, wait for the acknowledgement and write again.</summary>
 /// <param name="Rate">Acknowledged writes a second.</param>
 /// <param name="P50">Milliseconds.</param>
 /// <param name="P99">Milliseconds.</param>

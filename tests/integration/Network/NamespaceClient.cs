@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Ports;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Network;
 

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Raft;
 using Orchestrator.Manager.Raft.Core;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using MySqlConnector;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

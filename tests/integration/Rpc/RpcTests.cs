@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 

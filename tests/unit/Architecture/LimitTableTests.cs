@@ -43,7 +43,7 @@ public sealed partial class LimitTableTests
         ["BuildExtras.MaxBytes"],
         ["OverlayMount.MaxLayers"],
         ["FreeSpaceGuard.MaxLayerBytes"],
-        ["RegistryAnswers.MaxDocumentBytes"],
+        ["RegistryResponseReader.MaxDocumentBytes"],
         ["ArchiveIndex.MaxDocumentBytes"],
         ["EntryPath.MaxLevels", "EntryPath.MaxLength"],
         ["TarScanner.MaxMetaBytes", "TarScanner.MaxGlobalBytes"],

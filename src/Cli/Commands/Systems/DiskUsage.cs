@@ -74,8 +74,8 @@ internal static class DiskUsage
         ];
     }
 
-    private static string Share(long part, long whole) =>
-        whole > 0 ? $"{Humanized.Size4(part)} ({part * 100 / whole}%)" : Humanized.Size4(part);
+    private static string Share(long part, long total) =>
+        total > 0 ? $"{Humanized.Size4(part)} ({part * 100 / total}%)" : Humanized.Size4(part);
 
     private static IReadOnlyList<Column<UsageRow>> Columns { get; } =
     [

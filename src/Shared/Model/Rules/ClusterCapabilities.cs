@@ -22,7 +22,7 @@ public static class ClusterCapabilities
 
     // Release 0.10.0
 
-    /// <summary>What the cluster itself writes about a node or a service does not outdate the version that a client has read.</summary>
+    /// <summary>The cluster's own writes to a node or a service do not outdate the version that a client has read.</summary>
     public static ClusterCapability StableVersions { get; } = Add(new("a version that only clients change", Release10, Managers));
 
     /// <summary>Specs are compared by their meaning, so an equivalent spec replaces no task.</summary>
