@@ -6,7 +6,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Journal;
 
 /// <summary>
-/// One manager's open journal. After a failure it cannot be used any more; opening it again tells whether the last write succeeded.
+/// One manager's open journal. After a failure it cannot be used any more; opening it again shows whether the last write succeeded.
 /// </summary>
 internal sealed class StoredJournal : IAsyncDisposable
 {

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Orchestrator.Linux;
 
-/// <summary>Chooses what differs between the processor architectures that orch runs on.</summary>
+/// <summary>Chooses what differs between the CPU architectures that orch runs on.</summary>
 public static class ByArchitecture
 {
     /// <summary>The value for the architecture of this process.</summary>

@@ -5,20 +5,20 @@ using System.Runtime.InteropServices;
 namespace Orchestrator.Linux;
 
 /// <summary>
-/// Sets the processors on which the calling thread may run (sched_setaffinity(2)). Children that it forks inherit the setting.
+/// Sets the CPUs on which the calling thread may run (sched_setaffinity(2)). Children that it forks inherit the setting.
 /// </summary>
 public static unsafe partial class CpuAffinity
 {
-    /// <summary>The size of a mask in bytes: 1024 processors, as in the C library.</summary>
+    /// <summary>The size of a mask in bytes: 1024 CPUs, as in the C library.</summary>
     public const int MaskSize = 128;
 
     private const int OnlineName = 84; // _SC_NPROCESSORS_ONLN
 
-    /// <summary>The number of processors at the first use. Each call would read a file again.</summary>
+    /// <summary>The number of CPUs at the first use. Each call would read a file again.</summary>
     private static readonly Lazy<nint> Online = new(() => sysconf(OnlineName));
 
     /// <summary>
-    /// Keeps the calling thread on its current processor. False: nothing was changed, because the former setting is not known.
+    /// Keeps the calling thread on its current CPU. False: nothing was changed, because the former setting is not known.
     /// </summary>
     /// <param name="before">Receives the former setting, to be restored with <see cref="Restore"/>.</param>
     public static bool TryPin(byte* before)
@@ -33,14 +33,14 @@ public static unsafe partial class CpuAffinity
         var count = 0;
         for (var at = 0; at < MaskSize; at += sizeof(ulong))
             count += BitOperations.PopCount(BinaryPrimitives.ReadUInt64LittleEndian(all[at..]));
-        // A list of today's processors would exclude those that are switched on later.
+        // A list of today's CPUs would exclude those that are switched on later.
         if (count >= Online.Value)
             all.Fill(0xff);
         return sched_setaffinity(0, MaskSize, only) == 0;
     }
 
     /// <summary>
-    /// Restores the calling thread's former setting. This fails only if none of those processors exists any more, and then the kernel has
+    /// Restores the calling thread's former setting. This fails only if none of those CPUs exists any more, and then the kernel has
     /// chosen others.
     /// </summary>
     public static void Restore(byte* before) => _ = sched_setaffinity(0, MaskSize, before);

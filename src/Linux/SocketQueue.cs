@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Orchestrator.Linux;
 
-/// <summary>The kernel's queue of a socket.</summary>
+/// <summary>Inspects a socket's send queue in the kernel.</summary>
 public static unsafe partial class SocketQueue
 {
     private const ulong OutputQueue = 0x5411; // SIOCOUTQ

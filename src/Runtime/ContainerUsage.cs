@@ -21,7 +21,7 @@ public sealed record ContainerUsage
     public ImmutableArray<InterfaceCounters> Interfaces { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
-/// <summary>Nanoseconds of processor time, and how often a quota throttled the container.</summary>
+/// <summary>Nanoseconds of CPU time, and how often a quota throttled the container.</summary>
 public sealed record CpuCounters(long Total, long User, long Kernel, long Periods, long ThrottledPeriods, long ThrottledTime);
 
 /// <summary>The memory counters of a cgroup, in bytes.</summary>

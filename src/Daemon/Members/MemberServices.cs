@@ -14,7 +14,7 @@ using Orchestrator.Worker.Api;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>The services of a member's cluster port. A caller's certificate and the cluster's state decide what it may call.</summary>
+/// <summary>The gRPC services on a member's cluster port. A caller's certificate and the cluster's state decide what it may call.</summary>
 internal sealed class MemberServices
 {
     private readonly LocalManager manager;

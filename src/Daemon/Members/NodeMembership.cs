@@ -7,7 +7,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>This node's current membership in a cluster, for everybody who reads it. Only <see cref="SwarmNode"/> changes it.</summary>
+/// <summary>This node's current membership in a cluster, shared by all readers. Only <see cref="SwarmNode"/> changes it.</summary>
 internal sealed class NodeMembership
 {
     private volatile SwarmMember? member;

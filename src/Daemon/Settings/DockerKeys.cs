@@ -18,7 +18,7 @@ internal sealed record DockerKey(
     };
 }
 
-/// <summary>The keys that an operator may bring along from Docker, each with the reason why it has no effect here.</summary>
+/// <summary>The settings of Docker's daemon that an operator may bring along, each with the reason why it has no effect here.</summary>
 internal static class DockerKeys
 {
     private const string OwnRuntime = "orch runs every container with its own runtime";

@@ -11,7 +11,7 @@ public delegate Task<string?> PinImage(string image, RegistryAuth credentials, C
 /// <summary>The host's services that the cluster half of the API needs.</summary>
 public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin);
 
-/// <summary>The cluster half of the Engine API.</summary>
+/// <summary>The Engine API's routes for the cluster, as opposed to those for one host.</summary>
 public static class ClusterApi
 {
     /// <summary>Maps all of its routes. Those that need a manager return 503 while none runs on this node.</summary>

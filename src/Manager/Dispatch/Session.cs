@@ -45,7 +45,7 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
         HasNewDescription = true;
     }
 
-    /// <summary>Does work without which the session cannot begin. Its failures tell the agent what to do.</summary>
+    /// <summary>Does work without which the session cannot begin. Its failures say what the agent has to do.</summary>
     /// <param name="work">Ends when the session does.</param>
     internal async Task BeginAsync(Func<Task> work, CancellationToken caller)
     {

@@ -36,7 +36,7 @@ public sealed class GossipCalls(Func<NodeId, RpcChannelOptions?> channelOptions)
     }
 
     /// <summary>Opens a connection for frames to an incarnation.</summary>
-    /// <exception cref="RpcException">The incarnation does not answer, or is over.</exception>
+    /// <exception cref="RpcException">The incarnation does not answer, or has ended.</exception>
     internal async Task<FrameConnection> DialAsync(Incarnation self, Incarnation incarnation, CancellationToken stop)
     {
         var wire = Open(incarnation, new() { From = self.ToString(), To = incarnation.ToString() }, stop);

@@ -42,7 +42,7 @@ internal sealed record GossipHello
     /// <summary>Whether the sender has joined a gossip cluster, so that others can join through it.</summary>
     public bool Joined { get; init; }
 
-    /// <summary>Whether the sender's circle has the receiver's life.</summary>
+    /// <summary>Whether the sender's gossip cluster contains the receiver's incarnation.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Sees { get; init; }
 }

@@ -22,8 +22,8 @@ internal static class GossipPlan
         [.. state.Nodes.Values.Where(n => n.ManagerStatus is not null).Select(n => n.Id)];
 
     /// <param name="confirmed">
-    /// The leader that was in the same gossip cluster when it was asked. The incarnations alone do not tell: the gossip cluster may be one
-    /// that it has left.
+    /// The leader that was in the same gossip cluster when it was asked. The incarnations alone do not prove that: the gossip cluster may
+    /// be one that it has left.
     /// </param>
     internal static GossipStep Next(
         Incarnation self, ImmutableArray<NodeId> managers, NodeId? leader, NodeId? confirmed,
@@ -52,8 +52,8 @@ internal static class GossipPlan
         incarnation.Leaving ? MemberState.Leaving : incarnation.Reachable ? MemberState.Reachable : MemberState.Unreachable;
 
     /// <summary>
-    /// The incarnation is over if Raft has removed the manager, if the manager said that it leaves and is gone, or if it is back in another
-    /// incarnation. A manager that is only silent is never removed.
+    /// The incarnation has ended if Raft has removed the manager, if the manager announced that it leaves and is gone, or if it is back in
+    /// another incarnation. A manager that is only silent is never removed.
     /// </summary>
     private static bool IsOver(
         IncarnationStatus incarnation, ImmutableArray<NodeId> managers, ImmutableArray<IncarnationStatus> incarnations) =>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Orchestrator.Manager.Gossip;
 
-/// <summary>The managers that are seen. One thread writes them, and many read them.</summary>
+/// <summary>The gossip status of each manager. One thread writes the table, and many read it.</summary>
 internal sealed class MemberTable(TimeProvider time)
 {
     private readonly Dictionary<Incarnation, IncarnationStatus> incarnations = [];

@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Gossip;
 /// <summary>
 /// The settings of <see cref="WireTransport"/>, which Akka creates by reflection: this manager's incarnation, and how to reach others.
 /// </summary>
-/// <param name="dial">Throws if the incarnation cannot be reached, or is over.</param>
+/// <param name="dial">Throws if the incarnation cannot be reached, or has ended.</param>
 /// <param name="stop">Ends all connections.</param>
 internal sealed class WireSetup(
     Incarnation self, Func<Incarnation, CancellationToken, Task<FrameConnection>> dial, ILogger log, CancellationToken stop) : Setup

@@ -14,7 +14,7 @@ namespace Orchestrator.Manager.State;
 /// The replicated state on this node. Log entries change it, readers take <see cref="Current"/>, and proposers wait for the outcome of
 /// their entry.
 /// </summary>
-/// <param name="process">A random number that tells this process's log entries from those of others.</param>
+/// <param name="process">A random number that distinguishes this process's log entries from those of others.</param>
 /// <param name="log">Reports entries that could not be applied.</param>
 /// <param name="step">Applies one command; by default <see cref="CommandApplier.Step"/>.</param>
 internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? step = null) : ICluster, IStateMachine

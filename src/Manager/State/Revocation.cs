@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// Revokes certificates of a node that have not expired. A node that this manager does not know yet is not revoked: a manager that lags has
+/// The revocation of a node's unexpired certificates. A node that this manager does not know yet is not revoked: a manager that lags has
 /// to accept messages from a leader that joined in the meantime, or it could never catch up.
 /// </summary>
 public sealed record Revocation

@@ -32,6 +32,7 @@ internal sealed record SnapshotRecord
     public AuditRecord? Audit { get; init; }
 }
 
+/// <summary>The header of a state snapshot: its format and its log index.</summary>
 internal sealed record SnapshotHeader(int Format, ulong Index);
 
 /// <param name="Task">The task with an empty spec.</param>

@@ -69,7 +69,7 @@ public sealed partial class Cgroup
 
     /// <summary>
     /// Opens the files through which the new process itself joins the v1 groups. These are <c>tasks</c>, not <c>cgroup.procs</c>: the
-    /// process has one thread, and <c>cgroup.procs</c> would wait for a grace period of all processors.
+    /// process has one thread, and <c>cgroup.procs</c> would wait for a grace period of all CPUs.
     /// </summary>
     public IEnumerable<(string Name, SafeFileHandle File)> OpenJoinFiles()
     {

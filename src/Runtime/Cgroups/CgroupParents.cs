@@ -27,7 +27,7 @@ public static class CgroupParents
     }
 
     /// <summary>
-    /// Gives a v1 cpuset group its parent's processors and memory nodes if it has none. Another process may have created the parent and not
+    /// Gives a v1 cpuset group its parent's CPUs and memory nodes if it has none. Another process may have created the parent and not
     /// filled it yet. So each process fills every empty group on its way up; all of them write the same values.
     /// </summary>
     public static void FillCpuset(string directory)

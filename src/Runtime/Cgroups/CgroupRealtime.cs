@@ -37,7 +37,7 @@ public static class CgroupRealtime
         }
     }
 
-    /// <summary>The group's share of one processor. The kernel compares shares, because periods may differ.</summary>
+    /// <summary>The group's share of one CPU. The kernel compares shares, because periods may differ.</summary>
     private static decimal Share(string group) => (decimal)Number(group, Runtime) / Math.Max(1, Number(group, Period));
 
     private static long Number(string group, string file) => CgroupStatParser.Number(KernelFile.ReadOrNull($"{group}/{file}")) ?? 0;

@@ -69,8 +69,8 @@ public readonly record struct SyscallArgument(SyscallArgumentKind Kind, long Val
     public static SyscallArgument Result(string name) => new(SyscallArgumentKind.Result, 0, name);
 
     /// <summary>
-    /// Address of a mask of the processors that the launching thread may use. A program with this operand stays on one processor, together
-    /// with that thread, until the step that uses the mask. The thread waits for its child anyway, while a child on another processor might
+    /// Address of a mask of the CPUs that the launching thread may use. A program with this operand stays on one CPU, together
+    /// with that thread, until the step that uses the mask. The thread waits for its child anyway, while a child on another CPU might
     /// have to wait for a busy thread there.
     /// </summary>
     public static SyscallArgument Processors { get; } = new(SyscallArgumentKind.Processors, 0, null);

@@ -56,7 +56,7 @@ public enum SystemCall
     write,
 }
 
-/// <summary>The numbers of these calls.</summary>
+/// <summary>Maps each system call that launch programs make to its number on a CPU architecture.</summary>
 public static class SystemCallNumbers
 {
     private static readonly Lazy<ushort[]> Own = new(() => In(SeccompPlatform.Own.Calls));

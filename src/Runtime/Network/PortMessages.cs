@@ -9,7 +9,7 @@ public static class PortOperations
     public const string ServiceName = "ports";
 }
 
-/// <summary>A request to the shim to reserve these ports of the host: all of them or none.</summary>
+/// <summary>A request to the shim to reserve ports of the host: all of them or none.</summary>
 /// <param name="Owner">A container's id, or <c>services</c>.</param>
 public sealed record PortHold(string Owner, ImmutableArray<HeldPort> Ports);
 

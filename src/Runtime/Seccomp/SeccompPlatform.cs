@@ -2,7 +2,7 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Runtime.Seccomp;
 
-/// <summary>A processor architecture for which profiles are compiled.</summary>
+/// <summary>A CPU architecture for which profiles are compiled.</summary>
 /// <param name="Architecture">Its GOARCH name, which the conditions of rules use.</param>
 /// <param name="Calls">The system calls of its own programs.</param>
 /// <param name="CallsOf32Bit">The system calls of the 32-bit programs that it also runs.</param>

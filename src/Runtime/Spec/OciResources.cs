@@ -55,13 +55,13 @@ public sealed record OciCpu
 {
     public ulong? Shares { get; init; }
 
-    /// <summary>Microseconds of processor time per <see cref="Period"/>; 0 or less is unlimited.</summary>
+    /// <summary>Microseconds of CPU time per <see cref="Period"/>; 0 or less is unlimited.</summary>
     public long? Quota { get; init; }
 
     public ulong? Period { get; init; }
 
     /// <summary>
-    /// Microseconds of real-time processor time per <see cref="RealtimePeriod"/>; cgroup v1 on kernels with RT_GROUP_SCHED.
+    /// Microseconds of real-time CPU time per <see cref="RealtimePeriod"/>; cgroup v1 on kernels with RT_GROUP_SCHED.
     /// </summary>
     public long? RealtimeRuntime { get; init; }
 

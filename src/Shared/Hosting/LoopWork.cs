@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>
-/// Runs the operations of one loop's work. If an operation throws, whatever it throws, the exception is logged and reported where its user
-/// looks, and the loop goes on with the next operation.
+/// Runs a loop's operations and isolates their failures. If an operation throws any exception, that exception is logged and reported where
+/// its user looks, and the loop goes on with the next operation.
 /// </summary>
 /// <remarks>
 /// Two failures still end a loop, and the process with it. When memory is exhausted, every further step can fail at any place, and a new

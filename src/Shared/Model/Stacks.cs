@@ -43,7 +43,7 @@ public sealed record StackPreview
 /// <param name="Kind"><c>network</c>, <c>secret</c>, <c>config</c> or <c>service</c>.</param>
 public sealed record StackChange(string Kind, string Name, string Id, StackAction Action);
 
-/// <summary>Every problem of a refused request, in addition to <c>message</c>, from which stock clients print one text.</summary>
+/// <summary>The error response that lists every problem of a refused request. Stock clients print only its <c>message</c>.</summary>
 public sealed record ProblemsReply
 {
     [System.Text.Json.Serialization.JsonPropertyName("message")]

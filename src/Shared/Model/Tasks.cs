@@ -110,7 +110,7 @@ public sealed record ServiceTaskStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
     /// <summary>
     /// The ports on which its program listens, such as <c>80/tcp</c>. Reported for a task without a published port, so that the service's
-    /// next task can wait for them. May be empty for a task with a health check, which tells that better.
+    /// next task can wait for them. May be empty for a task with a health check, which shows that better.
     /// </summary>
     public IReadOnlyList<string> Listens { get; init => field = value ?? []; } = [];
     public TaskContainerStatus? ContainerStatus { get; init; }

@@ -38,8 +38,8 @@ public sealed record AttachRequest
 public sealed record AttachReply
 {
     /// <summary>
-    /// The session's latest message when this was answered. Once the node has that message, it knows the containers' networks and who is on
-    /// them.
+    /// The session's latest message at the time of this reply. Once the node has that message, it knows the containers' networks and their
+    /// other members.
     /// </summary>
     public ulong Sequence { get; init; }
 

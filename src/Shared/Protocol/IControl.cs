@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
-/// The calls that nodes make to the leading manager. A manager that does not lead answers <c>Unavailable</c> and names the leader, if it
+/// The calls that nodes make to the leading manager. A manager that does not lead returns <c>Unavailable</c> and names the leader, if it
 /// knows one.
 /// </summary>
 /// <remarks>Nodes use it over gRPC, the simulation in its process.</remarks>
@@ -41,6 +41,7 @@ public sealed record ProposeReply
     public byte[] Outcome { get => field ?? []; init; } = [];
 }
 
+/// <summary>A manager's request to become a member of Raft.</summary>
 public sealed record AdmitRequest
 {
     public required NodeId NodeId { get; init; }

@@ -5,8 +5,8 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
-/// gRPC's health service (grpc.health.v1) on a member's cluster port, for gRPC's standard tools. The service name "" tells whether this
-/// member answers, and <see cref="Manager"/> whether it is a manager.
+/// gRPC's health service (grpc.health.v1) on a member's cluster port, for gRPC's standard tools. The service name "" reports whether this
+/// member responds, and <see cref="Manager"/> whether it is a manager.
 /// </summary>
 public sealed class MemberHealth
 {

@@ -18,7 +18,7 @@ public static class NodeProxyRoutes
         new("HEAD", "/containers/{id}/archive"),
         new("GET", "/containers/{id}/archive"),
         new("PUT", "/containers/{id}/archive"),
-        new("GET", "/orch/containers/{id}/files"), // nodes of release 0.1.0 answer 404
+        new("GET", "/orch/containers/{id}/files"), // nodes of release 0.1.0 respond with 404
         new("POST", "/containers/{id}/wait"),
         new("POST", "/containers/{id}/kill"), // what an attached client's Ctrl-C becomes
         new("POST", "/containers/{id}/resize"),
@@ -37,7 +37,7 @@ public static class NodeProxyRoutes
     /// <summary>Routes for the node itself. Managers ask every node, and the responses are put together.</summary>
     public static IReadOnlyList<NodeProxyRoute> Node { get; } =
     [
-        new("GET", "/system/df"), // nodes of release 0.1.0 answer 404
+        new("GET", "/system/df"), // nodes of release 0.1.0 respond with 404
     ];
 
     /// <summary>

@@ -65,7 +65,7 @@ internal static class RpcStreams
                 catch (Exception ended) when (ended is Grpc.Core.RpcException or OperationCanceledException or IOException
                     or HttpRequestException)
                 {
-                    return null; // the call has ended; reading its responses tells why
+                    return null; // the call has ended; reading its responses gives the reason
                 }
             }
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Shared.Security;
 
 /// <summary>
 /// The serial numbers of this CA: 0x51, seven bytes of milliseconds since 1970 (big-endian), eight random bytes. They are positive, unique
-/// and unpredictable (RFC 5280, 4.1.2.2). They tell when a certificate was made. Its NotBefore does not: it is backdated, but never to
+/// and unpredictable (RFC 5280, 4.1.2.2). They show when a certificate was made. Its NotBefore does not: it is backdated, but never to
 /// before its issuer's.
 /// </summary>
 internal static class CertificateSerial

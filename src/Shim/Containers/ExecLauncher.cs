@@ -44,7 +44,7 @@ internal sealed class ExecLauncher(
 
     /// <summary>
     /// Starts watching for the exec's end. This is a separate step, so that the caller can first report the start: waking the loop
-    /// would take the processor from it.
+    /// would take the CPU from it.
     /// </summary>
     internal void Watch(RunningExec exec) => loop.Post(() => exec.Token = loop.Watch(exec.PidFd, () => Collect(exec)));
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Shim.Containers;
 /// <summary>
 /// Threads for work that blocks in the kernel, such as a launch, which waits for its child's exec. So the thread pool, which serves the
 /// socket, never waits for it. An idle thread sleeps at once, and new work wakes only the thread that went to sleep last. .NET's blocking
-/// queues would first spin, on a processor that the child needs, and a thread that is woken through a monitor has to wait for the waking
+/// queues would first spin, on a CPU that the child needs, and a thread that is woken through a monitor has to wait for the waking
 /// one to release it.
 /// </summary>
 internal sealed class WorkThreads : IDisposable

@@ -10,7 +10,7 @@ namespace Orchestrator.Shim.Ports;
 
 /// <summary>
 /// Reserves published ports in the shim, so that they stay reserved while the daemon does not run. A holder listens on its port: other
-/// programs cannot bind to it, and <c>ss -ltn</c> shows who has it. A socket that is only bound would not be shown, and without
+/// programs cannot bind to it, and <c>ss -ltn</c> shows its owner. A socket that is only bound would not be shown, and without
 /// SO_REUSEADDR it would fail if connections of an earlier owner are in TIME_WAIT. Connections do not normally reach a holder, because the
 /// packet rules rewrite or refuse them first. If somebody has flushed the rules, the holder resets them. On [::1] the holder relays to
 /// 127.0.0.1, because the kernel does not rewrite ::1.

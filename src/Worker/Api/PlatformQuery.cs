@@ -5,7 +5,7 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Api;
 
-/// <summary>Reads the platform in a call about images.</summary>
+/// <summary>Parses the platform parameter of an image request.</summary>
 internal static class PlatformQuery
 {
     /// <param name="name">The parameter: an OCI platform as JSON, or text such as <c>linux/amd64</c>.</param>

@@ -33,7 +33,7 @@ internal sealed record StageState
 
     internal OciPlatform Platform => new() { Os = Os, Architecture = Architecture, Variant = Variant };
 
-    /// <summary>Programs of the stage are for another processor than this host's. An image may omit its architecture.</summary>
+    /// <summary>Programs of the stage are for another CPU than this host's. An image may omit its architecture.</summary>
     internal bool IsForeign => Architecture.Length > 0 && Architecture != HostPlatform.Architecture;
 
     /// <summary>Finds variables. Of an ARG and an ENV with the same name the later one counts, as with BuildKit.</summary>

@@ -8,7 +8,7 @@ using Orchestrator.Worker.BuildKit.Messages;
 namespace Orchestrator.Worker.BuildKit;
 
 /// <summary>
-/// Failures with details, as BuildKit's clients exchange them: with the lines of the Dockerfile, which the client then shows.
+/// Build errors in the form that BuildKit's clients expect: their details contain the lines of the Dockerfile, which the client then shows.
 /// </summary>
 internal static class BuildFailures
 {

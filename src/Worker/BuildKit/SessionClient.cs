@@ -77,7 +77,7 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
         }
         catch (RpcException e)
         {
-            // Clients answer an unknown secret without a status of its own.
+            // Clients have no distinct status code for an unknown secret.
             return e.Detail.Contains("not found", StringComparison.Ordinal)
                 ? null
                 : throw new FormatException($"the client cannot give the secret {name}: {e.Detail}", e);

@@ -177,7 +177,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
     internal FileStream? OpenContent(string digest) =>
         Digests.IsValid(digest) && content.Blobs.Has(digest) ? content.Blobs.Open(digest) : null;
 
-    /// <summary>As <see cref="ResolveAsync"/>, but a missing image is a <see cref="ImageFault.NotFound"/>.</summary>
+    /// <summary>As <see cref="ResolveAsync"/>, but a missing image is an <see cref="ImageFault.NotFound"/>.</summary>
     /// <param name="platform">Describe the image for this platform; null: the one for this host.</param>
     internal async ValueTask<ImageRecord> InspectAsync(string reference, CancellationToken stop, OciPlatform? platform = null)
     {

@@ -7,8 +7,8 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Tests.Bench.Cluster;
 
 /// <summary>
-/// One HTTP/2 connection over which clients make unary gRPC calls, each after the answer to its last. A driver that costs as much as
-/// what it measures hides the difference, and shares the processors with it: so this is no client library but frames (RFC 9113), written
+/// One HTTP/2 connection over which clients make unary gRPC calls, each after the response to its last. A driver that costs as much as
+/// what it measures hides the difference, and shares the CPUs with it: so this is no client library but frames (RFC 9113), written
 /// together when several are due, with header blocks that never change (RFC 7541, literals without indexing).
 /// </summary>
 internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] clients, Func<bool> goesOn, Action<int, long, long> onResponse)
@@ -30,7 +30,7 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
     {
         outgoing.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
         Frame(outgoing, 4, 0, 0, [0, 1, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0]); // no table of headers, no pushes
-        Frame(outgoing, 8, 0, 0, [0x3f, 0, 0, 0]); // answers may come without end
+        Frame(outgoing, 8, 0, 0, [0x3f, 0, 0, 0]); // responses may come without end
         Begin();
         await LeaveAsync();
         var held = 0;
@@ -115,7 +115,7 @@ internal sealed class GrpcLoad(Stream connection, IWriteTarget target, int[] cli
                 calls[stream].Response.Write(payload);
                 break;
             case 1 when (flags & EndStream) == 0:
-                break; // the answer's beginning
+                break; // the response's beginning
             case 1:
                 End(stream);
                 return;

@@ -15,8 +15,8 @@ using Orchestrator.Tests.Bench.Services;
 namespace Orchestrator.Tests.Bench.Cluster;
 
 /// <summary>
-/// Three managers as in life: <c>orch daemon</c> processes of the release binary on loopback, joined by tokens, mutual TLS between them and
-/// towards clients.
+/// Three managers as in production: <c>orch daemon</c> processes of the release binary on loopback, joined by tokens, mutual TLS between
+/// them and towards clients.
 /// </summary>
 /// <remarks>
 /// A client writes as another manager forwards a write: one unary call of the control service (<c>Propose</c>) to the leader, over gRPC and

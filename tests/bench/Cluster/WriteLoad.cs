@@ -6,13 +6,13 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// <param name="Rate">Acknowledged writes a second.</param>
 /// <param name="P50">Milliseconds.</param>
 /// <param name="P99">Milliseconds.</param>
-/// <param name="Processor">Microseconds of processor time a write, of all members together.</param>
+/// <param name="Processor">Microseconds of CPU time per write, of all members together.</param>
 internal sealed record WriteLoad(double Rate, double P50, double P99, double Processor)
 {
     private const int MaxConnections = 8;
 
     /// <summary>Runs the clients for a while to warm up and then for the time that counts.</summary>
-    /// <param name="target">Who is written to.</param>
+    /// <param name="target">The cluster that gets the writes.</param>
     /// <param name="clients">How many write at the same time, over at most eight connections.</param>
     /// <param name="warm">Not counted.</param>
     /// <param name="time">Counted.</param>

@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Bench.Containers;
 /// <summary>
 /// HTTP/1.1 over a unix socket with nothing around it: a connection for each request, written and read by the calling thread, which sleeps
 /// in the kernel meanwhile. What a driver costs stands in both peers' figures: <c>HttpClient</c> cost more than a millisecond of either, a
-/// quarter of the smaller one, and <c>Socket</c> turns around for a while before it sleeps, on a processor that the peer needs.
+/// quarter of the smaller one, and <c>Socket</c> spins for a while before it sleeps, on a CPU that the peer needs.
 /// </summary>
 internal sealed partial class PlainHttp(string socket)
 {

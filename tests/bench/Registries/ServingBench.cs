@@ -6,8 +6,8 @@ using Orchestrator.Tests.Bench.Cluster;
 namespace Orchestrator.Tests.Bench.Registries;
 
 /// <summary>
-/// Serving alone: clients that only read pull one image again and again, 1, 8 and 32 at once. The registries have one processor, and the
-/// clients have another, so that the rate is the registry's and not that of clients that decrypt. Beside it stands the processor time that
+/// Serving alone: clients that only read pull one image again and again, 1, 8 and 32 at once. The registries have one CPU, and the
+/// clients have another, so that the rate is the registry's and not that of clients that decrypt. Beside it stands the CPU time that
 /// the registry itself has used, which holds on a busy machine, too.
 /// </summary>
 internal static class ServingBench

@@ -96,7 +96,7 @@ internal static class LogBench
         return lines;
     }
 
-    /// <summary>Processor time in hundredths of a second, proc_pid_stat(5): user and system.</summary>
+    /// <summary>CPU time in hundredths of a second, proc_pid_stat(5): user and system.</summary>
     private static long Ticks(int pid)
     {
         var fields = File.ReadAllText($"/proc/{pid}/stat").Split(") ")[1].Split(' ');

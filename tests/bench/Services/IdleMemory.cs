@@ -13,7 +13,7 @@ internal static class IdleMemory
         await ServiceStart.MakeReadyAsync(api);
         await Settle();
         var fresh = Sizes(daemon);
-        // What code and types cost when they are first used is not a container's: the second time tells what each one costs.
+        // The first use of code and types takes memory once. So only the second round shows the cost of each container.
         await api.StartServiceAsync("web", "busybox:latest", containers, 9000, "bench");
         await api.RemoveServiceAsync("web");
         await Settle();

@@ -23,7 +23,7 @@ internal sealed class PeerDaemon : IAsyncDisposable
     internal static PeerDaemon Start(string name, string command)
     {
         var root = Directory.CreateTempSubdirectory($"orch-bench-{name}-").FullName;
-        // Lookups of registries must fail at once in a namespace without a way out: a resolver that refuses.
+        // Lookups of registries must fail at once in a namespace without a default route: a resolver that refuses.
         var script = $"""
             ip link set lo up
             ip link add up0 type veth peer name up1 && ip link set up1 up && ip link set up0 up

@@ -9,8 +9,8 @@ internal sealed record LostRequest(DateTimeOffset Began, DateTimeOffset Ended, s
 internal static class RequestLoop
 {
     /// <summary>
-    /// Asks for the URLs in turn, one request after the other, each on a new connection, until the program's input ends. Any answer counts,
-    /// because the asked servers may have no page.
+    /// Asks for the URLs in turn, one request after the other, each on a new connection, until the program's input ends. Any response
+    /// counts, because the asked servers may have no page.
     /// </summary>
     /// <returns>How many were answered.</returns>
     internal static async Task<int> RunAsync(string[] urls, TimeSpan timeout, TimeSpan pause, Action<LostRequest> lose)

@@ -39,7 +39,7 @@ public sealed class ConnectionTests : IAsyncLifetime
         Assert.Equal("lan=10.81.0.9 \n", await Addresses());
         Assert.Contains("via 10.81.0.1 dev eth0", await Do("exec", "box", "ip", "route"), StringComparison.Ordinal);
 
-        // One that does not run joins by its record, and what cannot be is said at once.
+        // One that does not run joins by its record, and an impossible request is refused at once.
         await Do("stop", "-t", "0", "box");
         await Do("network", "connect", "--ip", "10.81.0.10", "lan", "box");
         var outside = await host.ClientAsync(client, null, "network", "connect", "--ip", "10.99.0.1", "lan", "box");

@@ -25,11 +25,11 @@ public sealed class RoleTests
         var number = world.Number(0);
         Assert.NotNull(number);
 
-        // The leader itself: it hands over, leaves the consensus and goes on as a worker.
+        // The leader itself: it hands over, leaves Raft and goes on as a worker.
         (await world[2].OrchAsync("node", "demote", await world.NodeAsync(0))).Succeeded();
         await Fixtures.Shell.EventuallyAsync("a leader among the other two", () => world.NodeStatesAsync(from: 2),
             s => s is "ready ready/leader ready/reachable" or "ready ready/reachable ready/leader");
-        // It is out of the consensus before it has become a worker.
+        // It is out of Raft before it has become a worker.
         await Fixtures.Shell.EventuallyAsync("no manager there", () => world[0].OrchAsync("node", "ls"),
             r => r.Error.Contains("not a swarm manager", StringComparison.Ordinal));
         await world.SpreadEventuallyAsync("web", "1 1 1", from: 1);

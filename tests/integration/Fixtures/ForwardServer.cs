@@ -21,7 +21,7 @@ internal sealed class ForwardServer : IDisposable
     private int connections;
 
     /// <param name="port">The port on the loopback.</param>
-    /// <param name="isTaken">Says of each event whether the server takes it. Instead of an answer it closes the connection.</param>
+    /// <param name="isTaken">Decides whether the server accepts an event. If not, it closes the connection without a response.</param>
     internal ForwardServer(int port, Func<ForwardEvent, bool> isTaken)
     {
         this.isTaken = isTaken;

@@ -7,7 +7,7 @@ using Orchestrator.Lab;
 namespace Orchestrator.Tests.Integration.Fixtures;
 
 /// <summary>
-/// Several hosts on this machine, by the code of <c>orch lab</c>, joined to one cluster unless told otherwise: host1, host2, … What starts
+/// Several hosts on this machine, by the code of <c>orch lab</c>, joined to one cluster by default: host1, host2, … What starts
 /// processes runs the built binary; cuts and power cuts happen in this process, so that what follows can be timed from their return.
 /// </summary>
 internal sealed class LabCluster : IAsyncDisposable

@@ -8,7 +8,7 @@ internal static class RequestLoop
     /// <summary>The minimum number of requests, even if the loop is stopped earlier, as on a slow machine.</summary>
     private const int MinRequests = 50;
 
-    /// <summary>One request after the other on new connections from outside the host; returns those that got no answer.</summary>
+    /// <summary>One request after the other on new connections from outside the host; returns those that got no response.</summary>
     /// <param name="url">What is asked for.</param>
     /// <param name="stop">Ends the asking.</param>
     /// <param name="connect">Another way there than this machine's.</param>

@@ -50,9 +50,9 @@ internal static class Shell
         return new ShellResult($"{program} {string.Join(' ', arguments)}", process.ExitCode, await output, await error);
     }
 
-    /// <summary>Asks again until the answer is there, with the last one in the message when it never comes.</summary>
+    /// <summary>Polls until the expected result is there. If it never comes, the message contains the last result.</summary>
     /// <remarks>
-    /// Asking starts programs in most tests. It pauses for twice as long as that took, so that what is waited for has the processors.
+    /// Asking starts programs in most tests. It pauses for twice as long as that took, so that what is waited for has the CPUs.
     /// </remarks>
     internal static async Task<T> EventuallyAsync<T>(string what, Func<Task<T>> ask, Func<T, bool> good, TimeSpan? limit = null)
     {

@@ -11,7 +11,7 @@ internal static class StockNetwork
     internal static string[] RemoveFirewall => ["nft", "delete", "table", "ip", StockHost.FirewallTable];
 
     /// <summary>The test's name chooses the distribution, so that tests differ and each has the same one in every run.</summary>
-    /// <param name="index">Tells apart the hosts of one test.</param>
+    /// <param name="index">Distinguishes the hosts of one test.</param>
     /// <param name="trusted">The address from which the test connects to the host's own programs.</param>
     internal static async Task ApplyAsync(string netnsPath, int index = 0, IPAddress? trusted = null)
     {

@@ -7,7 +7,7 @@ using Orchestrator.Worker.Containers;
 namespace Orchestrator.Tests.Integration.Hosts;
 
 /// <summary>
-/// Standing still, other limits, and what is used, on a host with a daemon and a shim. scripts/prove-hosts runs these tests on cgroup v2.
+/// Pause, update of limits, and usage statistics, on a host with a daemon and a shim. scripts/prove-hosts runs these tests on cgroup v2.
 /// </summary>
 public sealed class PauseTests
 {

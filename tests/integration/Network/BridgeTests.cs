@@ -26,7 +26,7 @@ public sealed class BridgeTests
     }
 
     [Fact]
-    public async Task An_internal_network_has_no_way_out_and_networks_are_apart()
+    public async Task An_internal_network_has_no_external_access_and_networks_are_isolated()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("inner", "10.77.0.0/24", "10.77.0.1", isInternal: true);

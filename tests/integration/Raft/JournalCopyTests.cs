@@ -48,7 +48,7 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
         await WriteAsync(maria.Uri, 2);
         Assert.Contains("is an outdated copy: it has 1 transactions, but this manager has written 2", Refusal(null, postgres.Uri),
             StringComparison.Ordinal);
-        File.Delete(Path.Combine(root["j"], HighWaterMark.FileName)); // nothing tells any more
+        File.Delete(Path.Combine(root["j"], HighWaterMark.FileName)); // no record of the last transaction is left
         Assert.Contains("holds a newer journal of this manager: it has 2 transactions", Refusal(null, maria.Uri), StringComparison.Ordinal);
         Assert.Contains("holds no journal of", Refusal(postgres.Uri, null), StringComparison.Ordinal);
         Assert.Equal("source and target are the same journal", Refusal(null, null));

@@ -91,7 +91,7 @@ public sealed class KillMatrixTests
             }
             catch (Exception refused) when (refused is not OutOfMemoryException)
             {
-                // A daemon lives: everything asked of it is done, whatever happens to its shim.
+                // The daemon survives: everything asked of it is done, whatever happens to its shim.
                 lost.Add($"told to be {acknowledged.State}, and then: {refused.Message}");
             }
             Assert.True(gate.Reached.IsCompleted, $"'{step}' was never reached: {string.Join(' ', lost)} {world.Output}");

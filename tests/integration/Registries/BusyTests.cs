@@ -17,7 +17,7 @@ public sealed class BusyTests
     [InlineData("Wed, 31 Dec 2025 23:59:00 GMT", "", 5)]
     [InlineData("60", "60 60 60 60", 5)]
     [InlineData("61", "", 1)]
-    public async Task A_call_waits_as_long_as_a_busy_registry_says_and_ends_with_its_last_answer(string retryAfter, string waits, int asked)
+    public async Task A_call_waits_as_long_as_a_busy_registry_asks_and_returns_the_last_response(string retryAfter, string waits, int asked)
     {
         await using var registry = Busy(retryAfter);
         var time = new NotedTime();
@@ -64,7 +64,7 @@ public sealed class BusyTests
         new RegistryEndpoint(registry.Address, new Uri($"http://{registry.Address}/"), Verified: false), ImmutableArray<string>.Empty,
         RegistryAuth.Anonymous, new RegistryClientSettings { Time = time });
 
-    /// <summary>Notes each wait and ends it at once.</summary>
+    /// <summary>Records each wait and ends it at once.</summary>
     private sealed class NotedTime : TimeProvider
     {
         private DateTimeOffset now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

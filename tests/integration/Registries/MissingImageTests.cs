@@ -23,7 +23,7 @@ public sealed class MissingImageTests : IAsyncLifetime
     {
         host = await CliHost.StartAsync();
 
-        // A web server over an empty folder answers 404 to everything, and names each request.
+        // A web server over an empty folder responds with 404 to everything, and names each request.
         string[] command = [.. host.Inside, "/bin/busybox", "httpd", "-f", "-vv", "-p", address, "-h", empty.Path];
         registry = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true, UseShellExecute = false })!;
         registry.ErrorDataReceived += (_, line) =>

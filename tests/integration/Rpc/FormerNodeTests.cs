@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Integration.Rpc;
 
 /// <summary>
 /// Nodes of release 0.1.0 in the same cluster. They frame their messages themselves, say <c>application/grpc+json</c>, and send a status
-/// always after the answer's headers; what they write and read stands here as it left them.
+/// always after the response's headers; what they write and read stands here as it left them.
 /// </summary>
 public sealed class FormerNodeTests
 {
@@ -19,7 +19,7 @@ public sealed class FormerNodeTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_former_node_is_answered_as_it_reads()
+    public async Task A_former_node_gets_responses_that_it_can_read()
     {
         await using var host = await RpcHost.StartAsync(EchoService.Server());
         using var http = new HttpMessageInvoker(
@@ -43,7 +43,7 @@ public sealed class FormerNodeTests
     }
 
     [Fact]
-    public async Task A_former_node_is_called_and_its_answers_and_refusals_are_read()
+    public async Task A_former_node_is_called_and_its_responses_and_refusals_are_read()
     {
         await using var host = await StartAsync();
         using var channel = new RpcChannel(new() { Connect = RpcConnects.Tcp(host.Address) });
@@ -87,7 +87,7 @@ public sealed class FormerNodeTests
     /// <summary>Repeats what it hears, but for what it refuses.</summary>
     private static Task<RpcHost> StartAsync() => RpcHost.StartAsync(async http =>
     {
-        // What a former node asks of a caller before it answers.
+        // The checks that a former node makes of a caller before it responds.
         Assert.Equal("POST", http.Request.Method);
         Assert.Matches(@"^application/grpc($|\+|;)", http.Request.ContentType);
         Assert.Contains(http.Request.Headers["grpc-encoding"].ToString(), new[] { "", "identity" });

@@ -55,7 +55,7 @@ public sealed class RpcTests
         List<int> heard = [];
         await foreach (var message in channel.DuplexAsync(EchoService.Talk, outgoing.Reader.ReadAllAsync()))
         {
-            heard.Add(message.Count); // each answer comes before the next question is asked
+            heard.Add(message.Count); // each response comes before the next request is sent
             await outgoing.Writer.WriteAsync(new(message.Count < 8 ? "more" : "last", message.Count));
         }
 

@@ -153,7 +153,7 @@ internal sealed class SimulatedAgent(NodeId node, Func<IDispatcher?> dispatcher,
                 known.Task = task;
                 known.Changed?.TrySetResult();
                 if (message.Complete && known.Last is { } last)
-                    unsent.Add(last); // what was said before the break may not have arrived
+                    unsent.Add(last); // reports from before the break may not have arrived
             }
             else if (!task.Status.State.IsTerminal())
             {

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Simulation.Control;
 
-/// <summary>A whole manager on its real Raft node, agents with fake containers, and an operator who never rests.</summary>
+/// <summary>A whole manager on its real Raft node, agents with fake containers, and an operator that makes changes all the time.</summary>
 internal sealed class SimulatedControlPlane
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

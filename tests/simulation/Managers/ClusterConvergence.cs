@@ -34,7 +34,7 @@ internal sealed class ClusterConvergence(
         return Convergence.Missing(oracle.State with { Nodes = oracle.State.Nodes.RemoveRange(managing) }, agents);
     }
 
-    /// <summary>Every manager of the consensus sees every other, once all of them are there.</summary>
+    /// <summary>Every Raft member sees every other, once all of them are there.</summary>
     private string? Unseen()
     {
         var members = Members.ToList();

@@ -5,7 +5,7 @@ namespace Orchestrator.Tests.Simulation.Managers;
 public sealed class QuorumTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Nothing_that_was_answered_is_lost_or_done_twice_and_reads_are_never_old() =>
+    public void No_acknowledged_write_is_lost_or_applied_twice_and_reads_are_never_stale() =>
         output.WriteLine(SeedRunner.Many(450, workers: false, _ => { }));
 
     [Theory]

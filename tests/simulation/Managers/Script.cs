@@ -64,7 +64,7 @@ internal enum ScriptEventKind
     /// <summary>The leader is asked to take manager A in.</summary>
     Add,
 
-    /// <summary>The leader is asked to put manager A out.</summary>
+    /// <summary>The leader is asked to remove manager A from Raft.</summary>
     Remove,
 
     /// <summary>Manager A loses its disk and comes back without.</summary>

@@ -136,7 +136,7 @@ internal sealed class SimulatedManager
         }
     }
 
-    /// <summary>Its voters are whoever a leader names.</summary>
+    /// <summary>Its voters are the members that a leader names.</summary>
     internal bool WasWiped { get; private set; }
 
     internal void Wipe()

@@ -37,7 +37,9 @@ internal sealed class SimulatedVoter
 
     internal int CompletedReads { get; private set; }
 
-    /// <summary>Whatever anybody applied before this moment has to be in the answer (Herlihy and Wing, "Linearizability").</summary>
+    /// <summary>
+    /// The read's result has to contain every entry that any member applied before now (Herlihy and Wing, "Linearizability").
+    /// </summary>
     internal void AskRead()
     {
         if (Core.AskRead() is { } read)

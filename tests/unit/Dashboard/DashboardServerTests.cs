@@ -7,7 +7,7 @@ using Orchestrator.Dashboard;
 
 namespace Orchestrator.Tests.Unit.Dashboard;
 
-/// <summary>The server as a browser meets it, with a daemon that notes the calls.</summary>
+/// <summary>The server as a browser meets it, with a daemon that records the calls.</summary>
 public sealed class DashboardServerTests : IAsyncLifetime
 {
     private readonly List<string> calls = [];
@@ -178,7 +178,7 @@ public sealed class DashboardServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_page_of_another_site_gets_no_answer_even_with_the_cookie()
+    public async Task A_page_of_another_site_is_refused_even_with_the_cookie()
     {
         await EnterAsync();
         using var request = new HttpRequestMessage(HttpMethod.Delete, server.Address + "api/services/web");

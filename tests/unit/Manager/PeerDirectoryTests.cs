@@ -20,7 +20,7 @@ public sealed class PeerDirectoryTests
         Knows(new() { Addr = "b:1", Member = 7 });
         Assert.Null(directory.Find(new(2)));
         Assert.Equal(B, directory.Find(new(7))?.NodeId);
-        Knows(new() { Addr = "b:1" }); // promoted, and it has not said its number yet
+        Knows(new() { Addr = "b:1" }); // promoted, and it has not reported its number yet
         Assert.Null(directory.Find(new(7)));
         // as its journal from before numbers were drawn has it
         Assert.Equal(B, directory.Find(new(MemberNumber.For(B, null).Value))?.NodeId);

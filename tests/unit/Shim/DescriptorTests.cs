@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Unit.Shim;
 
 public sealed class DescriptorTests
 {
-    /// <summary>Answers with the files it was sent, after their contents.</summary>
+    /// <summary>Replies with the files that it received, after their contents.</summary>
     private sealed class Mirror : IShimService
     {
         public string Name => "mirror";
@@ -82,7 +82,7 @@ public sealed class DescriptorTests
         await using (var connection = await ShimConnection.ConnectAsync(path, CancellationToken.None))
         {
             using var peer = await listener.AcceptAsync();
-            // An answer to a request that was never made.
+            // A reply to a request that was never made.
             var frame = ShimFrame.Encode(FrameKind.Item, 7, "x"u8, 1);
             Assert.Equal(frame.Length, DescriptorSocket.Send(peer.SafeHandle, frame, [writer]));
             writer.Dispose();

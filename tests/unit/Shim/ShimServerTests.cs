@@ -65,7 +65,7 @@ public sealed class ShimServerTests
         {
             while (await connection.ReceiveAsync(new byte[4096]).WaitAsync(TimeSpan.FromSeconds(20)) > 0)
             {
-                // an answer
+                // a reply
             }
         }
         catch (SocketException reset) when (reset.SocketErrorCode == SocketError.ConnectionReset)

@@ -6,7 +6,7 @@ namespace Orchestrator.Cli.Commands.Images;
 /// <summary>The table of <c>images --tree</c>: each image, and below it the platforms for which this host has it.</summary>
 internal static class ImageTree
 {
-    /// <param name="platform">The daemon's platform: daemons of 0.1.0 have images for no other, and do not tell.</param>
+    /// <param name="platform">The daemon's platform: daemons of 0.1.0 have images only for it, and do not report it with them.</param>
     internal static string Render(IReadOnlyList<ImageSummary> images, string platform)
     {
         var lines = new List<IReadOnlyList<string>> { (string[])["IMAGE", "ID", "DISK USAGE", "EXTRA"] };

@@ -4,7 +4,7 @@ using Orchestrator.Cli.Commands.Terminals;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>Owns the terminal until it is disposed: shows whole screens, and then what was there before.</summary>
+/// <summary>Owns the terminal until it is disposed: shows full screens, and restores the former content at the end.</summary>
 internal sealed class TopScreen : IAsyncDisposable
 {
     private readonly Shell shell;

@@ -152,7 +152,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         || (networks.TryGetValue(text, out var network) && message.StartsWith($"network {network} ", StringComparison.Ordinal));
 }
 
-/// <summary>A location in a stack file.</summary>
+/// <summary>The location in a stack file that a problem of a converted spec refers to.</summary>
 /// <param name="At">The location of the key, or of an item in its list.</param>
 /// <param name="Subject">The path of the key, as in <c>services.web.logging</c>.</param>
 /// <param name="Entry">The key with its value; null if the file has no such key.</param>

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Members.Roles;
 
-/// <summary>The next step on the way to a node's role.</summary>
+/// <summary>The next step of a node's promotion or demotion.</summary>
 internal enum RoleStep
 {
     None,

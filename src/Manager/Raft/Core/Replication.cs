@@ -174,7 +174,7 @@ internal sealed class Replication
         }
     }
 
-    /// <summary>The follower has said how much of the snapshot it has, or that it was damaged.</summary>
+    /// <summary>The follower has reported how much of the snapshot it has, or that it was damaged.</summary>
     internal void ContinueSnapshot(Message reply, Progress follower)
     {
         if (follower.Sending is not { } sending)

@@ -21,7 +21,7 @@ internal sealed class MemberLinks(RaftCore core, IPeerNetwork network, LatestVal
         if (core.IsChanging || ReferenceEquals(settled, core.Membership))
             return;
         settled = core.Membership;
-        // The last messages to removed members, which tell them of the removal, are queued already.
+        // The last messages to removed members, which notify them of the removal, are queued already.
         foreach (var gone in linked.Where(p => !core.Membership.IsMember(p)).ToList())
         {
             linked.Remove(gone);

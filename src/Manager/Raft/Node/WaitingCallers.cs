@@ -3,7 +3,7 @@ using Orchestrator.Manager.Raft.Core;
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// The callers whose proposals are not applied yet, and those who wait until this node has applied everything up to a read point.
+/// The callers whose proposals are not applied yet, and those that wait until this node has applied everything up to a read point.
 /// </summary>
 internal sealed class WaitingCallers
 {

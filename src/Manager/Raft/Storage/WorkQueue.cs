@@ -2,7 +2,7 @@ namespace Orchestrator.Manager.Raft.Storage;
 
 /// <summary>
 /// The work for one thread, in order. The thread sleeps as soon as the queue is empty. The framework's own queues spin first, which takes
-/// the processor from the threads whose work they wait for.
+/// the CPU from the threads whose work they wait for.
 /// </summary>
 internal sealed class WorkQueue<T> : IDisposable
 {

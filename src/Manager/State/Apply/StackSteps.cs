@@ -94,7 +94,7 @@ internal static class StackSteps
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
             stored = SpecEquivalence.Complete(stored, existing.Spec);
 
-        // A drain tells the stated order stop-first from the default one.
+        // A drain distinguishes the stated order stop-first from the default one.
         var isSameOrder = !draft.Has(ClusterCapabilities.ExplicitUpdateOrder)
             || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
         var isSame = draft.Has(ClusterCapabilities.EquivalentSpecs)

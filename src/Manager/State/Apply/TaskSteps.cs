@@ -99,7 +99,7 @@ internal static class TaskSteps
     }
 
     /// <summary>
-    /// Writes into services where their slots' local volumes are, before the tasks that tell it are deleted: by a short history, a crash
+    /// Writes into services where their slots' local volumes are, before the tasks that record it are deleted: by a short history, a crash
     /// loop, scaling down, or a job's next run.
     /// </summary>
     private static void RememberVolumes(Draft draft, List<ServiceTask> gone)

@@ -78,6 +78,7 @@ internal sealed record ReportTasks(IReadOnlyList<NodeReport> Nodes) : LeaderComm
     public IReadOnlyList<NodeReport> Nodes { get; init => field = value ?? []; } = Nodes ?? [];
 }
 
+/// <summary>The task status updates that one node has reported.</summary>
 internal sealed record NodeReport(NodeId NodeId, IReadOnlyList<TaskStatusUpdate> Updates)
 {
     public IReadOnlyList<TaskStatusUpdate> Updates { get; init => field = value ?? []; } = Updates ?? [];
@@ -145,7 +146,7 @@ internal sealed record RegisterNode(NodeId Id, NodeDescription Description, stri
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>A node proved that it uses a certificate of this issuer, and said which roots it trusts.</summary>
+/// <summary>A node proved that it uses a certificate of this issuer, and reported which roots it trusts.</summary>
 internal sealed record ConfirmNodeTls(NodeId Id, TlsInfo Tls) : Command;
 
 /// <param name="SilentSince">When the last heartbeat of a node that is down arrived.</param>

@@ -31,8 +31,8 @@ public static class Hijack
 }
 
 /// <summary>
-/// The connection that the HTTP server sees. Once a call has taken it over, the server reads and writes nothing on it, and it
-/// does not end before the call does.
+/// Wraps the HTTP server's connection, so that a call can hijack it. Once a call has taken it over, the server reads and writes nothing on
+/// it, and it does not end before the call does.
 /// </summary>
 internal sealed class HijackableConnection : ConnectionContext, IHijackFeature
 {

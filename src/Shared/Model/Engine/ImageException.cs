@@ -24,10 +24,10 @@ public enum ImageFault
     /// <summary>A registry does not answer, or the connection broke (500).</summary>
     Unreachable,
 
-    /// <summary>A registry answered with an error that will not go away by itself (500).</summary>
+    /// <summary>A registry responded with an error that will not go away by itself (500).</summary>
     Refused,
 
-    /// <summary>A registry answered with a temporary error (500).</summary>
+    /// <summary>A registry responded with a temporary error (500).</summary>
     Busy,
 }
 

@@ -68,7 +68,7 @@ public sealed record PluginUser
     [JsonPropertyName("GID")] public uint Gid { get; init; }
 }
 
-/// <summary><c>host</c>, or else none.</summary>
+/// <summary>A plugin's network mode: <c>host</c>; any other type means no network.</summary>
 public sealed record PluginNetwork
 {
     public string Type { get => field ?? ""; init; } = "";

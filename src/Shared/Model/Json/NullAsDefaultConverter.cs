@@ -20,6 +20,7 @@ internal sealed class NullAsDefaultConverter<T>(JsonConverter<T> plain) : JsonCo
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => plain.Write(writer, value, options);
 }
 
+/// <summary>Lists the converters that read null as a type's default.</summary>
 internal static class NullAsDefaultConverter
 {
     /// <summary>For every kind of value that the model has.</summary>

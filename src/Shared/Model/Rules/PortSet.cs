@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model.Rules;
 
-/// <summary>A multiset of published ports that answers <see cref="PortConfig.ConflictsWith"/> for all of them in constant time.</summary>
+/// <summary>A multiset of published ports that evaluates <see cref="PortConfig.ConflictsWith"/> for all of them in constant time.</summary>
 public sealed class PortSet
 {
     /// <summary>The limit for the ports of a service or a container: every port of TCP and of UDP.</summary>

@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Validation;
 
+/// <summary>Validation of the container spec in a service's task template.</summary>
 internal static class ContainerSpecValidation
 {
     private const string Root = "TaskTemplate.ContainerSpec";

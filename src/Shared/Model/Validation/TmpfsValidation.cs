@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Orchestrator.Shared.Model.Validation;
 
-/// <summary>Checks the options of a tmpfs. The kernel only answers EINVAL to a wrong one, and only when the container starts.</summary>
+/// <summary>Checks the options of a tmpfs. The kernel only returns EINVAL for a wrong one, and only when the container starts.</summary>
 public static partial class TmpfsValidation
 {
     /// <summary>The options of mount(8) without a value, then those of tmpfs(5).</summary>

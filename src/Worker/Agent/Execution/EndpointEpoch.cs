@@ -4,8 +4,8 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Worker.Agent.Execution;
 
 /// <summary>
-/// A number that is added to the versions of endpoint tables. This host never applies an older version, but another cluster's versions
-/// begin at one again. So when the node leaves a cluster, this number moves above every version applied so far.
+/// The epoch: an offset that is added to the versions of endpoint tables. This host never applies an older version, but another cluster's
+/// versions begin at one again. So when the node leaves a cluster, this number moves above every version applied so far.
 /// </summary>
 internal sealed class EndpointEpoch(string directory)
 {

@@ -101,6 +101,7 @@ internal sealed record TaskExit
     public string? Unknown { get; init; }
 }
 
+/// <summary>The result of a container's health check.</summary>
 internal enum HealthState
 {
     /// <summary>The container has no health check and counts as healthy.</summary>

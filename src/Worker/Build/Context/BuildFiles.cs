@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Build.Context;
 
 /// <summary>Files that an instruction reads: of the context, a stage or an image.</summary>
 /// <param name="Folders">The host's folders that they are in, top first.</param>
-/// <param name="Key">Tells them apart in the cache; null: only their content does.</param>
+/// <param name="Key">Distinguishes them in the cache; null: only their content does.</param>
 internal sealed record BuildFiles(ImmutableArray<string> Folders, string? Key)
 {
     internal LayeredView View { get; } = new(Folders);

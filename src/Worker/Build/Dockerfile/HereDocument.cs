@@ -20,7 +20,7 @@ internal sealed record HereDocument(string Name, string Word, bool Expands, bool
 
     /// <summary>
     /// The documents that a line begins. Only a word of its own counts, so that the shift in <c>$((1&lt;&lt;2))</c> and the here-string
-    /// <c>&lt;&lt;&lt;</c> are none.
+    /// <c>&lt;&lt;&lt;</c> do not begin one.
     /// </summary>
     internal static ImmutableArray<HereDocument> Find(string line, char escape)
     {

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Build.Dockerfile;
 
-/// <summary>Finds errors in the order of instructions, and divides them into stages.</summary>
+/// <summary>Finds errors in the order of instructions, and divides the instructions into stages.</summary>
 internal static class StageChecks
 {
     internal static void Check(ImmutableArray<Instruction> instructions, DockerfileProblems problems)

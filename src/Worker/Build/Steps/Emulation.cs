@@ -113,7 +113,7 @@ internal static class ElfHeader
         if (!all.TryGetValue(architecture, out var own))
             return [];
         byte[] header = [0x7f, (byte)'E', (byte)'L', (byte)'F', own.Class, own.Order, 1, .. new byte[Length - 7]];
-        // An executable file, and its processor, in its own order of bytes.
+        // An executable file, and its CPU, in its own order of bytes.
         (header[own.Order == 1 ? 16 : 17], header[own.Order == 1 ? 18 : 19],
             header[own.Order == 1 ? 19 : 18]) = (2, (byte)own.Machine, (byte)(own.Machine >> 8));
         return header;

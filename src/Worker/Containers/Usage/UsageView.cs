@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Containers.Usage;
 /// <summary>Converts the runtime's counters to the Engine API's format.</summary>
 internal static class UsageView
 {
-    /// <param name="host">The machine's processor time at the same moment.</param>
+    /// <param name="host">The machine's CPU time at the same moment.</param>
     /// <param name="ownNetwork">Whether the interfaces are the container's own. If not, they are the host's, which Docker does not
     /// show.</param>
     internal static ContainerStats Build(ContainerStats names, ContainerUsage usage, HostCpu host, DateTimeOffset now, bool ownNetwork) =>

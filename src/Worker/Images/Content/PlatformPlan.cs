@@ -43,7 +43,7 @@ internal static class PlatformPlan
         ? Fitting(wanted.Architecture, wanted.Variant ?? "").IndexOf(image.Variant ?? "")
         : -1;
 
-    /// <summary>The variants that a processor runs, best first: its own, the older ones, and those that every processor runs.</summary>
+    /// <summary>The variants that a CPU runs, best first: its own, the older ones, and those that every CPU runs.</summary>
     private static ImmutableArray<string> Fitting(string architecture, string variant)
     {
         if (architecture == "arm")

@@ -60,7 +60,7 @@ internal static class Platforms
         return [.. found.Distinct()];
     }
 
-    /// <summary>One name for each platform: the variant that every processor of an architecture has is left out, except for arm.</summary>
+    /// <summary>One name for each platform: the variant that every CPU of an architecture has is left out, except for arm.</summary>
     private static OciPlatform Named(string architecture, string? variant)
     {
         (architecture, variant) = (architecture, variant) switch

@@ -12,7 +12,7 @@ internal sealed record RegistryErrors
     [JsonPropertyName("error_description")] public string? Description { get; init; }
 }
 
-/// <summary>One error in such an response.</summary>
+/// <summary>One error in a registry's error response.</summary>
 internal sealed record RegistryError
 {
     [JsonPropertyName("code")] public string? Code { get; init; }

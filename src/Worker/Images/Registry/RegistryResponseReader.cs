@@ -41,7 +41,7 @@ internal static class RegistryResponseReader
         }
     }
 
-    /// <summary>Returns the error in an response, for use in a message: the registry's own text or, without one, the status.</summary>
+    /// <summary>Returns the error in a response, for use in a message: the registry's own text or, without one, the status.</summary>
     internal static async Task<string> ErrorTextAsync(this RegistrySession session, HttpResponseMessage response, CancellationToken stop)
     {
         var status = $"{(int)response.StatusCode} {response.ReasonPhrase}".TrimEnd();

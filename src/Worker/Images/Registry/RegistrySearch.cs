@@ -41,7 +41,7 @@ internal static class RegistrySearch
         }
         catch (JsonException)
         {
-            throw NoService(domain); // such registries answer with a web page
+            throw NoService(domain); // such registries respond with a web page
         }
     }
 

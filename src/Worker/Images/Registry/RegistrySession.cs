@@ -77,7 +77,7 @@ internal sealed partial class RegistrySession : IDisposable
         return (await AskAsync(method, address, shape, stop)).Response;
     }
 
-    /// <summary>Reads the next bytes of an response. Every body is read here, so that none can stall a call for ever.</summary>
+    /// <summary>Reads the next bytes of a response. Every body is read here, so that none can stall a call for ever.</summary>
     /// <exception cref="ImageException"><see cref="ImageFault.Unreachable"/>.</exception>
     internal async Task<int> ReadAsync(Stream body, Memory<byte> buffer, string what, CancellationToken stop)
     {

@@ -37,7 +37,7 @@ internal sealed class LayerFetch
     private readonly Dictionary<string, FetchSource> sources;
     private readonly Dictionary<string, int> failures = new(StringComparer.Ordinal);
     private readonly HashSet<string> refused = new(StringComparer.Ordinal);
-    private (string Source, TimeSpan At)? asked; // a member that has not said yet which chunk it sends
+    private (string Source, TimeSpan At)? asked; // a member that has not announced yet which chunk it sends
     private TimeSpan average;
 
     private LayerFetch(LayerMembers members, RegistryClientSettings host, Descriptor blob, SharedLayer layer, BlobWriter writer)

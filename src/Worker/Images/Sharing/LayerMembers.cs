@@ -35,7 +35,7 @@ internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, Re
         return [.. found.Select(n => n[1])];
     }
 
-    /// <summary>Asks a member for one of the wanted chunks. Returns when it has said which one it sends.</summary>
+    /// <summary>Asks a member for one of the wanted chunks. Returns when it has announced which one it sends.</summary>
     internal async Task<HttpResponseMessage> AskAsync(string member, string digest, string wanted, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, Address(member, digest));

@@ -9,10 +9,13 @@ namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>
 /// Passive health check: nf_tables rules, in tables beside the instance's own, by which the kernel records which backends do not respond to
-/// the connections that this host sends them. <code> asks        records the backend of each new connection to a published port, and keeps
-/// a half-closed connection for an hour replies     removes a backend that responds. Drops the first refusal of a backend, if the port has
-/// others: a second later the client retries, and the port's rules choose another one between     the same records for connections between
-/// containers, which only a bridge sees </code>
+/// the connections that this host sends them.
+/// <code>
+/// asks        records the backend of each new connection to a published port, and keeps a half-closed connection for an hour
+/// replies     removes a backend that responds. Drops the first refusal of a backend, if the port has others: a second later the client
+///             retries, and the port's rules choose another one
+/// between     the same records for connections between containers, which only a bridge sees
+/// </code>
 /// </summary>
 internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILogger log)
 {

@@ -32,12 +32,10 @@ internal sealed record ForeignLinks(bool IsRouter, ImmutableArray<string> Routin
 /// output      the same for the host's own connections
 /// others      unless the host is a router: drops packets from one foreign link to another. With br_netfilter, frames that stay on a
 ///             bridge pass this chain too, and are accepted
-/// forward     accepts answers. Then drops packets into or out of an internal network, accepts connections to published ports and packets
-/// from the cluster's
-///             other hosts, which filter what they send, and drops all others that go to another host or into a bridge
-/// postrouting rewrites the source to the host's: out of the host; from 127.0.0.1 (the container could not answer it); back into the same
-/// bridge
-///             (another container there would answer directly, without the rewrite)
+/// forward     accepts replies. Then drops packets into or out of an internal network, accepts connections to published ports and packets
+///             from the cluster's other hosts, which filter what they send, and drops all others that go to another host or into a bridge
+/// postrouting rewrites the source to the host's: out of the host; from 127.0.0.1 (the container could not reply to it); back into the
+///             same bridge (another container there would reply directly, without the rewrite)
 /// input       refuses connections to a published port without a backend, which would otherwise time out
 /// </code>
 /// </summary>

@@ -12,7 +12,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// <code>
 /// output      destination -> chain of the address, which picks a backend and rewrites the destination, or refuses
 /// replies     drops the first refusal of a backend, if the address has others. See <see cref="OutlierRules.WriteRefusals"/>
-/// datagrams   notes the backends that get UDP or ICMP. See <see cref="WithDatagrams"/>
+/// datagrams   records the backends that get UDP or ICMP. See <see cref="WithDatagrams"/>
 /// </code>
 /// </summary>
 internal static class VirtualRules

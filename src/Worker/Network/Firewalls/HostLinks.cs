@@ -5,7 +5,7 @@ using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Firewalls;
 
-/// <summary>The host's links, addresses and main routes, which tell by which interface a packet arrives.</summary>
+/// <summary>The host's links, addresses and main routes, which determine the interface by which a packet arrives.</summary>
 public sealed record HostLinks(IReadOnlyList<LinkInfo> Links, IReadOnlyList<AddressInfo> Addresses, IReadOnlyList<RouteInfo> Routes)
 {
     /// <summary>The name of the interface that leads out of the host.</summary>

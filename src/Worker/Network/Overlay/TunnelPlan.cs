@@ -9,7 +9,7 @@ internal readonly record struct Tunnel(int Vxlan, string Bridge);
 /// <summary>A container's address on another host. Containers on the same network send its frames to that host.</summary>
 internal readonly record struct TunnelNeighbour(int Vxlan, IPAddress Address, IPAddress Peer);
 
-/// <summary>The route to such an address for this host itself and for clients of published ports.</summary>
+/// <summary>The route to a container on another host, for this host itself and for clients of published ports.</summary>
 internal readonly record struct TunnelRoute(IPAddress Address, IPAddress Peer);
 
 /// <summary>The kernel's entries for the tunnels to other hosts, either existing or wanted.</summary>

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
-/// <summary>All other hosts and their containers. The host compares the table with the kernel's entries.</summary>
+/// <summary>The overlay's table of all other hosts and their containers. The host compares the table with the kernel's entries.</summary>
 public sealed record TunnelTable
 {
     /// <summary>There are no other hosts.</summary>

@@ -60,7 +60,7 @@ public sealed class BlockingHttpClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_call_that_waits_for_its_answer_can_be_cancelled()
+    public async Task A_call_that_waits_for_its_response_can_be_cancelled()
     {
         using var stop = new CancellationTokenSource();
         var asked = new TaskCompletionSource();

@@ -95,7 +95,7 @@ public sealed class ServiceUpdateCommandTests
         Assert.Equal(["debug", "ndots:1"], container.DnsConfig.Options);
         Assert.Equal(["adm", "www"], container.Groups);
         Assert.Equal(["node.role==manager"], spec.TaskTemplate.Placement!.Constraints);
-        // All addresses are said: without a word of it the port would keep the one that it had.
+        // "All addresses" is sent explicitly: otherwise the port would keep the one that it had.
         Assert.Equal((8081, ""), spec.EndpointSpec!.Ports.Where(p => p.TargetPort == 80).Select(p => (p.PublishedPort, p.HostIp)).Single());
     }
 

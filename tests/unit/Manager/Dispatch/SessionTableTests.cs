@@ -50,7 +50,7 @@ public sealed class SessionTableTests : IDisposable
     }
 
     [Fact]
-    public void Silence_ends_a_session_unless_this_manager_was_asleep()
+    public void A_heartbeat_timeout_ends_a_session_unless_this_manager_was_asleep()
     {
         sessions.Begin(term.Token);
         using var session = Open();

@@ -25,7 +25,7 @@ public sealed class SilentNodeTests
     }
 
     [Fact]
-    public void After_thirty_seconds_of_silence_the_tasks_run_elsewhere()
+    public void After_thirty_seconds_without_a_heartbeat_the_tasks_run_elsewhere()
     {
         Run(Scene.Spec("web", 2));
         MissHeartbeats();

@@ -40,7 +40,7 @@ public sealed class ReadRoundTests
     }
 
     [Fact]
-    public void An_answer_covers_all_reads_up_to_its_number_once()
+    public void A_response_covers_all_reads_up_to_its_number_once()
     {
         var reads = new PendingReads(100);
         Assert.Equal((101ul, 102ul), (reads.Ask(), reads.Ask()));

@@ -43,7 +43,7 @@ public sealed class HandOverTests
         Assert.Equal(next, Nodes[(int)raft.Next!.Value.Value - 1].Value);
     }
 
-    /// <summary>The fourth manager is silent to the consensus.</summary>
+    /// <summary>The fourth manager does not respond to Raft's messages.</summary>
     private sealed class Raft() : Doubles.StubRaft(TimeProvider.System)
     {
         internal PeerId? Next { get; private set; }

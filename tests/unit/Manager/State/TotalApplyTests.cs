@@ -87,7 +87,7 @@ public sealed class TotalApplyTests
     public void The_oldest_manager_decides_by_which_rules_an_entry_is_applied()
     {
         scene.Do(Registered(""));
-        Assert.Equal(0, ApplyRules.InForce(scene.State)); // it has not said what it runs
+        Assert.Equal(0, ApplyRules.InForce(scene.State)); // it has not reported its release
         scene.Do(Registered("0.10.0"));
         Assert.Equal(7, ApplyRules.InForce(scene.State));
         scene.Do(Registered("0.1.0"));

@@ -12,7 +12,7 @@ using Orchestrator.Shared.Model.Engine;
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
 /// <summary>
-/// The HTTP server over real sockets, with a call that takes its connection and echoes in capitals until the client has said all.
+/// The HTTP server over real sockets, with a call that takes its connection and echoes in capitals until the client has closed its side.
 /// </summary>
 public sealed class HijackTests : IAsyncLifetime
 {
@@ -231,7 +231,7 @@ public sealed class HijackTests : IAsyncLifetime
     [Theory]
     [InlineData("{}")]
     [InlineData("")]
-    public async Task The_end_of_the_clients_input_leaves_the_answer_to_come(string body)
+    public async Task The_response_still_arrives_after_the_end_of_the_clients_input(string body)
     {
         using var socket = await DialAsync();
         await SendTextAsync(socket, Post("/taken", body, upgrade: true));

@@ -128,7 +128,7 @@ public sealed class SpecMembersTests
             // No JSON.
             "GET /containers/{id}/logs", "GET /services/{id}/logs", "GET /tasks/{id}/logs", "GET /images/{name}/get", "GET /images/get",
             "GET /_ping", "HEAD /_ping",
-            "POST /secrets/create", "POST /configs/create", // documented as Id, but Docker answers ID, and its clients read that
+            "POST /secrets/create", "POST /configs/create", // documented as Id, but Docker returns ID, and its clients read that
         ];
         Assert.Empty(ApiSpec.Routes.Where(r => r.Response is not null).Select(r => r.ToString()).Except(Responses.Keys).Except(excluded));
     }

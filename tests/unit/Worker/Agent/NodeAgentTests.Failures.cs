@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Unit.Worker.Agent;
 public sealed partial class NodeAgentTests
 {
     /// <summary>
-    /// Networks fail one by one, and have a test of their own, as has the processor time of a program that does not listen. Other tasks'
+    /// Networks fail one by one, and have a test of their own, as has the CPU time of a program that does not listen. Other tasks'
     /// ports are a part of a start and matter to services without a port.
     /// </summary>
     public static TheoryData<string> Work =>

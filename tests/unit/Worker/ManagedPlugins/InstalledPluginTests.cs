@@ -165,7 +165,7 @@ public sealed class InstalledPluginTests : IAsyncLifetime
         return archive;
     }
 
-    /// <summary>Notes each wait, in seconds, and ends it at once.</summary>
+    /// <summary>Records each wait, in seconds, and ends it at once.</summary>
     private sealed class NotedTime : TimeProvider
     {
         private long now;

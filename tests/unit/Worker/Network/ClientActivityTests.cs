@@ -11,7 +11,7 @@ public sealed class ClientActivityTests
     private const byte Established = 1;
 
     [Theory]
-    [InlineData(Established, 0, 0, 0, 9, 9, true)] // has said nothing yet, or has just begun
+    [InlineData(Established, 0, 0, 0, 9, 9, true)] // has sent nothing yet, or has just begun
     [InlineData(Established, 0, 0, 1, 9, 9, false)]
     [InlineData(Established, 0, 0, 1, 900, 20, true)]
     [InlineData(Established, 0, 0, 1, 20, 900, false)]
@@ -19,9 +19,9 @@ public sealed class ClientActivityTests
     [InlineData(Established, 0, 5, 1, 20, 900, true)]
     [InlineData(3, 0, 0, 1, 20, 900, true)] // half open
     [InlineData(4, 0, 0, 1, 20, 900, true)] // our end is not acknowledged
-    [InlineData(8, 0, 0, 1, 900, 20, true)] // the client has asked and said that this was all
+    [InlineData(8, 0, 0, 1, 900, 20, true)] // the client has sent its request and closed its side
     [InlineData(8, 0, 0, 1, 20, 900, false)]
-    public void A_client_waits_until_it_has_the_answer_to_what_it_said_last(
+    public void A_client_waits_until_it_has_the_response_to_its_last_request(
         byte state, int unread, int unheard, int segmentsSent, int sinceSent, int sinceReceived, bool waits)
     {
         var body = new byte[72 + 4 + 160];

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Orchestrator.Tests.Unit.Worker.Plugins;
 
 /// <summary>
-/// A plugin that connects containers and gives addresses. Notes <c>CreateNetwork red</c>, <c>Join 10.5.0.2</c>, <c>RequestAddress</c>… It
+/// A plugin that connects containers and gives addresses. Records <c>CreateNetwork red</c>, <c>Join 10.5.0.2</c>, <c>RequestAddress</c>… It
 /// names an endpoint by its address, and a network by its option <c>color</c>.
 /// </summary>
 internal sealed class FakeNetworkPlugin : FakePlugin

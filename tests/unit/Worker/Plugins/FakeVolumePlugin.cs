@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Orchestrator.Tests.Unit.Worker.Plugins;
 
 /// <summary>
-/// A plugin with volumes in a folder. It counts their mounts, as Docker asks of plugins. Notes <c>Create data</c>, <c>Mount data c1</c>…
+/// A plugin with volumes in a folder. It counts their mounts, as Docker asks of plugins. Records <c>Create data</c>, <c>Mount data c1</c>…
 /// </summary>
 /// <param name="folder">Holds a folder for each volume.</param>
 internal sealed class FakeVolumePlugin(string folder) : FakePlugin

@@ -39,7 +39,7 @@ internal sealed partial class PostgresStore
         return true;
     });
 
-    /// <summary>The connection broke during the transaction. The stored number of transactions tells whether it was committed.</summary>
+    /// <summary>The connection broke during the transaction. The stored number of transactions shows whether it was committed.</summary>
     private bool WasCommitted(JournalRows rows)
     {
         var stored = PostgresTables.ReadHead(connection!, options.PersistenceId);

@@ -11,7 +11,7 @@ namespace Orchestrator.Manager.Raft.Storage.Postgres;
 /// Only one daemon can write a journal: its session holds an advisory lock, and every transaction names the owner and the number of the one
 /// before it. The latter works even behind a proxy that shares sessions. While the server cannot be reached, writes wait and nothing is
 /// acknowledged. To Raft this is a slow disk, so the entry is committed by other managers or not at all. When the server is back, the
-/// number of its last transaction tells whether the interrupted one has to be repeated. If the server is unreachable for longer than
+/// number of its last transaction shows whether the interrupted one has to be repeated. If the server is unreachable for longer than
 /// <see cref="JournalOptions.ServerTimeout"/>, the journal fails and the manager stops, so that a leader without a journal does not stay
 /// leader.
 /// </remarks>

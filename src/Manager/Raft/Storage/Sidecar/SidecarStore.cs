@@ -4,7 +4,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Raft.Storage.Sidecar;
 
 /// <summary>
-/// Stores rows on a MySQL or MariaDB server through <c>orch-journal</c>. After any failure the journal is opened again, and its head tells
+/// Stores rows on a MySQL or MariaDB server through <c>orch-journal</c>. After any failure the journal is opened again, and its head shows
 /// whether the interrupted transaction was committed. If <c>orch-journal</c> has ended, it is started again for that.
 /// </summary>
 internal sealed class SidecarStore : IJournalStore

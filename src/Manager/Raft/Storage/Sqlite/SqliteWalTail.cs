@@ -5,8 +5,8 @@ namespace Orchestrator.Manager.Raft.Storage.Sqlite;
 
 /// <summary>
 /// Checks the end of SQLite's write-ahead log before SQLite opens it. SQLite takes everything from the first frame with a wrong checksum
-/// for an unfinished write. This check tells an unfinished write, which was never acknowledged, from damage in data that was synced: a
-/// frame after a commit was written when that commit was durable. (sqlite.org/fileformat2.html, section 4)
+/// for an unfinished write. This check distinguishes an unfinished write, which was never acknowledged, from damage in data that was
+/// synced: a frame after a commit was written when that commit was durable. (sqlite.org/fileformat2.html, section 4)
 /// </summary>
 /// <param name="Torn">Describes the rest of an unfinished write, which SQLite ignores; null if the file ends cleanly.</param>
 /// <param name="Damage">Describes the damage; null if the file is intact.</param>

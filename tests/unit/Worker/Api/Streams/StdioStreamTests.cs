@@ -85,7 +85,7 @@ public sealed class StdioStreamTests : IDisposable
     }
 
     [Fact]
-    public async Task The_end_of_the_input_reaches_the_program_and_its_answer_the_client()
+    public async Task The_end_of_the_input_reaches_the_program_and_its_output_the_client()
     {
         var running = RunAsync(p => p with { CloseInput = async () => await input.Writer.CompleteAsync() });
         await WriteAsync(toDaemon, "all");

@@ -25,7 +25,7 @@ public sealed class FluentdEncoderTests
     }
 
     [Fact]
-    public void A_message_to_confirm_has_an_id_that_the_answer_repeats()
+    public void A_message_to_confirm_has_an_id_that_the_response_repeats()
     {
         var ids = new Queue<string>(["one", "two"]);
         var messages = new FluentdEncoder { Tag = "t", Fields = One("a", "b"), RequestsAck = true, NewId = ids.Dequeue };

@@ -12,7 +12,7 @@ public sealed class ConntrackFlusherTests : IDisposable
     private readonly FakeTimeProvider time = new();
 
     [Fact]
-    public async Task Losses_within_the_time_for_an_answer_are_forgotten_together()
+    public async Task Losses_within_the_response_timeout_are_flushed_together()
     {
         var rounds = 0;
         await using var lost = new ConntrackFlusher(thread, () =>
