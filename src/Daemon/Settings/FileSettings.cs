@@ -50,12 +50,12 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
                     Take(member, setting);
                 else if (DaemonSettings.All.Any(s => s.Key.StartsWith(key + '.', StringComparison.Ordinal)))
                     TakeInner(member, key);
-                else if (DockerKeys.Find(key) is { } dockers)
+                else if (IgnoredDockerSettings.Find(key) is { } dockers)
                     Judge(member, dockers);
                 else
                     Refuse(member, key,
                         "is not a setting of the daemon"
-                            + (Spelling.Nearest(key, DaemonSettings.All.Select(s => s.Key).Concat(DockerKeys.Names)) is { } near
+                            + (Spelling.Nearest(key, DaemonSettings.All.Select(s => s.Key).Concat(IgnoredDockerSettings.Names)) is { } near
                                 ? $", did you mean '{near}'?"
                                 : ""));
             }

@@ -104,7 +104,7 @@ public sealed record CgroupPlan
             writes.AddRange(UnifiedLimits.For(layout, resources, warnings).Select(w => w with { File = $"{unified}{path}/{w.File}" }));
         else if (!resources.Unified.IsEmpty)
             throw new RuntimeException("Settings for cgroup v2 were given, but this host has no cgroup v2 hierarchy.");
-        warnings.AddRange(MissingControllers.For(layout, resources));
+        warnings.AddRange(UnenforcedLimits.For(layout, resources));
         return writes.ToImmutable();
     }
 

@@ -10,7 +10,7 @@ internal static class TmpfsCopy
     private const uint OwnerOnly = 0x1c0;
 
     /// <param name="root">The container's root on the host.</param>
-    internal static SafeFileHandle Make(string root, FilledTmpfs tmpfs)
+    internal static SafeFileHandle Make(string root, CopyUpTmpfs tmpfs)
     {
         var options = (tmpfs.Data ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(o => o.Split('=', 2)).ToList();
         var tree = MountTree.New("tmpfs", options.Select(o => KeyValuePair.Create(o[0], o.Length > 1 ? o[1] : "")));

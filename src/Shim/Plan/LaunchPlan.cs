@@ -22,7 +22,7 @@ internal sealed record DetachedDevices(string? Data, ulong Attributes, Immutable
 /// <param name="Target">The directory, as the container sees it.</param>
 /// <param name="Data">The file system's own options.</param>
 /// <param name="Attributes">MOUNT_ATTR_* flags.</param>
-internal sealed record FilledTmpfs(string Name, string Target, string? Data, ulong Attributes);
+internal sealed record CopyUpTmpfs(string Name, string Target, string? Data, ulong Attributes);
 
 /// <summary>The file system of a container's terminals: options as keys and values (empty: no value), and MOUNT_ATTR_* flags.</summary>
 internal sealed record TerminalMount(ImmutableArray<KeyValuePair<string, string>> Options, ulong Attributes);
@@ -41,7 +41,7 @@ internal sealed record LaunchPlan
     public required ImmutableArray<FileToOpen> Files { get; init; }
     public required ImmutableArray<DetachedMount> Mounts { get; init; }
 
-    public ImmutableArray<FilledTmpfs> Filled { get; init; } = [];
+    public ImmutableArray<CopyUpTmpfs> Filled { get; init; } = [];
 
     /// <summary>The root, if its paths are too long for mount(2) and the launching process has to create it.</summary>
     public OverlayRoot? LongOverlay { get; init; }

@@ -34,14 +34,14 @@ internal sealed class RootPlan(
     ];
 
     private readonly ImmutableArray<DetachedMount>.Builder detached = ImmutableArray.CreateBuilder<DetachedMount>();
-    private readonly ImmutableArray<FilledTmpfs>.Builder filled = ImmutableArray.CreateBuilder<FilledTmpfs>();
+    private readonly ImmutableArray<CopyUpTmpfs>.Builder filled = ImmutableArray.CreateBuilder<CopyUpTmpfs>();
     private readonly OciSpec spec = request.Spec;
 
     /// <summary>Complete when <see cref="Steps"/> has been called.</summary>
     internal ImmutableArray<DetachedMount> Detached => detached.ToImmutable();
 
     /// <summary>Complete when <see cref="Steps"/> has been called.</summary>
-    internal ImmutableArray<FilledTmpfs> Filled => filled.ToImmutable();
+    internal ImmutableArray<CopyUpTmpfs> Filled => filled.ToImmutable();
 
     internal OverlayRoot? LongOverlay { get; private set; }
 
@@ -207,7 +207,7 @@ internal sealed class RootPlan(
         if (mount.Type != "tmpfs" || !request.Root.IsReady)
             throw new RuntimeException("The mount option tmpcopyup is not supported.");
         var name = $"filled {filled.Count}";
-        filled.Add(new FilledTmpfs(name, target, options.Data, options.AttributesSet & SameAttributes));
+        filled.Add(new CopyUpTmpfs(name, target, options.Data, options.AttributesSet & SameAttributes));
         return
         [
             .. Step.MakeDirectories(target),

@@ -33,7 +33,7 @@ internal sealed class ImageBuilder(
             var context = await client.ContextAsync(request, folder, content.Blobs, storage.Contexts, stop);
             using var kept = context.Kept;
             var dockerfile = Parsed(context.Dockerfile, request);
-            var (globals, stages) = StageChecks.Divide(dockerfile.Instructions);
+            var (globals, stages) = StageSplitter.Divide(dockerfile.Instructions);
             var caches =
                 new CacheTransfers(images.Registries, client, request.Events, ProgressWriter(request)) { Content = content, Scope = scope };
             var session = new BuildSession

@@ -22,7 +22,7 @@ internal static class BuildFailures
         {
             var source = new FailedSource(new(file.Name, file.Text.ToByteArray(), file.Language))
             {
-                Ranges = [.. ranges.Select(r => new FailedRange(new(r.First.Line), new(r.Last.Line)))],
+                Ranges = [.. ranges.Select(r => new SourceRange(new(r.First.Line), new(r.Last.Line)))],
             };
             failure.Details.Add(
                 new Any
@@ -44,17 +44,17 @@ internal static class BuildFailures
 internal sealed record FailedSource([property: JsonPropertyName("info")] FailedFile Info)
 {
     [JsonPropertyName("ranges")]
-    public IReadOnlyList<FailedRange> Ranges { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<SourceRange> Ranges { get; init => field = value ?? []; } = [];
 }
 
 internal sealed record FailedFile(
     [property: JsonPropertyName("filename")] string Name, [property: JsonPropertyName("data")] byte[] Text,
     [property: JsonPropertyName("language")] string Language);
 
-internal sealed record FailedRange(
-    [property: JsonPropertyName("start")] FailedPosition First, [property: JsonPropertyName("end")] FailedPosition Last);
+internal sealed record SourceRange(
+    [property: JsonPropertyName("start")] SourcePosition First, [property: JsonPropertyName("end")] SourcePosition Last);
 
-internal sealed record FailedPosition([property: JsonPropertyName("line")] int Line);
+internal sealed record SourcePosition([property: JsonPropertyName("line")] int Line);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(FailedSource))]

@@ -35,7 +35,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     private readonly VolumePins pins = new(options.Root);
     private readonly LocalDriver local = new();
     private readonly PluginDriver plugins = new(options.Plugins, options.Log);
-    private readonly PluginVolumeList others = new(options.Plugins);
+    private readonly PluginVolumeLister others = new(options.Plugins);
 
     /// <summary>A name for a volume that the user did not name.</summary>
     internal static string GenerateName() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));

@@ -108,7 +108,7 @@ public sealed partial class BuildFileFuzzTests
         var file = DockerfileParser.Parse(BuildFile.Read(new MemoryStream(input), "Dockerfile"));
         if (!file.Problems.IsEmpty)
             return;
-        var (globals, stages) = StageChecks.Divide(file.Instructions);
+        var (globals, stages) = StageSplitter.Divide(file.Instructions);
         var variables = new BuildVariables(name => name == "V" ? "a.b" : null);
         try
         {

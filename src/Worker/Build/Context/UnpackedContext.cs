@@ -104,7 +104,7 @@ internal sealed record UnpackedContext
         }
         var downloadFolder = StageFolders.New(Path.GetDirectoryName(folder)!, "web");
         var path = Path.Combine(downloadFolder, WebContext);
-        await WebFile.FetchAsync(source.Url, path, checksum: null, stop);
+        await HttpDownload.FetchAsync(source.Url, path, checksum: null, stop);
         var fetched = await Material.OfFileAsync(url, path, stop);
         if (await Task.Run(() => CopySelection.IsArchive(path), stop))
         {

@@ -22,7 +22,7 @@ internal static class DockerfileLinter
                 found.Add(at, $"{rule}: {message}", part);
         }
 
-        var (globals, stages) = StageChecks.Divide(instructions);
+        var (globals, stages) = StageSplitter.Divide(instructions);
         var declared = BuildArguments.Globals(new() { Context = Stream.Null }, Platforms.Host, [], new(_ => null)).Keys
             .Concat(globals.SelectMany(g => InstructionWords.SplitQuoted(g.Rest, g.Escape)).Select(w => w.Split('=')[0]))
             .ToHashSet(StringComparer.Ordinal);

@@ -36,7 +36,7 @@ internal sealed class DockerfileParser
         var found = new DockerfileProblems(all);
         var directives = Directives.Read(all, found);
         var instructions = new DockerfileParser(all, directives.Escape, found).Instructions().ToImmutableArray();
-        StageChecks.Check(instructions, found);
+        StageSplitter.Check(instructions, found);
         var warnings = found.IsEmpty ? DockerfileLinter.Check(instructions, all, directives) : [];
         return new(instructions, directives.WarningsAreErrors && found.IsEmpty ? warnings : found.InOrder, warnings);
     }

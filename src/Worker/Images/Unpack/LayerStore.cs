@@ -42,7 +42,7 @@ internal sealed class LayerStore(string root, Pins pins)
     internal ImmutableArray<string> DirectoriesOf(IEnumerable<string> diffIds)
     {
         ImmutableArray<string> diffs = [.. diffIds.Reverse().Distinct(StringComparer.Ordinal).Select(DiffOf)];
-        return diffs.SkipLast(1).Any(ImpliedFolders.Any) && Restoring(diffs) is { } top ? [top, .. diffs] : diffs;
+        return diffs.SkipLast(1).Any(ImplicitDirectories.Any) && Restoring(diffs) is { } top ? [top, .. diffs] : diffs;
     }
 
     internal bool Has(string diffId) => Directory.Exists(FolderOf(diffId));
@@ -121,8 +121,8 @@ internal sealed class LayerStore(string root, Pins pins)
     }
 
     /// <summary>
-    /// The layer of <see cref="ImpliedFolders"/> for an image; null: it needs none. It is made once and stored in the top layer's folder,
-    /// with which it is deleted.
+    /// The layer of <see cref="ImplicitDirectories"/> for an image; null: it needs none. It is made once and stored in the top layer's
+    /// folder, with which it is deleted.
     /// </summary>
     private string? Restoring(ImmutableArray<string> diffs)
     {
@@ -141,7 +141,7 @@ internal sealed class LayerStore(string root, Pins pins)
 
     private void MakeRestoring(ImmutableArray<string> diffs, string restoringPath)
     {
-        var entries = ImpliedFolders.Restoring(diffs);
+        var entries = ImplicitDirectories.Restoring(diffs);
         var temporary = Directory.CreateDirectory(Temporary()).FullName;
         using (var unpacker = new LayerUnpacker(temporary, WhiteoutMode.Keep))
         {
@@ -190,7 +190,7 @@ internal sealed class LayerStore(string root, Pins pins)
         using var unpacker = new LayerUnpacker(diff, WhiteoutMode.Convert);
         unpacker.Unpack(new(hashing), CancellationToken.None);
         hashing.Drain();
-        ImpliedFolders.Save(diff, unpacker.Implied);
+        ImplicitDirectories.Save(diff, unpacker.Implied);
         var actual = hashing.Digest();
         return actual == diffId
             ? unpacker.Size

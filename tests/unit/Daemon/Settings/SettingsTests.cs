@@ -187,6 +187,6 @@ public sealed class SettingsTests
     {
         Assert.Equal(DaemonSettings.All.Length, DaemonSettings.All.Select(s => s.Key).Distinct(StringComparer.Ordinal).Count());
         Assert.Equal(DaemonSettings.All.Length, DaemonSettings.All.Select(s => s.Flag).Distinct(StringComparer.Ordinal).Count());
-        Assert.DoesNotContain(DaemonSettings.All, s => DockerKeys.Names.Contains(s.Key));
+        Assert.DoesNotContain(DaemonSettings.All, s => IgnoredDockerSettings.Names.Contains(s.Key));
     }
 }

@@ -79,7 +79,7 @@ public sealed class DockerfileLanguageTests
     [Fact]
     public void Only_the_stages_that_the_target_needs_are_built()
     {
-        var stages = StageChecks.Divide(DockerfileParser.Parse(
+        var stages = StageSplitter.Divide(DockerfileParser.Parse(
             "ARG B=base\nFROM x AS base\nFROM x AS unused\nFROM x AS tools\nFROM x AS cached\nFROM $B AS test\nFROM ${B} AS final\nCOPY --from=tools /a /a\nRUN --mount=type=bind,from=3,target=/m true\nFROM final\n").Instructions).Stages;
         string Needed(string? target, params string[] replaced) =>
             string.Join(' ',

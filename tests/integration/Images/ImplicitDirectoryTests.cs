@@ -2,7 +2,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Images;
 
-public sealed class ImpliedFolderTests
+public sealed class ImplicitDirectoryTests
 {
     [Fact]
     public async Task A_folder_that_a_layer_only_implies_keeps_the_mode_of_each_images_own_base()

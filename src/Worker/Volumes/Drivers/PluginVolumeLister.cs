@@ -5,7 +5,7 @@ using Orchestrator.Worker.Volumes.Plan;
 namespace Orchestrator.Worker.Volumes.Drivers;
 
 /// <summary>The volumes that plugins have, also those that other hosts or programs have created.</summary>
-internal sealed class PluginVolumeList(PluginHost plugins)
+internal sealed class PluginVolumeLister(PluginHost plugins)
 {
     /// <summary>A plugin that is down must not hold up work on volumes that are not its own.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);

@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Images.Unpack;
 /// beside the layer names the directories that it only implies, and an image in which they would hide other attributes gets one more layer
 /// that restores them.
 /// </summary>
-internal static class ImpliedFolders
+internal static class ImplicitDirectories
 {
     /// <param name="diff">The unpacked layer.</param>
     internal static void Save(string diff, IReadOnlyCollection<string> implied)

@@ -19,7 +19,7 @@ internal sealed record DockerKey(
 }
 
 /// <summary>The settings of Docker's daemon that an operator may bring along, each with the reason why it has no effect here.</summary>
-internal static class DockerKeys
+internal static class IgnoredDockerSettings
 {
     private const string OwnRuntime = "orch runs every container with its own runtime";
     private const string NoContainerd = "orch does not use containerd";

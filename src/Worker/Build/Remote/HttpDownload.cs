@@ -7,7 +7,7 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Build.Remote;
 
 /// <summary>Downloads a file over HTTP.</summary>
-internal static class WebFile
+internal static class HttpDownload
 {
     private static readonly TimeSpan toConnect = TimeSpan.FromSeconds(30);
 

@@ -3,7 +3,7 @@ using Orchestrator.Runtime.Spec;
 namespace Orchestrator.Runtime.Cgroups;
 
 /// <summary>Returns a warning for each limit that no controller of this host can enforce. It names the controller.</summary>
-public static class MissingControllers
+public static class UnenforcedLimits
 {
     public static IEnumerable<string> For(CgroupLayout layout, OciResources resources)
     {

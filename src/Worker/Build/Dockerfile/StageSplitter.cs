@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Orchestrator.Worker.Build.Dockerfile;
 
 /// <summary>Finds errors in the order of instructions, and divides the instructions into stages.</summary>
-internal static class StageChecks
+internal static class StageSplitter
 {
     internal static void Check(ImmutableArray<Instruction> instructions, DockerfileProblems problems)
     {
