@@ -52,6 +52,8 @@ internal sealed class RegistryServer : IAsyncDisposable
         var tls = certificates is null ? "" : $", tls: {{certificate: {certificates}/cert.pem, key: {certificates}/key.pem}}";
         var auth = isGuarded ? "auth: {htpasswd: {realm: test, path: USERS}}" : "";
         var address = $"{(isOpen ? host!.Address : "127.0.0.1")}:{port}";
+        if (isOpen)
+            (await host!.InsideAsync(StockNetwork.Allow("tcp", port))).Succeeded();
         var server = new RegistryServer(address, $"http: {{addr: \"{address}\", secret: test{tls}}}\n{auth}", host?.Inside ?? []);
         await Shell.EventuallyAsync(
             "an answering registry",
