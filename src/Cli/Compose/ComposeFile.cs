@@ -61,9 +61,11 @@ internal sealed record ComposeDependency(string Service, SourceLocation At, Depe
     public bool IsNameAlone { get; init; }
 }
 
+/// <summary>An entry of a Compose service's <c>networks</c>: the network that the service joins, with its aliases there.</summary>
 internal sealed record ComposeAttachment(
     string Network, SourceLocation At, IReadOnlyList<string> Aliases, IReadOnlyDictionary<string, string> DriverOpts);
 
+/// <summary>An entry of the top-level <c>networks</c> section of a Compose file.</summary>
 internal sealed record ComposeNetwork
 {
     public required string Key { get; init; }

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;
 
+/// <summary>A rollout's reaction when more of its tasks fail than the service allows.</summary>
 internal enum FailureAction
 {
     Pause,

@@ -34,6 +34,7 @@ public interface ICluster
 /// <param name="Stack">For a stack: what was done, object by object.</param>
 public sealed record Outcome(ulong Index, Refusal? Refusal = null, StackReply? Stack = null);
 
+/// <summary>The class of error for which a command was refused, which decides the API's HTTP status.</summary>
 public enum RefusalKind
 {
     /// <summary>HTTP 400.</summary>
@@ -64,6 +65,7 @@ public sealed record Refusal(RefusalKind Kind, IReadOnlyList<Problem> Problems)
 /// <summary>No manager can take the command now; the message says what to do.</summary>
 public sealed class ClusterUnavailableException(string message, Exception? inner = null) : Exception(message, inner);
 
+/// <summary>The effect that a command had on one object of the cluster state.</summary>
 public enum ChangeKind
 {
     Created,

@@ -31,6 +31,7 @@ public readonly record struct MemberKey(ulong Value) : IComparable<MemberKey>
     public int CompareTo(MemberKey other) => Value.CompareTo(other.Value);
 }
 
+/// <summary>One voter or learner of the Raft membership, with the node that it belongs to.</summary>
 /// <param name="Node">The member's node; null if the state does not know it.</param>
 /// <param name="Votes">False while the member only receives the log.</param>
 /// <param name="Reachable">Whether the leader gets replies from it.</param>

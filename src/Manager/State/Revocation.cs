@@ -23,6 +23,7 @@ public sealed record Revocation
     public required DateTimeOffset Until { get; init; }
 }
 
+/// <summary>The cause of a revocation, which decides which of a node's certificates it covers.</summary>
 internal enum RevocationKind
 {
     /// <summary>Revokes the certificates that the node has as a manager.</summary>

@@ -35,10 +35,12 @@ internal sealed record SnapshotRecord
 /// <summary>The header of a state snapshot: its format and its log index.</summary>
 internal sealed record SnapshotHeader(int Format, ulong Index);
 
+/// <summary>A task in a state snapshot, which refers to its spec by digest so that equal specs are stored once.</summary>
 /// <param name="Task">The task with an empty spec.</param>
 /// <param name="Spec">The digest of its spec, which is in an earlier record or in that of its service.</param>
 internal sealed record StoredTask(ServiceTask Task, string Spec);
 
+/// <summary>The outcome of an applied request in a state snapshot, kept so that a retry is not applied twice.</summary>
 internal sealed record StoredRequest(string Id, Outcome Outcome);
 
 /// <summary>The state as a stream of JSON lines: header, objects, and every distinct task spec once.</summary>

@@ -25,6 +25,7 @@ public sealed record LaunchStep(string Name, SystemCall Call, params ImmutableAr
     public override string ToString() => Name;
 }
 
+/// <summary>The form of a launch step's argument, which decides how the launch program turns it into a machine word.</summary>
 public enum SyscallArgumentKind
 {
     Number,

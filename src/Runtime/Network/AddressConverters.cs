@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Runtime.Network;
 
+/// <summary>Reads and writes an IP address as a JSON string in its usual notation.</summary>
 public sealed class IPAddressConverter : JsonConverter<IPAddress>
 {
     public override IPAddress Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -17,6 +18,7 @@ public sealed class IPAddressConverter : JsonConverter<IPAddress>
         writer.WriteStringValue(value.ToString());
 }
 
+/// <summary>Reads and writes a subnet as a JSON string in CIDR notation.</summary>
 public sealed class IPNetworkConverter : JsonConverter<IPNetwork>
 {
     public override IPNetwork Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -28,6 +30,7 @@ public sealed class IPNetworkConverter : JsonConverter<IPNetwork>
         writer.WriteStringValue(value.ToString());
 }
 
+/// <summary>Reads and writes a MAC address as a JSON string.</summary>
 public sealed class PhysicalAddressConverter : JsonConverter<PhysicalAddress>
 {
     public override PhysicalAddress Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

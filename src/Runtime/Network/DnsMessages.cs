@@ -45,12 +45,14 @@ public sealed record DnsTable(ImmutableArray<DnsNetwork> Networks)
     public static DnsTable Empty { get; } = new([]);
 }
 
+/// <summary>The part of a <c>DnsTable</c> that holds the names of one network.</summary>
 public sealed record DnsNetwork(string Id, ImmutableArray<DnsName> Names)
 {
     /// <summary>The name with which <c>NAME.NETWORK</c> asks this network alone; empty: it cannot be asked so.</summary>
     public string Name { get => field ?? ""; init; } = "";
 }
 
+/// <summary>A name on one network, with the addresses that the embedded DNS server returns for it.</summary>
 public sealed record DnsName(string Name, ImmutableArray<IPAddress> Addresses);
 
 /// <summary>The complete state, for a shim that may have restarted. Listeners that are missing here end.</summary>

@@ -64,6 +64,7 @@ public sealed record SeccompProfile
     }
 }
 
+/// <summary>An entry of a seccomp profile's <c>archMap</c>: an architecture and its sub-architectures.</summary>
 public sealed record SeccompArchitecture
 {
     public string Architecture { get; init => field = value ?? ""; } = "";
@@ -71,6 +72,9 @@ public sealed record SeccompArchitecture
     public ImmutableArray<string>? SubArchitectures { get; init; }
 }
 
+/// <summary>
+/// An entry of a seccomp profile's <c>syscalls</c>: the action for some system calls, and the conditions under which it applies.
+/// </summary>
 public sealed record SeccompRule
 {
     public ImmutableArray<string> Names { get; init => field = value.IsDefault ? [] : value; } = [];
@@ -105,6 +109,7 @@ public sealed record SeccompRule
         new() { Names = string.IsNullOrEmpty(Name) ? Names : [Name], Action = Action, ErrnoRet = ErrnoRet, Args = Args };
 }
 
+/// <summary>The capabilities, architectures and kernel version by which a seccomp profile includes or excludes a rule.</summary>
 public sealed record SeccompCondition
 {
     public ImmutableArray<string> Caps { get; init => field = value.IsDefault ? [] : value; } = [];

@@ -22,6 +22,7 @@ public sealed record OciResources
         field = value ?? ImmutableDictionary<string, string>.Empty; } = ImmutableDictionary<string, string>.Empty;
 }
 
+/// <summary>An entry of the OCI spec's <c>linux.resources.devices</c>, which allows or denies access to devices.</summary>
 public sealed record OciDeviceRule
 {
     public bool Allow { get; init; }
@@ -51,6 +52,7 @@ public sealed record OciMemory
     public bool? DisableOomKiller { get; init; }
 }
 
+/// <summary>The OCI spec's <c>linux.resources.cpu</c>: a container's CPU weight, quotas and cpuset.</summary>
 public sealed record OciCpu
 {
     public ulong? Shares { get; init; }
@@ -70,12 +72,14 @@ public sealed record OciCpu
     public string? Mems { get; init; }
 }
 
+/// <summary>The OCI spec's <c>linux.resources.pids</c>: the limit on a container's processes and threads.</summary>
 public sealed record OciPids
 {
     /// <summary>0 or less is unlimited.</summary>
     public long Limit { get; init; }
 }
 
+/// <summary>The OCI spec's <c>linux.resources.blockIO</c>: a container's I/O weights and rate limits.</summary>
 public sealed record OciBlockIo
 {
     /// <summary>10 to 1000.</summary>
@@ -92,6 +96,7 @@ public sealed record OciBlockIo
     public ImmutableArray<OciThrottle> ThrottleWriteIopsDevice { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
+/// <summary>A rate limit for one block device in <c>OciBlockIo</c>, in bytes or operations per second.</summary>
 public sealed record OciThrottle
 {
     public long Major { get; init; }
@@ -99,6 +104,7 @@ public sealed record OciThrottle
     public ulong Rate { get; init; }
 }
 
+/// <summary>A container's relative I/O weight on one block device, as part of <c>OciBlockIo</c>.</summary>
 public sealed record OciWeightDevice
 {
     public long Major { get; init; }
@@ -108,6 +114,7 @@ public sealed record OciWeightDevice
     public ushort Weight { get; init; }
 }
 
+/// <summary>An entry of the OCI spec's <c>linux.resources.hugepageLimits</c>: the limit for huge pages of one size.</summary>
 public sealed record OciHugepageLimit
 {
     /// <summary>As the kernel names it: <c>2MB</c>, <c>1GB</c>.</summary>
@@ -117,6 +124,7 @@ public sealed record OciHugepageLimit
     public ulong Limit { get; init; }
 }
 
+/// <summary>The OCI spec's <c>linux.resources.network</c>: the class id and priorities of a container's packets.</summary>
 public sealed record OciNetwork
 {
     [System.Text.Json.Serialization.JsonPropertyName("classID")]
@@ -125,6 +133,7 @@ public sealed record OciNetwork
     public ImmutableArray<OciInterfacePriority> Priorities { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
+/// <summary>The priority of a container's traffic on one interface, as part of <c>OciNetwork</c>.</summary>
 public sealed record OciInterfacePriority
 {
     /// <summary>The interface, as the runtime's own network namespace names it.</summary>

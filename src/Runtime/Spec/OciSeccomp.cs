@@ -16,6 +16,7 @@ public sealed record OciSeccomp
     public ImmutableArray<OciSyscall> Syscalls { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
+/// <summary>An entry of the OCI spec's <c>linux.seccomp.syscalls</c>: the action for the named system calls.</summary>
 public sealed record OciSyscall
 {
     public ImmutableArray<string> Names { get; init => field = value.IsDefault ? [] : value; } = [];
@@ -26,6 +27,7 @@ public sealed record OciSyscall
     public ImmutableArray<OciSyscallArg> Args { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
+/// <summary>A comparison of one system call argument with a value, which narrows a seccomp rule.</summary>
 public sealed record OciSyscallArg
 {
     public uint Index { get; init; }

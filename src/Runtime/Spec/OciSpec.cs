@@ -20,6 +20,7 @@ public sealed record OciSpec
     public OciLinux Linux { get; init => field = value ?? new(); } = new();
 }
 
+/// <summary>The OCI spec's <c>root</c>: the path of the container's root filesystem, and whether it is read-only.</summary>
 public sealed record OciRoot
 {
     public string Path { get; init => field = value ?? ""; } = "";

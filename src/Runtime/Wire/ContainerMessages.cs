@@ -26,8 +26,10 @@ public static class ContainerOperations
     public const string SignalExec = "signal-exec";
 }
 
+/// <summary>The daemon's request to the shim to signal a container; calls that only name a container use it with signal 0.</summary>
 public sealed record SignalRequest(string Id, int Number);
 
+/// <summary>The daemon's request to the shim to change a container's resource limits.</summary>
 public sealed record UpdateRequest(string Id, OciResources Resources);
 
 /// <summary>The reply to any operation: a failure, or the operation's result.</summary>
@@ -46,15 +48,19 @@ public sealed record RuntimeReply
     public IReadOnlyList<int>? Processes { get; init; }
 }
 
+/// <summary>The daemon's request to the shim to mark the input of one stdio session of a container as final.</summary>
 public sealed record StdioSessionRequest(string Id, int Session);
 
+/// <summary>The daemon's request to the shim to resize a container's terminal.</summary>
 public sealed record ResizeRequest(string Id, int Rows, int Columns);
 
 /// <summary>Sent with the session's files: input if there is one, output, error if there is one.</summary>
 public sealed record SessionOpened(int Id, bool Input, bool Error);
 
+/// <summary>The daemon's request to the shim to start a further process in a running container.</summary>
 public sealed record ExecRequest(string Id, ExecLaunch Launch);
 
+/// <summary>The daemon's request to the shim to signal the process of an exec.</summary>
 public sealed record ExecSignalRequest(string Id, string ExecId, int Number);
 
 /// <summary>Sent with the files that the launch asked for, in this order: terminal, or input, output, error.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 
 namespace Orchestrator.Runtime.Wire;
 
+/// <summary>The role of a frame in a call to the shim: the call, its cancellation, an item of the reply, its end or its failure.</summary>
 public enum FrameKind : byte
 {
     Call = 1,

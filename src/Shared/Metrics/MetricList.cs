@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Shared.Metrics;
 
+/// <summary>The type of a metric, as the Prometheus text format names it.</summary>
 public enum MetricKind
 {
     Gauge,
@@ -13,13 +14,16 @@ public enum MetricKind
     Histogram,
 }
 
+/// <summary>A Prometheus metric family: its name, type, help text and samples.</summary>
 /// <param name="Points">The present values, which differ in their labels.</param>
 public sealed record Metric(string Name, MetricKind Kind, string Help, ImmutableArray<MetricPoint> Points);
 
+/// <summary>One sample of a metric, identified by its labels.</summary>
 /// <param name="Value">Of a histogram: the sum of the durations in seconds.</param>
 /// <param name="Buckets">Only a histogram has them.</param>
 public sealed record MetricPoint(ImmutableArray<(string Name, string Value)> Labels, double Value, HistogramBuckets? Buckets = null);
 
+/// <summary>The distribution of the durations in one sample of a histogram.</summary>
 /// <param name="Limits">The upper limits of the buckets in seconds, ascending.</param>
 /// <param name="Counts">The number of durations in each bucket; the last one is above all limits.</param>
 public sealed record HistogramBuckets(ImmutableArray<double> Limits, ImmutableArray<long> Counts);

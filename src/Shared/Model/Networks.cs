@@ -53,6 +53,7 @@ public sealed record NetworkTask
     public IReadOnlyDictionary<string, string> Info { get; init => field = value ?? Empty.Map; } = Empty.Map;
 }
 
+/// <summary>A container's endpoint, as an entry of <c>Containers</c> in the response of <c>GET /networks/{id}</c>.</summary>
 public sealed record NetworkContainer
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -62,6 +63,7 @@ public sealed record NetworkContainer
     [JsonPropertyName("IPv6Address")] public string Ipv6Address { get => field ?? ""; init; } = "";
 }
 
+/// <summary>A network's IP address management: the driver that allocates its addresses, and its subnets.</summary>
 public sealed record Ipam
 {
     public string Driver { get => field ?? "default"; init; } = "default";
@@ -69,6 +71,7 @@ public sealed record Ipam
     public IReadOnlyList<IpamConfig> Config { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>One subnet of a network, with its gateway, its range for allocation and its reserved addresses.</summary>
 public sealed record IpamConfig
 {
     public string? Subnet { get; init; }
@@ -96,6 +99,7 @@ public sealed record NetworkCreateRequest
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
 }
 
+/// <summary>Response of <c>POST /networks/create</c>.</summary>
 public sealed record NetworkCreateReply
 {
     public required string Id { get; init; }

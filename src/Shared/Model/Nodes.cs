@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
 
+/// <summary>A node's function in the cluster: a worker only runs tasks, and a manager also takes part in Raft.</summary>
 [JsonConverter(typeof(StrictEnumConverter<NodeRole>))]
 public enum NodeRole
 {
@@ -10,6 +11,7 @@ public enum NodeRole
     [JsonStringEnumMemberName("manager")] Manager,
 }
 
+/// <summary>The operator's setting for whether a node takes new tasks, only keeps its tasks, or has them moved away.</summary>
 [JsonConverter(typeof(StrictEnumConverter<NodeAvailability>))]
 public enum NodeAvailability
 {
@@ -18,6 +20,7 @@ public enum NodeAvailability
     [JsonStringEnumMemberName("drain")] Drain,
 }
 
+/// <summary>A node's liveness, as the leader judges it from the node's session and heartbeats.</summary>
 [JsonConverter(typeof(StrictEnumConverter<NodeState>))]
 public enum NodeState
 {
@@ -27,6 +30,7 @@ public enum NodeState
     [JsonStringEnumMemberName("disconnected")] Disconnected,
 }
 
+/// <summary>A manager's connectivity as a Raft member, shown in its <c>ManagerStatus</c>.</summary>
 [JsonConverter(typeof(StrictEnumConverter<Reachability>))]
 public enum Reachability
 {
@@ -71,6 +75,7 @@ public sealed record Node
     public string? DataPathAddr { get; init; }
 }
 
+/// <summary>The settings of a node that an operator chooses, and the request of <c>POST /nodes/{id}/update</c>.</summary>
 public sealed record NodeSpec
 {
     public string? Name { get; init; }
@@ -118,12 +123,14 @@ public sealed record NodeDescription
     public string? TunnelKey { get; init; }
 }
 
+/// <summary>An operating system and CPU architecture, which a node has or a task's placement requires.</summary>
 public sealed record Platform
 {
     public string Architecture { get => field ?? ""; init; } = "";
     [JsonPropertyName("OS")] public string Os { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The part of a node's description that gives its daemon's version, labels and plugins.</summary>
 public sealed record EngineDescription
 {
     public string EngineVersion { get => field ?? ""; init; } = "";
@@ -131,6 +138,7 @@ public sealed record EngineDescription
     public IReadOnlyList<PluginDescription> Plugins { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A driver that a node has, by type and name, as part of its <c>EngineDescription</c>.</summary>
 public sealed record PluginDescription
 {
     /// <summary>The type of a driver for volumes.</summary>
@@ -140,6 +148,7 @@ public sealed record PluginDescription
     public string Name { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The observed part of a node: its liveness, its address and the faults that it reports.</summary>
 public sealed record NodeStatus
 {
     public NodeState State { get; init; }
@@ -156,6 +165,7 @@ public sealed record NodeStatus
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The part of a node that only a manager has: its address, reachability and leadership in Raft.</summary>
 public sealed record ManagerStatus
 {
     public bool Leader { get; init; }

@@ -13,6 +13,7 @@ public abstract record PayloadSpec
     public LogDriver? Templating { get; init; }
 }
 
+/// <summary>A secret's name, labels and data, and the request of <c>POST /secrets/create</c>.</summary>
 public sealed record SecretSpec : PayloadSpec
 {
     public LogDriver? Driver { get; init; }
@@ -21,6 +22,7 @@ public sealed record SecretSpec : PayloadSpec
     public override string ToString() => $"secret {Name}";
 }
 
+/// <summary>A config's name, labels and data, and the request of <c>POST /configs/create</c>.</summary>
 public sealed record ConfigSpec : PayloadSpec
 {
     public override string ToString() => $"config {Name}";
@@ -41,6 +43,7 @@ public abstract record StoredPayload
     [JsonIgnore] public abstract string Noun { get; }
 }
 
+/// <summary>Confidential data that the cluster stores and gives to tasks as a file.</summary>
 public sealed record Secret : StoredPayload
 {
     public required SecretSpec Spec { get; init; }
@@ -49,6 +52,7 @@ public sealed record Secret : StoredPayload
     public override string ToString() => $"secret {Spec.Name} ({Id})";
 }
 
+/// <summary>Non-confidential data that the cluster stores and gives to tasks as a file.</summary>
 public sealed record Config : StoredPayload
 {
     public required ConfigSpec Spec { get; init; }

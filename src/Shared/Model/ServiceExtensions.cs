@@ -25,6 +25,7 @@ public sealed record ServiceDependency
     public bool Optional { get; init; }
 }
 
+/// <summary>The state that a service's dependency must be in before the service's tasks start.</summary>
 [JsonConverter(typeof(StrictEnumConverter<DependencyCondition>))]
 public enum DependencyCondition
 {

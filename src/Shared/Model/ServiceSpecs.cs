@@ -34,14 +34,17 @@ public sealed record ServiceMode
     [JsonIgnore] public bool IsJob => ReplicatedJob is not null || GlobalJob is not null;
 }
 
+/// <summary>The service mode that keeps a given number of tasks running.</summary>
 public sealed record ReplicatedMode
 {
     /// <summary>The number of tasks; absent means 1.</summary>
     public ulong? Replicas { get; init; }
 }
 
+/// <summary>The service mode with one task on each eligible node, for a global service or a global job.</summary>
 public sealed record GlobalMode;
 
+/// <summary>The service mode that runs tasks until a given number of them have completed.</summary>
 public sealed record ReplicatedJobMode
 {
     /// <summary>The number of tasks that run at once; absent means 1.</summary>
@@ -50,6 +53,7 @@ public sealed record ReplicatedJobMode
     public ulong? TotalCompletions { get; init; }
 }
 
+/// <summary>The pace, order and failure handling of a service's rolling update or rollback.</summary>
 public sealed record UpdateConfig
 {
     public ulong Parallelism { get; init; }
@@ -60,6 +64,7 @@ public sealed record UpdateConfig
     public string? Order { get; init; }
 }
 
+/// <summary>The part of a service's spec that chooses its load-balancing mode and published ports.</summary>
 public sealed record EndpointSpec
 {
     /// <summary><c>vip</c> or <c>dnsrr</c>.</summary>
@@ -90,6 +95,7 @@ public sealed record PortConfig
         && (string.IsNullOrEmpty(HostIp) || string.IsNullOrEmpty(other.HostIp) || HostIp == other.HostIp);
 }
 
+/// <summary>A network that a service's tasks join, with the service's aliases on it.</summary>
 public sealed record NetworkAttachmentConfig
 {
     /// <summary>A network's name or id; the manager stores the id.</summary>

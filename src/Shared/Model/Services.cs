@@ -48,6 +48,7 @@ public sealed record ServiceEndpoint
     [JsonPropertyName("VirtualIPs")] public IReadOnlyList<VirtualIp> VirtualIps { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A service's load-balanced address on one network, as part of its endpoint.</summary>
 public sealed record VirtualIp
 {
     [JsonPropertyName("NetworkID")] public NetworkId NetworkId { get; init; }
@@ -55,6 +56,7 @@ public sealed record VirtualIp
     public string Addr { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The progress of a service's latest rolling update or rollback.</summary>
 public sealed record UpdateStatus
 {
     public UpdateState? State { get; init; }
@@ -80,6 +82,7 @@ public sealed record JobStatus
     public DateTimeOffset LastExecution { get; init; }
 }
 
+/// <summary>A service's task counts, which <c>GET /services</c> adds on request.</summary>
 public sealed record ServiceStatus
 {
     public ulong RunningTasks { get; init; }

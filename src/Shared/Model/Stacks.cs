@@ -40,6 +40,7 @@ public sealed record StackPreview
     public StackSpec? After { get; init; }
 }
 
+/// <summary>The action taken or planned for one object of a stack, as an entry of a stack's response or preview.</summary>
 /// <param name="Kind"><c>network</c>, <c>secret</c>, <c>config</c> or <c>service</c>.</param>
 public sealed record StackChange(string Kind, string Name, string Id, StackAction Action);
 

@@ -58,6 +58,7 @@ public sealed record SwarmSpec
     public SwarmEncryptionOptions EncryptionConfig { get => field ?? new(); init; } = new();
 }
 
+/// <summary>The <c>EncryptionConfig</c> of the swarm's spec, which turns autolock on or off.</summary>
 public sealed record SwarmEncryptionOptions
 {
     /// <summary>True: a manager that starts needs the unlock key before it can read its journal.</summary>
@@ -87,6 +88,7 @@ public sealed record SwarmCaOptions
     public override string ToString() => $"expiry {NodeCertExpiry}, rotation {ForceRotate}";
 }
 
+/// <summary>An external certificate authority in the swarm's spec, which Docker's API has and orch refuses.</summary>
 public sealed record SwarmExternalCa
 {
     public string Protocol { get => field ?? ""; init; } = "";
@@ -94,12 +96,14 @@ public sealed record SwarmExternalCa
     [JsonPropertyName("CACert")] public string? CaCert { get; init; }
 }
 
+/// <summary>The <c>Orchestration</c> of the swarm's spec, which limits the task history.</summary>
 public sealed record SwarmOrchestrationOptions
 {
     /// <summary>The number of old tasks of a slot that are kept for <c>service ps</c>.</summary>
     public long? TaskHistoryRetentionLimit { get => field ?? 5; init; }
 }
 
+/// <summary>The <c>Raft</c> of the swarm's spec: Docker's settings for snapshots and elections.</summary>
 public sealed record SwarmRaftOptions
 {
     /// <summary>Log entries between snapshots.</summary>
@@ -110,6 +114,7 @@ public sealed record SwarmRaftOptions
     public int HeartbeatTick { get => field == 0 ? 1 : field; init; }
 }
 
+/// <summary>The <c>Dispatcher</c> of the swarm's spec: the period of heartbeats, and the timeout after which a node is lost.</summary>
 public sealed record SwarmDispatcherOptions
 {
     [JsonConverter(typeof(NanosecondsConverter))]
@@ -175,6 +180,7 @@ public sealed record UnlockKeyReply
     public override string ToString() => "unlock key";
 }
 
+/// <summary>The shared empty map that the model's records use in place of a missing one.</summary>
 internal static class Empty
 {
     internal static readonly IReadOnlyDictionary<string, string> Map = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;

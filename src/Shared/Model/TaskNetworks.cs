@@ -55,6 +55,7 @@ public sealed record TaskNetwork
     }
 }
 
+/// <summary>The spec of a network, in the form in which the Engine API embeds it in a task's network attachment.</summary>
 public sealed record TaskNetworkSpec
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -68,18 +69,21 @@ public sealed record TaskNetworkSpec
     public string Scope { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The name and options of a network or IPAM driver in a task's network attachment.</summary>
 public sealed record NetworkDriver
 {
     public string Name { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, string> Options { get; init => field = value ?? Empty.Map; } = Empty.Map;
 }
 
+/// <summary>The <c>IPAMOptions</c> of a network in a task's network attachment: its IPAM driver and subnets.</summary>
 public sealed record TaskIpam
 {
     public NetworkDriver? Driver { get; init; }
     public IReadOnlyList<TaskIpamConfig> Configs { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>One subnet of <c>TaskIpam</c>, with its range for allocation and its gateway.</summary>
 public sealed record TaskIpamConfig
 {
     public string? Subnet { get; init; }

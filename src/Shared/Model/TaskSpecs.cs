@@ -60,6 +60,7 @@ public sealed record ContainerSpec
     public ContainerExtension? Orch { get; init; }
 }
 
+/// <summary>The security options of a task's container, as part of its <c>ContainerSpec</c>.</summary>
 public sealed record Privileges
 {
     public CredentialSpec? CredentialSpec { get; init; }
@@ -74,6 +75,7 @@ public sealed record Privileges
     public string? UserNamespace { get; init; }
 }
 
+/// <summary>The Windows service account in a container's <c>Privileges</c>, which Docker's API has and orch refuses.</summary>
 public sealed record CredentialSpec
 {
     public string? Config { get; init; }
@@ -81,6 +83,7 @@ public sealed record CredentialSpec
     public string? Registry { get; init; }
 }
 
+/// <summary>The SELinux label in a container's <c>Privileges</c>, or the switch that turns labelling off.</summary>
 public sealed record SeLinuxContext
 {
     public bool Disable { get; init; }
@@ -90,6 +93,7 @@ public sealed record SeLinuxContext
     public string? Level { get; init; }
 }
 
+/// <summary>The choice of an AppArmor profile in a container's <c>Privileges</c>.</summary>
 public sealed record AppArmorOptions
 {
     /// <summary>
@@ -99,6 +103,7 @@ public sealed record AppArmorOptions
     public string? Mode { get; init; }
 }
 
+/// <summary>The choice of a seccomp profile in a container's <c>Privileges</c>.</summary>
 public sealed record SeccompOptions
 {
     /// <summary><c>default</c>, <c>unconfined</c> or <c>custom</c>.</summary>
@@ -120,6 +125,7 @@ public sealed record Mount
     public TmpfsOptions? TmpfsOptions { get; init; }
 }
 
+/// <summary>The options of a mount of type <c>bind</c>: its propagation, its recursion and the creation of a missing source.</summary>
 public sealed record BindOptions
 {
     public string? Propagation { get; init; }
@@ -129,6 +135,7 @@ public sealed record BindOptions
     public bool ReadOnlyForceRecursive { get; init; }
 }
 
+/// <summary>The options of a mount of type <c>volume</c>, including the driver and labels for a volume that has to be created.</summary>
 public sealed record VolumeOptions
 {
     public bool NoCopy { get; init; }
@@ -137,6 +144,7 @@ public sealed record VolumeOptions
     public string? Subpath { get; init; }
 }
 
+/// <summary>The size, permissions and further options of a mount of type <c>tmpfs</c>.</summary>
 public sealed record TmpfsOptions
 {
     /// <summary>Bytes; 0 means the kernel's default (half of memory).</summary>
@@ -147,6 +155,7 @@ public sealed record TmpfsOptions
     public IReadOnlyList<IReadOnlyList<string>> Options { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A container's health check: the command, its timing and the number of failures that make the container unhealthy.</summary>
 public sealed record HealthConfig
 {
     public IReadOnlyList<string> Test { get; init => field = value ?? []; } = [];
@@ -157,6 +166,7 @@ public sealed record HealthConfig
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan StartInterval { get; init; }
 }
 
+/// <summary>The name servers, search domains and resolver options of a task's container.</summary>
 public sealed record DnsConfig
 {
     public IReadOnlyList<string> Nameservers { get; init => field = value ?? []; } = [];
@@ -164,6 +174,7 @@ public sealed record DnsConfig
     public IReadOnlyList<string> Options { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A secret that a task's container uses, and the file in which the container gets it.</summary>
 public sealed record SecretReference
 {
     public ReferenceFile? File { get; init; }
@@ -171,6 +182,7 @@ public sealed record SecretReference
     public string SecretName { get => field ?? ""; init; } = "";
 }
 
+/// <summary>A config that a task's container uses, and the file in which the container gets it.</summary>
 public sealed record ConfigReference
 {
     public ReferenceFile? File { get; init; }
@@ -178,6 +190,7 @@ public sealed record ConfigReference
     public string ConfigName { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The name, owner and mode of the file in which a container gets a secret or config.</summary>
 public sealed record ReferenceFile
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -186,6 +199,7 @@ public sealed record ReferenceFile
     public uint Mode { get; init; }
 }
 
+/// <summary>A soft and a hard resource limit of a container's processes, such as <c>nofile</c>; see setrlimit(2).</summary>
 public sealed record Ulimit
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -193,6 +207,7 @@ public sealed record Ulimit
     public long Soft { get; init; }
 }
 
+/// <summary>The limits on a task's resources, and the amounts that the scheduler reserves for it on a node.</summary>
 public sealed record ResourceRequirements
 {
     public ResourceAmounts? Limits { get; init; }
@@ -210,24 +225,28 @@ public sealed record ResourceAmounts
     public IReadOnlyList<GenericResource> GenericResources { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A user-defined node resource such as a GPU, which Docker's API has and orch refuses in a service's spec.</summary>
 public sealed record GenericResource
 {
     public NamedGenericResource? NamedResourceSpec { get; init; }
     public DiscreteGenericResource? DiscreteResourceSpec { get; init; }
 }
 
+/// <summary>The form of a <c>GenericResource</c> that identifies one unit by name, such as a GPU's UUID.</summary>
 public sealed record NamedGenericResource
 {
     public string Kind { get => field ?? ""; init; } = "";
     public string Value { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The form of a <c>GenericResource</c> that gives a number of interchangeable units.</summary>
 public sealed record DiscreteGenericResource
 {
     public string Kind { get => field ?? ""; init; } = "";
     public long Value { get; init; }
 }
 
+/// <summary>The outcomes of a task after which its restart policy replaces it.</summary>
 [JsonConverter(typeof(StrictEnumConverter<RestartCondition>))]
 public enum RestartCondition
 {
@@ -236,6 +255,7 @@ public enum RestartCondition
     [JsonStringEnumMemberName("on-failure")] OnFailure,
 }
 
+/// <summary>The part of a task's spec that decides whether, how soon and how often an ended task is replaced.</summary>
 public sealed record RestartPolicy
 {
     public RestartCondition Condition { get; init; } = RestartCondition.Any;
@@ -247,6 +267,7 @@ public sealed record RestartPolicy
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Window { get; init; }
 }
 
+/// <summary>The part of a task's spec that restricts and ranks the nodes that the scheduler may choose.</summary>
 public sealed record Placement
 {
     /// <summary>Each <c>key==value</c> or <c>key!=value</c>.</summary>
@@ -257,6 +278,7 @@ public sealed record Placement
     public IReadOnlyList<Platform> Platforms { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A soft placement rule, which spreads a service's tasks over the values of a label.</summary>
 public sealed record PlacementPreference
 {
     public SpreadOver? Spread { get; init; }
@@ -278,6 +300,7 @@ public sealed record SpreadOver
         NodeAttributes.Find(descriptor) is { } key ? NodeAttributes.GetValue(node, key) ?? "" : "";
 }
 
+/// <summary>A driver's name and options: a task's log driver, and also the driver of a volume or a secret.</summary>
 public sealed record LogDriver
 {
     public string Name { get => field ?? ""; init; } = "";

@@ -23,6 +23,7 @@ public enum TaskState
     [JsonStringEnumMemberName("orphaned")] Orphaned = 832,
 }
 
+/// <summary>Classifies task states by their position in the lifecycle.</summary>
 public static class TaskStates
 {
     /// <summary>Whether the state is final.</summary>
@@ -91,6 +92,7 @@ public sealed record TaskReplacement
     public DateTimeOffset Until { get; init; }
 }
 
+/// <summary>The observed part of a task: its state, the time of that state, and any error.</summary>
 public sealed record ServiceTaskStatus
 {
     public DateTimeOffset Timestamp { get; init; }
@@ -117,6 +119,7 @@ public sealed record ServiceTaskStatus
     public TaskPortStatus? PortStatus { get; init; }
 }
 
+/// <summary>The id, process id and exit code of a task's container, as part of the task's status.</summary>
 public sealed record TaskContainerStatus
 {
     [JsonPropertyName("ContainerID")] public string ContainerId { get => field ?? ""; init; } = "";
@@ -124,6 +127,7 @@ public sealed record TaskContainerStatus
     public int ExitCode { get; init; }
 }
 
+/// <summary>The ports that a task publishes on its own node, as part of the task's status.</summary>
 public sealed record TaskPortStatus
 {
     public IReadOnlyList<PortConfig> Ports { get; init => field = value ?? []; } = [];

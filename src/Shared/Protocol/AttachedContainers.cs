@@ -35,6 +35,7 @@ public sealed record AttachRequest
     public IReadOnlyList<AttachedContainer> Containers { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The dispatcher's reply to a node's <c>AttachRequest</c>, with the addresses of the node's attached containers.</summary>
 public sealed record AttachReply
 {
     /// <summary>
@@ -67,6 +68,7 @@ public sealed record FindNetworkRequest
     public required string Reference { get; init; }
 }
 
+/// <summary>The dispatcher's reply to a node that looks up a cluster network for a standalone container.</summary>
 public sealed record FindNetworkReply
 {
     /// <summary>Null: the cluster has no such network.</summary>

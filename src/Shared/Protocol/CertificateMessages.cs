@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Protocol;
 
+/// <summary>A host's request to a manager for the cluster's root certificates.</summary>
 public sealed record RootRequest;
 
 /// <summary>The cluster's root certificates. A host that trusts nobody yet compares them with the digest in its join token.</summary>
@@ -68,4 +69,5 @@ public sealed record ConfirmRequest
     public required string RootsPem { get; init; }
 }
 
+/// <summary>A manager's empty acknowledgement of a node's <c>ConfirmRequest</c>.</summary>
 public sealed record ConfirmReply;

@@ -158,6 +158,7 @@ public sealed record NamedEndpoint
     public IReadOnlyList<string> Addresses { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A node's periodic message to the dispatcher, which keeps its session alive and reports changes of the node.</summary>
 public sealed record HeartbeatRequest
 {
     public required NodeId NodeId { get; init; }
@@ -170,6 +171,7 @@ public sealed record HeartbeatRequest
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
 }
 
+/// <summary>The dispatcher's reply to a node's heartbeat, which schedules the next one.</summary>
 public sealed record HeartbeatReply
 {
     /// <summary>The time until the next heartbeat is due.</summary>
@@ -179,6 +181,7 @@ public sealed record HeartbeatReply
     public DateTimeOffset? Time { get; init; }
 }
 
+/// <summary>A batch of task statuses that a node sends to the dispatcher.</summary>
 public sealed record TaskStatusReport
 {
     public required NodeId NodeId { get; init; }
@@ -186,10 +189,12 @@ public sealed record TaskStatusReport
     public IReadOnlyList<TaskStatusUpdate> Updates { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The new status of one task in a node's report.</summary>
 public sealed record TaskStatusUpdate
 {
     public required TaskId TaskId { get; init; }
     public required ServiceTaskStatus Status { get; init; }
 }
 
+/// <summary>The dispatcher's empty acknowledgement of a node's <c>TaskStatusReport</c>.</summary>
 public sealed record TaskStatusReply;

@@ -35,6 +35,7 @@ public sealed record ProposeRequest
     public override string ToString() => $"a command of {Command.Length} bytes";
 }
 
+/// <summary>The leader's reply to a manager that forwarded a command to it.</summary>
 public sealed record ProposeReply
 {
     /// <summary>The outcome as JSON. The calling manager waits until its own state has reached the outcome's index.</summary>
@@ -53,11 +54,14 @@ public sealed record AdmitRequest
     public string Address { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The leader's empty reply to a manager's <c>AdmitRequest</c>, sent once that manager is a voter.</summary>
 public sealed record AdmitReply;
 
+/// <summary>A node's announcement to the leader that it leaves the cluster.</summary>
 public sealed record LeaveRequest
 {
     public required NodeId NodeId { get; init; }
 }
 
+/// <summary>The leader's empty acknowledgement of a node's <c>LeaveRequest</c>.</summary>
 public sealed record LeaveReply;

@@ -39,6 +39,7 @@ public sealed record OverlayTable
             && Endpoints.SequenceEqual(other.Endpoints) && Probed.SequenceEqual(other.Probed);
 }
 
+/// <summary>A network for which a node keeps a VXLAN tunnel, as an entry of its <c>OverlayTable</c>.</summary>
 /// <param name="Vxlan">The network's VXLAN identifier (RFC 7348), the same on every node.</param>
 public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] NetworkId NetworkId, int Vxlan)
 {
@@ -46,10 +47,12 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
     public bool Encrypted { get; init; }
 }
 
+/// <summary>Another node's key for encrypted overlay traffic, as an entry of an <c>OverlayTable</c>.</summary>
 /// <param name="Peer">The node's data address.</param>
 /// <param name="Key">See <see cref="NodeDescription.TunnelKey"/>.</param>
 public sealed record PeerKey(string Peer, string Key);
 
+/// <summary>A task's address on an overlay network and the node that hosts it, as an entry of an <c>OverlayTable</c>.</summary>
 /// <param name="NetworkId">The network that the address belongs to.</param>
 /// <param name="Address">The task's address.</param>
 /// <param name="Peer">The data address of the task's node.</param>

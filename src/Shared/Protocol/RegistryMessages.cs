@@ -48,6 +48,7 @@ public sealed record ManifestReply
     public IReadOnlyList<RegistryManifest> Manifests { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A node's request to the managers to add a pushed manifest to a repository of the cluster's registry, and tag it.</summary>
 public sealed record ManifestPut
 {
     public required string Repository { get; init; }
@@ -55,6 +56,7 @@ public sealed record ManifestPut
     public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A node's request to the managers to delete a tag or manifest from the cluster's registry.</summary>
 public sealed record ManifestRemove
 {
     public required string Repository { get; init; }
@@ -102,6 +104,7 @@ public sealed record NameQuery
     public int Limit { get; init; }
 }
 
+/// <summary>A manager's reply to a node's <c>NameQuery</c>: one page of tags or repository names.</summary>
 public sealed record NameReply
 {
     /// <summary>False: there is no such repository.</summary>
@@ -120,6 +123,7 @@ public sealed record ContentQuery
     public ulong Version { get; init; }
 }
 
+/// <summary>A manager's reply to a <c>ContentQuery</c>: the list of the blobs in the cluster's registry.</summary>
 public sealed record ContentReply
 {
     /// <summary>The version of this list. Equal to the caller's: nothing has changed, and the list is empty.</summary>
@@ -135,6 +139,7 @@ public sealed record PortCertificateRequest
     public required byte[] Csr { get; init; }
 }
 
+/// <summary>A manager's reply to a node's <c>PortCertificateRequest</c>: the TLS certificate for the node's registry port.</summary>
 public sealed record PortCertificateReply
 {
     /// <summary>PEM. The certificate and, during a rotation of the CA, the next root's certificate signed by the former root.</summary>

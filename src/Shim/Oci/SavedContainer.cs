@@ -59,6 +59,7 @@ internal enum OciStatus
     [JsonStringEnumMemberName("stopped")] Stopped,
 }
 
+/// <summary>Spells a container's status in lower case, as the OCI runtime state has it.</summary>
 internal static class ContainerStatusNames
 {
     internal static string ToWireName(this OciStatus status) => status.ToString().ToLowerInvariant();

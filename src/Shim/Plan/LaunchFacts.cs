@@ -3,6 +3,7 @@ using Orchestrator.Runtime.Cgroups;
 
 namespace Orchestrator.Shim.Plan;
 
+/// <summary>The type of file at a host path, from which the launch plan chooses how to mount or mask it.</summary>
 internal enum PathKind
 {
     Missing,

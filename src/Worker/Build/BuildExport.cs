@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Build;
 
+/// <summary>The form and destination of a build's result.</summary>
 internal enum BuildExportKind
 {
     /// <summary>An image of this host.</summary>

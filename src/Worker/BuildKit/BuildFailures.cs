@@ -41,19 +41,23 @@ internal static class BuildFailures
     };
 }
 
+/// <summary>The error detail that gives a BuildKit client the source file and the lines at which a build failed.</summary>
 internal sealed record FailedSource([property: JsonPropertyName("info")] FailedFile Info)
 {
     [JsonPropertyName("ranges")]
     public IReadOnlyList<SourceRange> Ranges { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The name, content and language of the source file in a <c>FailedSource</c>.</summary>
 internal sealed record FailedFile(
     [property: JsonPropertyName("filename")] string Name, [property: JsonPropertyName("data")] byte[] Text,
     [property: JsonPropertyName("language")] string Language);
 
+/// <summary>The first and last line of the failed source text in a <c>FailedSource</c>.</summary>
 internal sealed record SourceRange(
     [property: JsonPropertyName("start")] SourcePosition First, [property: JsonPropertyName("end")] SourcePosition Last);
 
+/// <summary>One end of a <c>SourceRange</c>, given as a line number.</summary>
 internal sealed record SourcePosition([property: JsonPropertyName("line")] int Line);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -42,6 +42,7 @@ internal sealed record ReferrersReply
     [JsonPropertyName("manifests")] public IReadOnlyList<ReferrerDescriptor> Manifests { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A manifest that refers to another one, as an entry of the response of <c>GET /v2/{name}/referrers/{digest}</c>.</summary>
 internal sealed record ReferrerDescriptor
 {
     [JsonPropertyName("mediaType")] public required string MediaType { get; init; }

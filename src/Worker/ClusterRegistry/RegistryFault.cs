@@ -21,18 +21,22 @@ internal sealed class RegistryFault(int status, string code, string message, Exc
         new(StatusCodes.Status503ServiceUnavailable, "UNAVAILABLE", message, inner);
 }
 
+/// <summary>The JSON body of the registry's error responses, as the OCI distribution specification defines it.</summary>
 internal sealed record FaultReply
 {
     [JsonPropertyName("errors")] public IReadOnlyList<FaultLine> Errors { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>One error of a <c>FaultReply</c>: a code such as <c>MANIFEST_UNKNOWN</c>, and a message.</summary>
 internal sealed record FaultLine([property: JsonPropertyName("code")] string Code, [property: JsonPropertyName("message")] string Message);
 
+/// <summary>Response of the registry's <c>GET /v2/{name}/tags/list</c>.</summary>
 internal sealed record TagsReply([property: JsonPropertyName("name")] string Name)
 {
     [JsonPropertyName("tags")] public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>Response of the registry's <c>GET /v2/_catalog</c>: the repositories that the caller may see.</summary>
 internal sealed record CatalogReply
 {
     [JsonPropertyName("repositories")] public IReadOnlyList<string> Repositories { get; init => field = value ?? []; } = [];

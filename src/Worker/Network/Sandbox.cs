@@ -170,6 +170,7 @@ public sealed record EndpointInfo
     public ImmutableArray<IPAddress> LinkLocal { get => field.IsDefault ? [] : field; init; } = [];
 }
 
+/// <summary>A validated static route from a network plugin, which is added to a container's network namespace.</summary>
 /// <param name="NextHop">Null: the addresses are on the interface's own link.</param>
 public sealed record PluginRoute(IPNetwork Destination, IPAddress? NextHop);
 

@@ -29,6 +29,7 @@ internal record PluginResponse
     internal string? ErrorMessage => !string.IsNullOrEmpty(Err) ? Err : !string.IsNullOrEmpty(Error) ? Error : null;
 }
 
+/// <summary>The empty request of a plugin call that takes no arguments.</summary>
 internal sealed record NoRequest
 {
     internal static NoRequest Value { get; } = new();

@@ -51,6 +51,7 @@ internal sealed record LabState
     };
 }
 
+/// <summary>The saved state of one lab host: its address, the role in which it joined and its processes.</summary>
 internal sealed record LabHostState
 {
     public required string Name { get; init; }

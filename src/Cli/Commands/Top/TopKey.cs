@@ -2,6 +2,7 @@ using System.Text;
 
 namespace Orchestrator.Cli.Commands.Top;
 
+/// <summary>The keys that the <c>top</c> command distinguishes; <c>Letter</c> stands for any typed character.</summary>
 internal enum KeyName
 {
     Letter,

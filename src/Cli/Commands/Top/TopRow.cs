@@ -14,6 +14,7 @@ internal enum Severity
     Faint,
 }
 
+/// <summary>The kind of cluster object that a row of the <c>top</c> command shows.</summary>
 internal enum SubjectKind
 {
     Node,

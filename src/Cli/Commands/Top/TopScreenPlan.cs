@@ -6,6 +6,7 @@ namespace Orchestrator.Cli.Commands.Top;
 /// <summary>A segment of a line, in clean text.</summary>
 internal readonly record struct TopSegment(string Text, Severity Severity = Severity.Plain, bool IsBold = false);
 
+/// <summary>One line of the <c>top</c> screen, made of styled segments.</summary>
 internal sealed record TopLine(ImmutableArray<TopSegment> Segments, bool IsSelected = false)
 {
     internal static TopLine Create(string text, Severity severity = Severity.Plain, bool isBold = false) =>

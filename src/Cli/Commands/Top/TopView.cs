@@ -1,5 +1,6 @@
 namespace Orchestrator.Cli.Commands.Top;
 
+/// <summary>The pages between which the user of the <c>top</c> command moves.</summary>
 internal enum TopPage
 {
     /// <summary>The failures, the nodes and the services.</summary>
@@ -14,6 +15,7 @@ internal enum TopPage
     Help,
 }
 
+/// <summary>The sort orders of the rows of the <c>top</c> command, in the sequence in which a key cycles through them.</summary>
 internal enum TopOrder
 {
     /// <summary>Rows that need attention first.</summary>

@@ -133,4 +133,5 @@ internal sealed partial class MapReader
     }
 }
 
+/// <summary>A name and its optional value, read from a mapping entry or from a <c>NAME=value</c> list item.</summary>
 internal sealed record PairNode(string Name, string? Value, SourceLocation At);

@@ -58,6 +58,7 @@ internal sealed class ScalarTypes
     internal static string Join(string path, string key) => path.Length == 0 ? key : $"{path}.{key}";
 }
 
+/// <summary>The type that a key of a Compose file expects of its scalar values.</summary>
 internal enum ScalarType
 {
     Text,

@@ -76,6 +76,7 @@ internal enum ScalarForm
     Filled,
 }
 
+/// <summary>A single YAML value, kept as text with the form in which it was written.</summary>
 internal sealed record ScalarNode(SourceLocation At, string Text, ScalarForm Form) : ComposeNode(At)
 {
     internal bool IsNull => Form == ScalarForm.Plain && Text is "" or "~" or "null" or "Null" or "NULL";
@@ -93,11 +94,13 @@ internal sealed record ScalarNode(SourceLocation At, string Text, ScalarForm For
     internal override string Kind => IsNull ? "nothing" : IsBoolean ? "a boolean" : IsNumber ? "a number" : "a string";
 }
 
+/// <summary>A YAML list in a Compose file, with its items in order.</summary>
 internal sealed record SequenceNode(SourceLocation At, ImmutableArray<ComposeNode> Items) : ComposeNode(At)
 {
     internal override string Kind => "a list";
 }
 
+/// <summary>A YAML mapping in a Compose file, whose entries keep their order and can be found by key.</summary>
 internal sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntry> Entries) : ComposeNode(At)
 {
     /// <summary>A search through so few entries is as fast as an index.</summary>
@@ -142,4 +145,5 @@ internal sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntr
         : all);
 }
 
+/// <summary>One key of a YAML mapping, with its location in the file and its value.</summary>
 internal sealed record MappingEntry(string Key, SourceLocation At, ComposeNode Value);

@@ -24,6 +24,7 @@ internal enum PullPolicy
     Build,
 }
 
+/// <summary>Parses the <c>pull_policy</c> of a Compose service.</summary>
 internal static class PullPolicies
 {
     private static readonly string[] Known = ["always", "never", "missing", "if_not_present", "build", "refresh", "daily", "weekly",

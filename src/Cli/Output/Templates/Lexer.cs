@@ -3,6 +3,7 @@ using System.Text;
 
 namespace Orchestrator.Cli.Output.Templates;
 
+/// <summary>The lexical classes of an output template: plain text, the delimiters of an action, and the items between them.</summary>
 internal enum TokenKind
 {
     Text,
@@ -16,6 +17,7 @@ internal enum TokenKind
     Symbol,
 }
 
+/// <summary>A lexical unit of an output template, which the lexer passes to the parser.</summary>
 /// <param name="Column">The column where the token begins, counted from 1.</param>
 internal readonly record struct Token(TokenKind Kind, string Text, int Column);
 

@@ -39,6 +39,7 @@ internal sealed record Ready
     internal IReadOnlyList<ReadPoint> Reads { get; init; } = [];
 }
 
+/// <summary>A snapshot chunk from the leader, which the Raft core passes on to be stored.</summary>
 /// <param name="Reply">
 /// To be sent when the chunk is stored, so that the leader does not send faster than the disk writes; null with the last chunk.
 /// </param>

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Raft.Node;
 
+/// <summary>The Raft state that a manager restores from its journal at start, and from which its Raft loop runs.</summary>
 /// <param name="Core">The voter, as its journal has it.</param>
 /// <param name="SnapshotBytes">The size of the snapshot after which its log begins.</param>
 internal sealed record RestoredVoter(RaftCore Core, long SnapshotBytes);

@@ -21,6 +21,7 @@ internal sealed class RaftStatus
     internal LogProgress Log { get => log; set => log = value; }
 }
 
+/// <summary>The positions that a manager has reached in its Raft log, published as one value.</summary>
 /// <param name="Last">The index of the log's last entry.</param>
 /// <param name="Committed">The last entry that is known to be durable on a majority.</param>
 /// <param name="Applied">The last entry that the state contains.</param>

@@ -6,13 +6,16 @@ internal readonly record struct EntryRow(ulong Index, ulong Term, string Manifes
 /// <summary>A snapshot's row. Its payload names its chunks; journals of format 1 have the state itself there.</summary>
 internal sealed record SnapshotRow(ulong Index, ulong Term, string Voters, string Manifest, byte[] Payload);
 
+/// <summary>One numbered chunk of a snapshot, as a journal store keeps it.</summary>
 /// <param name="Series">Identifies the snapshot. It is a random number, because two snapshots with the same index may be written at
 /// once.</param>
 internal readonly record struct ChunkRow(long Series, int Number, byte[] Payload);
 
+/// <summary>The head of a journal, as a journal store keeps it.</summary>
 /// <param name="Payload">The encrypted head; null in a journal of format 1, which has only the hard state.</param>
 internal sealed record HeadRow(JournalHead Head, byte[]? Payload);
 
+/// <summary>A run of consecutive chunks of one snapshot, which a journal store holds or is to delete.</summary>
 /// <param name="From">The first chunk.</param>
 /// <param name="To">One after the last chunk.</param>
 internal readonly record struct ChunkRange(long Series, int From, int To);

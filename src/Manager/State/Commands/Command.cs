@@ -80,6 +80,7 @@ public sealed record InitSwarm(Swarm Swarm, Node FirstNode) : Command
     public ClusterSecurity? Security { get; init; }
 }
 
+/// <summary>Replaces the swarm's spec, if the swarm is still at the given version.</summary>
 internal sealed record UpdateSwarm(ulong Version, SwarmSpec Spec) : Command
 {
     /// <summary>New tokens or a rotation of the CA. Either the spec and these change or neither does.</summary>
@@ -90,8 +91,10 @@ internal sealed record UpdateSwarm(ulong Version, SwarmSpec Spec) : Command
 /// <param name="Version">The version that the new one was made from; zero if there was none.</param>
 public sealed record SetSecurity(ulong Version, ClusterSecurity Security) : Command;
 
+/// <summary>Replaces a node's spec, if the node is still at the given version.</summary>
 internal sealed record UpdateNode(NodeId Id, ulong Version, NodeSpec Spec) : Command;
 
+/// <summary>Removes a node from the cluster and revokes its certificates.</summary>
 internal sealed record RemoveNode(NodeId Id, bool Force) : Command;
 
 /// <summary>A node leaves the cluster: it becomes a worker that is down, and its tasks are replaced.</summary>
@@ -105,12 +108,14 @@ internal sealed record LeaveNode(NodeId Id) : Command;
 /// <param name="Member">Its member number, which stays the same, as its journal does. Null: derived from its node's id.</param>
 public sealed record ForceNewCluster(NodeId Self, string Address, ulong? Member = null) : Command;
 
+/// <summary>Adds a service to the cluster state; later commands create its tasks.</summary>
 internal sealed record CreateService(ServiceId Id, ServiceSpec Spec) : Command
 {
     /// <summary>Credentials for the registry of its image, if there are any.</summary>
     public RegistryAuth? Registry { get; init; }
 }
 
+/// <summary>Replaces or rolls back a service's spec, if the service is still at the given version.</summary>
 /// <param name="Rollback">True: the previous spec becomes the spec again; <paramref name="Spec"/> is ignored.</param>
 internal sealed record UpdateService(ServiceId Id, ulong Version, ServiceSpec Spec, bool Rollback = false) : Command
 {
@@ -118,22 +123,31 @@ internal sealed record UpdateService(ServiceId Id, ulong Version, ServiceSpec Sp
     public RegistryAuth? Registry { get; init; }
 }
 
+/// <summary>Removes a service, for <c>DELETE /services/{id}</c> or as part of a stack.</summary>
 internal sealed record RemoveService(ServiceId Id) : Command;
 
+/// <summary>Adds a network to the cluster state, for <c>POST /networks/create</c>.</summary>
 internal sealed record CreateNetwork(NetworkId Id, NetworkCreateRequest Spec) : Command;
 
+/// <summary>Removes a cluster network, for <c>DELETE /networks/{id}</c> or as part of a stack.</summary>
 internal sealed record RemoveNetwork(NetworkId Id) : Command;
 
+/// <summary>Stores a new secret and its data, for <c>POST /secrets/create</c>.</summary>
 internal sealed record CreateSecret(string Id, SecretSpec Spec) : Command;
 
+/// <summary>Replaces a secret's labels; a change of its name, data or templating is refused.</summary>
 internal sealed record UpdateSecret(string Id, ulong Version, SecretSpec Spec) : Command;
 
+/// <summary>Removes a secret, for <c>DELETE /secrets/{id}</c> or as part of a stack.</summary>
 internal sealed record RemoveSecret(string Id) : Command;
 
+/// <summary>Stores a new config and its data, for <c>POST /configs/create</c>.</summary>
 internal sealed record CreateConfig(string Id, ConfigSpec Spec) : Command;
 
+/// <summary>Replaces a config's labels; a change of its name, data or templating is refused.</summary>
 public sealed record UpdateConfigLabels(string Id, ulong Version, ConfigSpec Spec) : Command;
 
+/// <summary>Removes a config, for <c>DELETE /configs/{id}</c> or as part of a stack.</summary>
 internal sealed record RemoveConfig(string Id) : Command;
 
 /// <summary>

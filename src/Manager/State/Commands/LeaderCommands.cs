@@ -22,6 +22,7 @@ internal sealed record CreateTasks(IReadOnlyList<NewTask> Tasks) : Command
     public IReadOnlyList<NewTask> Tasks { get; init => field = value ?? []; } = Tasks ?? [];
 }
 
+/// <summary>One task that <c>CreateTasks</c> is to create from its service's spec.</summary>
 /// <param name="SpecVersion">The spec version that the task was planned for. If the service has another one by now, the task is not
 /// created.</param>
 /// <param name="NodeId">Given for global services, empty otherwise.</param>
@@ -37,6 +38,7 @@ internal sealed record SetDesiredStates(IReadOnlyList<DesiredChange> Tasks) : Co
     public IReadOnlyList<DesiredChange> Tasks { get; init => field = value ?? []; } = Tasks ?? [];
 }
 
+/// <summary>A task's new desired state, as an item of <c>SetDesiredStates</c>.</summary>
 internal sealed record DesiredChange(TaskId Id, TaskState State);
 
 /// <summary>Gives tasks their addresses; a new task becomes pending.</summary>
@@ -45,6 +47,7 @@ internal sealed record AttachTasks(IReadOnlyList<TaskAttachments> Tasks) : Comma
     public IReadOnlyList<TaskAttachments> Tasks { get; init => field = value ?? []; } = Tasks ?? [];
 }
 
+/// <summary>The networks and addresses that <c>AttachTasks</c> gives one task.</summary>
 internal sealed record TaskAttachments(TaskId Id, IReadOnlyList<NetworkAttachment> Attachments)
 {
     public IReadOnlyList<NetworkAttachment> Attachments { get; init => field = value ?? []; } = Attachments ?? [];
@@ -56,6 +59,7 @@ internal sealed record PlaceTasks(IReadOnlyList<TaskPlacement> Tasks) : Command
     public IReadOnlyList<TaskPlacement> Tasks { get; init => field = value ?? []; } = Tasks ?? [];
 }
 
+/// <summary>The node that the scheduler chose for one task, as an item of <c>PlaceTasks</c>.</summary>
 internal sealed record TaskPlacement(TaskId Id, NodeId NodeId);
 
 /// <summary>Records why tasks wait.</summary>
@@ -64,6 +68,7 @@ internal sealed record ExplainTasks(IReadOnlyList<TaskExplanation> Tasks) : Comm
     public IReadOnlyList<TaskExplanation> Tasks { get; init => field = value ?? []; } = Tasks ?? [];
 }
 
+/// <summary>The reason why one task waits, as an item of <c>ExplainTasks</c>.</summary>
 internal sealed record TaskExplanation(TaskId Id, string Error);
 
 /// <summary>Deletes tasks whose containers are gone.</summary>
@@ -84,17 +89,20 @@ internal sealed record NodeReport(NodeId NodeId, IReadOnlyList<TaskStatusUpdate>
     public IReadOnlyList<TaskStatusUpdate> Updates { get; init => field = value ?? []; } = Updates ?? [];
 }
 
+/// <summary>Records the progress of a service's rolling update or rollback.</summary>
 /// <param name="SpecVersion">The spec version that is being rolled out. If the service has another one by now, nothing is written.</param>
 internal sealed record SetUpdateStatus(ServiceId Id, ulong SpecVersion, UpdateStatus Status) : LeaderCommand;
 
 /// <summary>Restores the previous spec after an update failed by its own rule.</summary>
 internal sealed record RollBackService(ServiceId Id, ulong SpecVersion, string Message) : Command;
 
+/// <summary>Records the published ports allocated to a service, with the endpoint spec that they were allocated for.</summary>
 internal sealed record SetServicePorts(ServiceId Id, EndpointSpec Spec, IReadOnlyList<PortConfig> Ports) : Command
 {
     public IReadOnlyList<PortConfig> Ports { get; init => field = value ?? []; } = Ports ?? [];
 }
 
+/// <summary>Records the virtual IP addresses allocated to a service on its networks.</summary>
 internal sealed record SetVirtualAddresses(ServiceId Id, IReadOnlyList<VirtualIp> Addresses) : Command
 {
     public IReadOnlyList<VirtualIp> Addresses { get; init => field = value ?? []; } = Addresses ?? [];
@@ -106,6 +114,7 @@ internal sealed record DeleteServices(IReadOnlyList<ServiceId> Ids) : Command
     public IReadOnlyList<ServiceId> Ids { get; init => field = value ?? []; } = Ids ?? [];
 }
 
+/// <summary>Records the subnets and the VXLAN id allocated to a network.</summary>
 /// <param name="Vxlan">The network's tunnel id; 0 in entries from before hosts shared networks.</param>
 internal sealed record AllocateNetwork(NetworkId Id, IReadOnlyList<IpamConfig> Config, int Vxlan = 0) : Command
 {
@@ -133,6 +142,7 @@ internal sealed record AddressContainers(IReadOnlyList<ContainerAddress> Contain
     public IReadOnlyList<ContainerAddress> Containers { get; init => field = value ?? []; } = Containers ?? [];
 }
 
+/// <summary>The address that <c>AddressContainers</c> gives a standalone container on a cluster network.</summary>
 /// <param name="Key">The <see cref="Attachment.Key"/>.</param>
 internal sealed record ContainerAddress(string Key, AttachedAddress Given);
 
@@ -149,6 +159,7 @@ internal sealed record RegisterNode(NodeId Id, NodeDescription Description, stri
 /// <summary>A node proved that it uses a certificate of this issuer, and reported which roots it trusts.</summary>
 internal sealed record ConfirmNodeTls(NodeId Id, TlsInfo Tls) : Command;
 
+/// <summary>Records a change of a node's state that the leader observed, such as down after missed heartbeats.</summary>
 /// <param name="SilentSince">When the last heartbeat of a node that is down arrived.</param>
 internal sealed record SetNodeState(NodeId Id, NodeState State, string Message, DateTimeOffset? SilentSince = null) : LeaderCommand;
 

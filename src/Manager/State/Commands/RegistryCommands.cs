@@ -9,8 +9,10 @@ namespace Orchestrator.Manager.State.Commands;
 /// <param name="Spec">Null: off. The repositories stay.</param>
 internal sealed record SetRegistry(RegistrySpec? Spec) : Command;
 
+/// <summary>Stores a new access token for the cluster's registry.</summary>
 internal sealed record CreateRegistryToken(RegistryToken Token) : Command;
 
+/// <summary>Revokes an access token of the cluster's registry.</summary>
 internal sealed record RemoveRegistryToken(string Id) : Command;
 
 /// <summary>Adds a manifest to a repository and moves tags to it.</summary>

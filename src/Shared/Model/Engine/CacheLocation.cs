@@ -1,5 +1,6 @@
 namespace Orchestrator.Shared.Model.Engine;
 
+/// <summary>The kind of storage that a build imports its cache from or exports it to.</summary>
 public enum CacheKind
 {
     /// <summary>An image that the daemon's host has, or the one that is being built (<c>type=inline</c>).</summary>

@@ -135,24 +135,28 @@ public sealed record HostConfig
         System.Collections.Frozen.FrozenDictionary<string, IReadOnlyList<PortBinding>>.Empty;
 }
 
+/// <summary>A container's log driver and its options, as part of <c>HostConfig</c>.</summary>
 public sealed record LogConfig
 {
     public string Type { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, string> Config { get; init => field = value ?? Empty.Map; } = Empty.Map;
 }
 
+/// <summary>A host address and port on which a container's port is published.</summary>
 public sealed record PortBinding
 {
     public string? HostIp { get; init; }
     public string? HostPort { get; init; }
 }
 
+/// <summary>The rule by which the daemon restarts a container that has exited, as part of <c>HostConfig</c>.</summary>
 public sealed record ContainerRestartPolicy
 {
     public string Name { get => field ?? "no"; init; } = "no";
     public int MaximumRetryCount { get; init; }
 }
 
+/// <summary>The networks that a new container joins, as part of the request of <c>POST /containers/create</c>.</summary>
 public sealed record NetworkingConfig
 {
     public IReadOnlyDictionary<string, EndpointSettings?> EndpointsConfig { get; init => field = value ?? NoEndpoints; } = NoEndpoints;
@@ -181,6 +185,7 @@ public sealed record EndpointSettings
     public int GwPriority { get; init; }
 }
 
+/// <summary>The static addresses requested for a container on one network, as part of <c>EndpointSettings</c>.</summary>
 public sealed record EndpointIpamConfig
 {
     [JsonPropertyName("IPv4Address")] public string? Ipv4Address { get; init; }
@@ -197,12 +202,14 @@ public sealed record DeviceMapping
     public string CgroupPermissions { get => field ?? ""; init; } = "";
 }
 
+/// <summary>A container's relative I/O weight on one block device, as an entry of <c>BlkioWeightDevice</c>.</summary>
 public sealed record WeightDevice
 {
     public string Path { get => field ?? ""; init; } = "";
     public int Weight { get; init; }
 }
 
+/// <summary>A container's rate limit on one block device, in bytes or operations per second, as in <c>BlkioDeviceReadBps</c>.</summary>
 public sealed record ThrottleDevice
 {
     public string Path { get => field ?? ""; init; } = "";

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model.Engine;
 
+/// <summary>Response of <c>POST /containers/create</c>.</summary>
 public sealed record ContainerCreateReply
 {
     public required string Id { get; init; }
@@ -30,16 +31,19 @@ public sealed record ContainerSummary
     public long? SizeRootFs { get; init; }
 }
 
+/// <summary>The part of a container's host configuration that <c>GET /containers/json</c> lists.</summary>
 public sealed record HostConfigSummary
 {
     public string NetworkMode { get => field ?? ""; init; } = "";
 }
 
+/// <summary>A container's endpoints by network name, as <c>GET /containers/json</c> lists them.</summary>
 public sealed record NetworkSettingsSummary
 {
     public IReadOnlyDictionary<string, EndpointSettings>? Networks { get; init; }
 }
 
+/// <summary>An exposed or published port of a container, as <c>GET /containers/json</c> lists it.</summary>
 public sealed record PortSummary
 {
     [JsonPropertyName("IP")] public string? Ip { get; init; }
@@ -48,6 +52,7 @@ public sealed record PortSummary
     public string Type { get => field ?? "tcp"; init; } = "tcp";
 }
 
+/// <summary>One mount of a container, as the container list and a container's inspection show it.</summary>
 public sealed record MountPoint
 {
     public string Type { get => field ?? ""; init; } = "";
@@ -89,6 +94,7 @@ public sealed record ContainerInspect
     public long? SizeRootFs { get; init; }
 }
 
+/// <summary>The <c>State</c> in the response of <c>GET /containers/{id}/json</c>.</summary>
 public sealed record ContainerStateReply
 {
     public ContainerRunState Status { get; init; }
@@ -114,6 +120,7 @@ public sealed record ContainerHealth
     public IReadOnlyList<HealthProbe> Log { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The result of one run of a container's health check, as an entry of its health log.</summary>
 public sealed record HealthProbe
 {
     public DateTimeOffset Start { get; init; }
@@ -124,6 +131,7 @@ public sealed record HealthProbe
     public string Output { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The <c>NetworkSettings</c> in the response of <c>GET /containers/{id}/json</c>.</summary>
 public sealed record ContainerNetworkSettings
 {
     [JsonPropertyName("SandboxID")] public string SandboxId { get => field ?? ""; init; } = "";
@@ -154,6 +162,7 @@ public sealed record ContainerWaitReply
     public ContainerWaitError? Error { get; init; }
 }
 
+/// <summary>The error in the response of <c>POST /containers/{id}/wait</c>, given when the exit code is unknown.</summary>
 public sealed record ContainerWaitError
 {
     public string Message { get => field ?? ""; init; } = "";

@@ -44,6 +44,7 @@ public sealed record ExecInspect
     public int Pid { get; init; }
 }
 
+/// <summary>The <c>ProcessConfig</c> in the response of <c>GET /exec/{id}/json</c>: the command that the exec runs.</summary>
 public sealed record ExecProcess
 {
     [JsonPropertyName("tty")] public bool Tty { get; init; }

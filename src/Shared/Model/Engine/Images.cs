@@ -109,12 +109,14 @@ public sealed record ImageRunConfig : ContainerConfig
     public IReadOnlyList<string>? OnBuild { get; init; }
 }
 
+/// <summary>The <c>RootFS</c> in the response of <c>GET /images/{name}/json</c>: the diff ids of the image's layers.</summary>
 public sealed record ImageRootFs
 {
     public string Type { get => field ?? "layers"; init; } = "layers";
     public IReadOnlyList<string> Layers { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The <c>Metadata</c> in the response of <c>GET /images/{name}/json</c>: facts that only this host has about the image.</summary>
 public sealed record ImageMetadata
 {
     public DateTimeOffset LastTagTime { get; init; }

@@ -51,6 +51,7 @@ public sealed record PluginConfig
     [JsonPropertyName("rootfs")] public PluginRoot? Rootfs { get; init; }
 }
 
+/// <summary>The part of a plugin's config that names the driver types that it implements and its socket.</summary>
 public sealed record PluginInterface
 {
     /// <summary>Each as <c>docker.volumedriver/1.0</c>.</summary>
@@ -62,6 +63,7 @@ public sealed record PluginInterface
     public string? ProtocolScheme { get; init; }
 }
 
+/// <summary>The user and group ids of a plugin's process, as part of its config.</summary>
 public sealed record PluginUser
 {
     [JsonPropertyName("UID")] public uint Uid { get; init; }
@@ -74,6 +76,7 @@ public sealed record PluginNetwork
     public string Type { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The Linux capabilities and devices that a plugin's config asks for.</summary>
 public sealed record PluginLinux
 {
     public IReadOnlyList<string> Capabilities { get; init => field = value ?? []; } = [];
@@ -81,6 +84,7 @@ public sealed record PluginLinux
     public IReadOnlyList<PluginDevice> Devices { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A mount of a plugin's container, in the plugin's config or its settings.</summary>
 public sealed record PluginMount
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -95,6 +99,7 @@ public sealed record PluginMount
     public IReadOnlyList<string> Options { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A host device that a plugin gets, in the plugin's config or its settings.</summary>
 public sealed record PluginDevice
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -105,6 +110,7 @@ public sealed record PluginDevice
     public string? Path { get; init; }
 }
 
+/// <summary>An environment variable that a plugin's config declares, with its default value.</summary>
 public sealed record PluginEnv
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -115,6 +121,7 @@ public sealed record PluginEnv
     public string? Value { get; init; }
 }
 
+/// <summary>The command-line arguments that a plugin's config declares, with their default values.</summary>
 public sealed record PluginArgs
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -123,6 +130,7 @@ public sealed record PluginArgs
     public IReadOnlyList<string> Value { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The <c>rootfs</c> of a plugin's config: the diff ids of its layers.</summary>
 public sealed record PluginRoot
 {
     [JsonPropertyName("type")] public string Type { get => field ?? ""; init; } = "";

@@ -18,11 +18,13 @@ public sealed record VersionReply
     public string BuildTime { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The product name in the response of <c>GET /version</c>.</summary>
 public sealed record VersionPlatform
 {
     public string Name { get => field ?? "orch"; init; } = "orch";
 }
 
+/// <summary>An entry of <c>Components</c> in the response of <c>GET /version</c>, such as the engine.</summary>
 public sealed record VersionComponent
 {
     public string Name { get => field ?? ""; init; } = "";
@@ -114,11 +116,13 @@ public sealed record RegistryIndex
     public bool Official { get; init; }
 }
 
+/// <summary>An entry of <c>Runtimes</c> in the response of <c>GET /info</c>: one container runtime.</summary>
 public sealed record InfoRuntime
 {
     [JsonPropertyName("path")] public string Path { get => field ?? ""; init; } = "";
 }
 
+/// <summary>The names of the host's volume, network and log drivers in the response of <c>GET /info</c>.</summary>
 public sealed record InfoPlugins
 {
     public IReadOnlyList<string> Volume { get; init => field = value ?? []; } = [];
@@ -143,6 +147,7 @@ public sealed record SwarmInfo
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>A manager that the node knows, as an entry of <c>RemoteManagers</c> in the response of <c>GET /info</c>.</summary>
 public sealed record PeerNode
 {
     [JsonPropertyName("NodeID")] public string NodeId { get => field ?? ""; init; } = "";
@@ -210,6 +215,7 @@ public sealed record BackupReport
     public string Problem { get => field ?? ""; init; } = "";
 }
 
+/// <summary>One manager's entry in the response of <c>GET /orch/health</c>.</summary>
 public sealed record ManagerHealth
 {
     [JsonPropertyName("NodeID")] public string NodeId { get => field ?? ""; init; } = "";
@@ -234,6 +240,7 @@ public sealed record EventMessage
     [JsonPropertyName("from")] public string? From { get; init; }
 }
 
+/// <summary>The object that an event of <c>GET /events</c> is about, with its attributes.</summary>
 public sealed record EventActor
 {
     [JsonPropertyName("ID")] public string Id { get => field ?? ""; init; } = "";

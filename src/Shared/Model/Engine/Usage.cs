@@ -19,6 +19,7 @@ public sealed record ContainerStats
     [JsonPropertyName("networks")] public IReadOnlyDictionary<string, InterfaceUsage>? Networks { get; init; }
 }
 
+/// <summary>The <c>pids_stats</c> of a container's statistics: the number of its processes and threads, and their limit.</summary>
 public sealed record PidsUsage
 {
     [JsonPropertyName("current")] public long Current { get; init; }
@@ -35,6 +36,7 @@ public sealed record CpuUsage
     [JsonPropertyName("throttling_data")] public CpuThrottling Throttling { get => field ?? new(); init; } = new();
 }
 
+/// <summary>The <c>cpu_usage</c> of a container's statistics: the CPU time that it has used, in nanoseconds.</summary>
 public sealed record CpuTimes
 {
     [JsonPropertyName("total_usage")] public long Total { get; init; }
@@ -42,6 +44,7 @@ public sealed record CpuTimes
     [JsonPropertyName("usage_in_usermode")] public long User { get; init; }
 }
 
+/// <summary>The <c>throttling_data</c> of a container's statistics: how often and how long its CPU quota held it back.</summary>
 public sealed record CpuThrottling
 {
     [JsonPropertyName("periods")] public long Periods { get; init; }
@@ -62,12 +65,14 @@ public sealed record MemoryUsage
     [JsonPropertyName("stats")] public IReadOnlyDictionary<string, long>? Stats { get; init; }
 }
 
+/// <summary>The <c>blkio_stats</c> of a container's statistics: its bytes and operations per block device.</summary>
 public sealed record BlkioUsage
 {
     [JsonPropertyName("io_service_bytes_recursive")] public IReadOnlyList<BlkioEntry>? Bytes { get; init; }
     [JsonPropertyName("io_serviced_recursive")] public IReadOnlyList<BlkioEntry>? Operations { get; init; }
 }
 
+/// <summary>One counter of <c>BlkioUsage</c>, for reads or writes on one device.</summary>
 public sealed record BlkioEntry
 {
     [JsonPropertyName("major")] public long Major { get; init; }
@@ -77,6 +82,7 @@ public sealed record BlkioEntry
     [JsonPropertyName("value")] public long Value { get; init; }
 }
 
+/// <summary>The traffic counters of one network interface in a container's statistics.</summary>
 public sealed record InterfaceUsage
 {
     [JsonPropertyName("rx_bytes")] public long RxBytes { get; init; }

@@ -14,6 +14,7 @@ public sealed record Volume
     public VolumeUsage? UsageData { get; init; }
 }
 
+/// <summary>A volume's <c>UsageData</c>, as <c>GET /system/df</c> reports it.</summary>
 /// <param name="Size">Bytes; -1: not counted.</param>
 /// <param name="RefCount">Containers that use it; -1: not counted.</param>
 public sealed record VolumeUsage(long Size, long RefCount);
@@ -29,12 +30,14 @@ public sealed record VolumeCreateRequest
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
 }
 
+/// <summary>Response of <c>GET /volumes</c>.</summary>
 public sealed record VolumeListReply
 {
     public IReadOnlyList<Volume> Volumes { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>Response of <c>POST /volumes/prune</c>.</summary>
 public sealed record VolumePruneReply
 {
     public IReadOnlyList<string> VolumesDeleted { get; init => field = value ?? []; } = [];

@@ -88,6 +88,7 @@ internal interface ITaskExecutor
     Task PruneNetworksAsync(CancellationToken stop);
 }
 
+/// <summary>The result of starting a task: its container and the time at which that started.</summary>
 /// <param name="Earlier">An earlier daemon started the container.</param>
 internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, DateTimeOffset At);
 
@@ -111,6 +112,7 @@ internal enum HealthState
     Unhealthy,
 }
 
+/// <summary>The health of a task's container, as the executor reports it to the agent.</summary>
 /// <param name="FailureOutput">The output of the last probe if it failed; else null.</param>
 internal sealed record TaskHealth(HealthState State, string? FailureOutput)
 {

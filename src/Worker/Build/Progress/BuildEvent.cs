@@ -27,6 +27,7 @@ internal sealed record StepTransfer(string Step, string Part, long Current, long
     public bool IsComplete { get; init; }
 }
 
+/// <summary>The event that reports a build step as done, taken from the cache, or failed.</summary>
 internal sealed record StepEnded(string Step) : BuildEvent
 {
     public bool IsCached { get; init; }

@@ -82,6 +82,7 @@ internal sealed class Exec(string id, string containerId, ExecCreateRequest requ
     }
 }
 
+/// <summary>The position of an exec in its lifecycle, from creation to the end of its process.</summary>
 internal enum ExecStage
 {
     Created,

@@ -137,6 +137,7 @@ internal sealed class LogForwarder(string id, LogDestination destination, LogPat
     }
 }
 
+/// <summary>The files with which the forwarder of one container's log works.</summary>
 /// <param name="Log">The newest file of the log.</param>
 /// <param name="Checkpoint">
 /// The file that records how much was sent. It is not in the log's directory, because that directory is watched for changes.

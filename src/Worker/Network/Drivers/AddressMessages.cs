@@ -14,8 +14,10 @@ internal sealed record PoolRequest(string AddressSpace, string Pool, string SubP
     public bool IsIpv6 { get; init; }
 }
 
+/// <summary>The daemon's <c>ReleasePool</c> request to an IPAM plugin.</summary>
 internal sealed record PoolName([property: JsonPropertyName("PoolID")] string PoolId);
 
+/// <summary>The daemon's <c>RequestAddress</c> or <c>ReleaseAddress</c> request to an IPAM plugin.</summary>
 /// <param name="Address">Empty: the driver chooses.</param>
 internal sealed record AddressRequest([property: JsonPropertyName("PoolID")] string PoolId, string Address)
 {
@@ -23,6 +25,7 @@ internal sealed record AddressRequest([property: JsonPropertyName("PoolID")] str
         FrozenDictionary<string, string>.Empty;
 }
 
+/// <summary>An IPAM plugin's response to <c>GetCapabilities</c>.</summary>
 internal sealed record AddressCapabilities : PluginResponse
 {
     /// <summary>The driver needs an interface's MAC to choose its address.</summary>
@@ -33,11 +36,13 @@ internal sealed record AddressCapabilities : PluginResponse
     public bool RequiresRequestReplay { get; init; }
 }
 
+/// <summary>An IPAM plugin's response to <c>GetDefaultAddressSpaces</c>.</summary>
 internal sealed record AddressSpaces : PluginResponse
 {
     public string? LocalDefaultAddressSpace { get; init; }
 }
 
+/// <summary>An IPAM plugin's response to <c>RequestPool</c>: the subnet that it allocated, and its id for it.</summary>
 internal sealed record PoolResponse : PluginResponse
 {
     [JsonPropertyName("PoolID")]
@@ -47,6 +52,7 @@ internal sealed record PoolResponse : PluginResponse
     public IReadOnlyDictionary<string, string>? Data { get; init; }
 }
 
+/// <summary>An IPAM plugin's response to <c>RequestAddress</c>.</summary>
 internal sealed record AddressResponse : PluginResponse
 {
     /// <summary>With a prefix length.</summary>

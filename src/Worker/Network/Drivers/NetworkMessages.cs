@@ -38,8 +38,10 @@ internal sealed record DriverRange(string AddressSpace, string Pool, string Gate
         FrozenDictionary<string, string>.Empty;
 }
 
+/// <summary>The daemon's <c>DeleteNetwork</c> request to a network plugin.</summary>
 internal sealed record DriverNetworkName([property: JsonPropertyName("NetworkID")] string NetworkId);
 
+/// <summary>The daemon's request to a network plugin for calls that only name an endpoint, such as <c>Leave</c>.</summary>
 internal sealed record DriverEndpointName(
     [property: JsonPropertyName("NetworkID")] string NetworkId, [property: JsonPropertyName("EndpointID")] string EndpointId);
 
@@ -64,6 +66,7 @@ internal sealed record DriverInterface
     public string MacAddress { get => field ?? ""; init; } = "";
 }
 
+/// <summary>A network plugin's response to <c>GetCapabilities</c>: the scope of its networks.</summary>
 internal sealed record DriverCapabilities : PluginResponse
 {
     /// <summary><c>local</c> or <c>global</c>.</summary>
@@ -73,21 +76,26 @@ internal sealed record DriverCapabilities : PluginResponse
     public string? ConnectivityScope { get; init; }
 }
 
+/// <summary>The daemon's <c>DiscoverNew</c> or <c>DiscoverDelete</c> request, which notifies a network plugin of a node.</summary>
 /// <param name="DiscoveryType">1: a node.</param>
 internal sealed record DriverNotice(int DiscoveryType, DriverNode DiscoveryData);
 
+/// <summary>The node that a <c>DriverNotice</c> announces or withdraws.</summary>
 /// <param name="Self">It is the driver's own host.</param>
 internal sealed record DriverNode(string Address, [property: JsonPropertyName("self")] bool Self);
 
+/// <summary>A network plugin's response to <c>EndpointOperInfo</c>.</summary>
 /// <param name="Value">Facts about an endpoint under Docker's names.</param>
 internal sealed record DriverEndpointFacts(JsonObject? Value) : PluginResponse;
 
+/// <summary>A network plugin's response to <c>CreateEndpoint</c>.</summary>
 internal sealed record DriverEndpointResponse : PluginResponse
 {
     /// <summary>The addresses that the driver has chosen itself.</summary>
     public DriverInterface? Interface { get; init; }
 }
 
+/// <summary>A network plugin's response to <c>Join</c>: the interface, gateway and routes for the container.</summary>
 internal sealed record DriverJoinResponse : PluginResponse
 {
     public DriverLinkName? InterfaceName { get; init; }
@@ -98,10 +106,12 @@ internal sealed record DriverJoinResponse : PluginResponse
     public bool DisableGatewayService { get; init; }
 }
 
+/// <summary>The interface that a network plugin made for a container, as part of its response to <c>Join</c>.</summary>
 /// <param name="SrcName">The link's name on the host.</param>
 /// <param name="DstPrefix">The beginning of its name in the container. A number follows.</param>
 internal sealed record DriverLinkName(string? SrcName, string? DstPrefix);
 
+/// <summary>A static route for the container in a network plugin's response to <c>Join</c>.</summary>
 /// <param name="RouteType">0: by way of <paramref name="NextHop"/>; 1: the addresses are on the link.</param>
 internal sealed record DriverRoute(string? Destination, int RouteType, string? NextHop);
 

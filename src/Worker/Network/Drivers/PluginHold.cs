@@ -41,6 +41,7 @@ internal sealed record PluginHold
     internal bool IsNetwork => Id == NetworkId;
 }
 
+/// <summary>A subnet that an IPAM plugin has allocated, recorded so that the daemon can release it.</summary>
 /// <param name="Id">The address driver's name for it.</param>
 internal sealed record HeldPool(string Id, IPNetwork Prefix)
 {
@@ -48,4 +49,5 @@ internal sealed record HeldPool(string Id, IPNetwork Prefix)
     public string? Range { get; init; }
 }
 
+/// <summary>An address that an IPAM plugin has allocated from a pool, recorded so that the daemon can release it.</summary>
 internal sealed record HeldAddress(string Pool, IPAddress Address);

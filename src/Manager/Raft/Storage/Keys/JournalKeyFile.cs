@@ -44,11 +44,13 @@ internal sealed class JournalKeyFile(string directory, Action<string> syncDirect
     }
 }
 
+/// <summary>The JSON content of the journal's key file: its format number and the encryption keys.</summary>
 internal sealed record StoredKeys(int Format, IReadOnlyList<StoredKey> Keys)
 {
     public IReadOnlyList<StoredKey> Keys { get; init => field = value ?? []; } = Keys ?? [];
 }
 
+/// <summary>One numbered encryption key in the journal's key file.</summary>
 /// <param name="Wrap">How the key is stored: <c>none</c>, as it is; <c>unlock</c>, encrypted with the swarm's unlock key.</param>
 internal sealed record StoredKey(uint Number, DateTimeOffset Created, string Wrap, byte[] Key)
 {

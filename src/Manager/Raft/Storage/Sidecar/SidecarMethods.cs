@@ -41,6 +41,7 @@ internal static class SidecarMethods
             BytesCodec.Instance);
 }
 
+/// <summary>A manager's request to its journal sidecar to open or erase a journal on a database server.</summary>
 /// <param name="Server"><c>mysql://…</c>; it may hold a password, and is never shown.</param>
 /// <param name="HeadAlone">Return only the head.</param>
 internal sealed record SidecarJournalRequest(string Server, string PersistenceId, bool HeadAlone)
@@ -48,6 +49,7 @@ internal sealed record SidecarJournalRequest(string Server, string PersistenceId
     public override string ToString() => $"journal of {PersistenceId}";
 }
 
+/// <summary>A manager's request to its journal sidecar for one chunk of a snapshot.</summary>
 internal sealed record SidecarChunkRequest(long Series, int Number);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
