@@ -99,9 +99,9 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
             // The write waits for a minute, and then the manager gives up.
             var lost = await host.ClientAsync("orch", "text", "config", "create", "lost", "-");
             Assert.Contains("check its database server", lost.Error, StringComparison.Ordinal);
-            await RestsAsync(host);
+            await PausesAsync(host);
             await RestartAsync(host, "rests");
-            await RestsAsync(host);
+            await PausesAsync(host);
         }
         finally
         {
@@ -112,7 +112,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
         await WriteAsync(host, "after");
     }
 
-    private static async Task RestsAsync(OrchHost host)
+    private static async Task PausesAsync(OrchHost host)
     {
         var refused = await Shell.EventuallyAsync("a manager that rests", () => host.OrchAsync("config", "ls"),
             r => r.Error.Contains("This manager rests, and starts again by itself", StringComparison.Ordinal));
@@ -135,6 +135,8 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
             var name = $"c{writer}-{n}";
             if ((await host.ClientAsync("orch", "text", "config", "create", name, "-")).ExitCode == 0)
                 acknowledged.Enqueue(name);
+            else // a restarting manager needs the CPU
+                await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
         }
     }
 

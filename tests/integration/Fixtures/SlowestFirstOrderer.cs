@@ -14,7 +14,12 @@ namespace Orchestrator.Tests.Integration.Fixtures;
 /// </summary>
 public sealed class SlowestFirstOrderer : ITestCollectionOrderer
 {
-    private static readonly string[] Slowest = [nameof(Raft.MariaDbJournalTests), nameof(Cluster.MariaDbManagerTests), "labs", "hosts"];
+    private static readonly string[] Slowest =
+    [
+        nameof(Raft.MariaDbJournalTests), nameof(Cluster.MariaDbManagerTests), "labs", "hosts", nameof(Cli.TlsApiTests),
+        nameof(Network.OverlayTests), nameof(Stacks.BuiltImageTests), nameof(Stacks.HealthTests), nameof(Stacks.OneHostTests),
+        nameof(Stacks.SecretTests), nameof(Cluster.GossipTests),
+    ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections) where T : ITestCollection
     {
