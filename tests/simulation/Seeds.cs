@@ -12,8 +12,8 @@ internal static class Seeds
     private static readonly ulong First = ulong.Parse(Variable("SIM_SEED") ?? Variable("SIM_FROM") ?? "1", CultureInfo.InvariantCulture);
     private static readonly bool IsReplay = Variable("SIM_SEED") is not null;
 
-    /// <summary>True if so many seeds run that a test can expect elections, commits and faults among them.</summary>
-    internal static bool AreEnoughForTotals => !IsReplay && Times >= 1;
+    /// <summary>True if all default seeds run. The minimum totals of elections, commits and faults are set for those seeds.</summary>
+    internal static bool IncludeDefault => !IsReplay && First == 1 && Times >= 1;
 
     /// <param name="count">The number of seeds in a normal run.</param>
     internal static IEnumerable<ulong> Take(int count) =>

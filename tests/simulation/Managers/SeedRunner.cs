@@ -29,7 +29,7 @@ internal static class SeedRunner
 
         // A simulation in which nothing happens proves nothing.
         Assert.True(
-            Replay is not null || !Seeds.AreEnoughForTotals
+            Replay is not null || !Seeds.IncludeDefault
                 || (terms > seeds && responses > seeds * 10 && reads > seeds * 10 && faults > seeds),
             $"{terms} terms, {commits} entries, {responses} answers, {faults} faults");
         return $"{terms} terms, {commits} entries, {responses} answered writes, {reads} reads, {faults} entries that threw";

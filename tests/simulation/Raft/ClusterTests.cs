@@ -20,7 +20,7 @@ public sealed class ClusterTests
         }
 
         Assert.True(
-            !Seeds.AreEnoughForTotals || (changes > seeds / 2 && commits > seeds * 5 && reads > seeds * 5),
+            !Seeds.IncludeDefault || (changes > seeds / 2 && commits > seeds * 5 && reads > seeds * 5),
             $"{changes} changes, {commits} commits, {reads} reads");
     }
 
@@ -42,7 +42,7 @@ public sealed class ClusterTests
 
         // A simulation in which nothing happens proves nothing.
         Assert.True(
-            !Seeds.AreEnoughForTotals || (elections > seeds && commits > seeds * 5 && reads > seeds * 5),
+            !Seeds.IncludeDefault || (elections > seeds && commits > seeds * 5 && reads > seeds * 5),
             $"{elections} elections, {commits} commits, {reads} reads");
     }
 
