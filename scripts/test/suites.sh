@@ -5,13 +5,18 @@
 # One line "PASSED FAILED SKIPPED" for each finished suite. A file, because suites also run in other processes.
 counts="$root/build/test-counts"
 failures="$root/build/test-failures"
-background=()
 
 start_run() {
     mkdir -p "$root/build/failed"
     : >"$counts"
     : >"$failures"
-    trap '[ ${#background[@]} -eq 0 ] || kill -- "${background[@]/#/-}" 2>/dev/null' EXIT
+    trap stop_jobs EXIT
+}
+
+# Each background job leads a process group.
+stop_jobs() {
+    local job
+    for job in $(jobs -pr); do kill -- "-$job"; done
 }
 
 finish_run() {
@@ -34,7 +39,6 @@ in_background() {
     set -m
     "$@" </dev/null &
     set +m
-    background+=($!)
 }
 
 # prepare SUITE… checks and installs what the suites need.
@@ -93,7 +97,7 @@ run_suite() {
     [ "$failed" -gt 0 ] || [ "$status" -eq 0 ] || failed=1
     if [ "$failed" -gt 0 ]; then
         cat "$log"
-        grep -a '\[FAIL\]$' -A 6 "$log" | cut -c 1-1000 >>"$failures"
+        grep -a '\[FAIL\]$' -A 6 "$log" | grep -av '\[\(PASS\|SKIP\)\]$' | cut -c 1-1000 >>"$failures"
     fi
     [ "$skipped" -eq 0 ] || grep -a '\[SKIP\]' -A 1 "$log"
     sed -nE 's/^ *Orchestrator\.Tests\.Integration\.(.*) \[OUTPUT\] ([0-9]+ steps were right, .*)/\1: \2/p' "$log"
