@@ -136,7 +136,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
             if ((await host.ClientAsync("orch", "text", "config", "create", name, "-")).ExitCode == 0)
                 acknowledged.Enqueue(name);
             else // a restarting manager needs the CPU
-                await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System);
+                await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, CancellationToken.None);
         }
     }
 
