@@ -80,8 +80,9 @@ run_suite() {
     # Integration tests often wait for daemons, so more of them run at once than there are cores.
     [ "$suite" != integration ] || threads=${ORCH_TEST_THREADS:-3x}
     # Most of the CPU time of a short .NET program is compilation. It is faster if pages can be both writable and executable, and if a
-    # method is optimised after 1,024 (0x400) calls instead of 30.
-    DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400 "${programs[0]}" -noLogo -noColor -diagnostics -longRunning 300 \
+    # method is optimised after 1,024 (0x400) calls instead of 30. Idle threads sleep at once, because other tests need the CPU.
+    DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 \
+        "${programs[0]}" -noLogo -noColor -diagnostics -longRunning 300 \
         -maxThreads "$threads" -printMaxStringLength 2000 -result-xml "${log%.log}.xml" "${options[@]}" >"$log" 2>&1
     status=$?
 
