@@ -52,7 +52,7 @@ public sealed record ManagerOptions
     public Action<string> SyncDirectory { get; init; } = static _ => { };
 
     /// <summary>
-    /// The bootstrap mode: how this manager's log begins if there is none yet, or that it starts again with this manager alone.
+    /// The bootstrap mode: the start of this manager's first log, or a restart of the cluster with this manager alone.
     /// </summary>
     public BootstrapMode Bootstrap { get; init; }
 

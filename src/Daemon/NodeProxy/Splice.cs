@@ -90,7 +90,7 @@ internal sealed class Splice(HijackedConnection client, HalfCloseTlsStream node,
         catch (Exception done) when (done is OperationCanceledException or IOException or InvalidOperationException
             or ObjectDisposedException)
         {
-            // The node has finished or accepts no more input. Its response still comes in the other direction.
+            // The node has finished or has closed its input. Its response still comes in the other direction.
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
     /// <summary>The minimum time between two lines of a response. Changes that come faster are sent together.</summary>
     private static readonly TimeSpan MinSendInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The interval at which a watch checks that this node is still a manager: a demoted one gets no more changes.</summary>
+    /// <summary>The interval at which a watch checks that this node is still a manager: demotion stops its changes.</summary>
     private static readonly TimeSpan RolePollInterval = TimeSpan.FromSeconds(2);
 
     internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", WatchAsync);

@@ -35,7 +35,7 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     private volatile string? roots;
     private volatile string? problem;
 
-    /// <summary>The error of a due renewal that keeps failing; null if there is none.</summary>
+    /// <summary>The error of a due renewal that keeps failing; null while no renewal fails.</summary>
     internal string? Problem => problem;
 
     /// <summary>The role in the certificate that is in use.</summary>

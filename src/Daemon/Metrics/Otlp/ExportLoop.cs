@@ -109,7 +109,7 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
         return target.ToArray();
     }
 
-    /// <summary>Reads no more of a response than a collector's message needs.</summary>
+    /// <summary>Reads only as much of a response as a collector's message needs.</summary>
     private static async Task<byte[]> StartAsync(HttpContent content, CancellationToken stop)
     {
         await using var stream = await content.ReadAsStreamAsync(stop);

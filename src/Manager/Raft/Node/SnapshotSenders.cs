@@ -20,7 +20,7 @@ internal sealed class SnapshotSenders(IJournal journal, IPeerNetwork network, in
         sources[ask.To] = (source, background.AfterAsync(before, async () => network.Send(await source.FillAsync(ask, background.Stop))));
     }
 
-    /// <summary>Closes the snapshots of peers that need no more chunks.</summary>
+    /// <summary>Closes the snapshots of peers whose transfer has ended.</summary>
     internal void CloseUnused(IReadOnlyDictionary<PeerId, Progress> followers)
     {
         if (sources.Count == 0)

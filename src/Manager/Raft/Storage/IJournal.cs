@@ -30,8 +30,8 @@ internal interface IJournal : IAsyncDisposable
     Task<(SnapshotMeta Meta, ReadOnlyMemory<byte> State)?> ReadSnapshotAsync(CancellationToken stop);
 
     /// <summary>
-    /// Opens the newest snapshot for reading in chunks; null when there is none. It stays readable while newer ones are stored, until it is
-    /// disposed.
+    /// Opens the newest snapshot for reading in chunks; null if the journal lacks one. It stays readable while newer ones are stored, until
+    /// it is disposed.
     /// </summary>
     async Task<ISnapshotReader?> OpenSnapshotAsync(CancellationToken stop) =>
         await ReadSnapshotAsync(stop) is var (meta, state) ? new BufferedSnapshotReader(meta, state) : null;

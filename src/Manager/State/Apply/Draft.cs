@@ -205,7 +205,7 @@ internal sealed class Draft
 
     internal void Detach(string attachment) => attachments.Remove(attachment);
 
-    /// <summary>Records for the audit trail what a client did to the registry. Watchers get no more than that.</summary>
+    /// <summary>Records for the audit trail what a client did to the registry. Watchers get only this record.</summary>
     internal void RecordChange(RegistryChange act, ChangeKind kind) =>
         RecordChange((object)act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
 

@@ -14,8 +14,8 @@ public static class RestorePlan
     private const ulong IndexBump = 1_000_000_000;
 
     /// <summary>
-    /// The former manager that the new host replaces, with its id and labels; null if there is none. It is the one with the same address,
-    /// because the workers accept only its id there, or else the one with the same host name.
+    /// The former manager that the new host replaces, with its id and labels; null if none matches. It is the manager with the same
+    /// address, because the workers accept only its id there, or else the one with the same host name.
     /// </summary>
     public static Node? Former(ClusterState backup, string address, string hostname)
     {
