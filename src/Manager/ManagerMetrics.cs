@@ -19,12 +19,12 @@ internal static class ManagerMetrics
                 node => node.Conditions.CountBy(c => c.Type, StringComparer.Ordinal),
                 (node, type) => new MetricPoint([("node", node.Hostname), ("node_id", node.NodeId), ("type", type.Key)], type.Value)));
         to.Gauges("swarm_manager_tasks_total", "The number of tasks in the cluster object store", "state",
-            CountBy(state.Tasks.Values, t => t.Status.State));
+            CountBy(state.Tasks.Scan(), t => t.Status.State));
         to.Gauge("swarm_manager_services_total", "The number of services in the cluster object store", state.Services.Count);
         to.Gauge("swarm_manager_networks_total", "The number of networks in the cluster object store", state.Networks.Count);
         to.Gauge("swarm_manager_secrets_total", "The number of secrets in the cluster object store", state.Secrets.Count);
         to.Gauge("swarm_manager_configs_total", "The number of configs in the cluster object store", state.Configs.Count);
-        var tasks = state.Tasks.Values.ToLookup(t => t.ServiceId);
+        var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
         var services = state.Services.Values.Where(s => !s.PendingDelete).OrderBy(s => s.Spec.Name, StringComparer.Ordinal)
             .Select(s => (s.Spec.Name, s.Id, Status: ServiceApi.Status(state, s, tasks[s.Id]))).ToList();
         to.Gauges("orch_service_tasks_desired", "The tasks that a service should run", "service",

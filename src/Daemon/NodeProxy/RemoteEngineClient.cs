@@ -52,7 +52,7 @@ internal sealed class RemoteEngineClient(NodeLinks links)
     internal async Task<NodeId?> FindExecAsync(
         ClusterState state, NodeId self, string exec, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
-        var nodes = state.Tasks.Values.Where(t => t.Status.ContainerStatus is not null).Select(t => t.NodeId)
+        var nodes = state.Tasks.Scan().Where(t => t.Status.ContainerStatus is not null).Select(t => t.NodeId)
             .Where(n => n != self && state.Nodes.ContainsKey(n)).Distinct().ToList();
         using var late = new CancellationTokenSource(timeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);

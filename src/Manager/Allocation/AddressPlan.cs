@@ -15,7 +15,7 @@ internal static class AddressPlan
 {
     internal static Decision Plan(ClusterState state, DateTimeOffset now)
     {
-        var waiting = state.Tasks.Values.Where(t => t.Status.State == TaskState.New && t.DesiredState <= TaskState.Running).ToList();
+        var waiting = state.Tasks.Scan().Where(t => t.Status.State == TaskState.New && t.DesiredState <= TaskState.Running).ToList();
         if (waiting.Count == 0)
             return Decision.Nothing;
         var pools = new AddressPools(state, now);

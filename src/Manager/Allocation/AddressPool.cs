@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -37,7 +38,7 @@ internal sealed class AddressPool
 
     /// <summary>The network's addresses that tasks, services and manually attached containers have.</summary>
     internal static IEnumerable<uint> Held(NetworkId network, ClusterState state) =>
-        state.Tasks.Values.Where(HoldsAddresses).SelectMany(t => t.NetworksAttachments).Where(a => a.NetworkId == network)
+        state.Tasks.Scan().Where(HoldsAddresses).SelectMany(t => t.NetworksAttachments).Where(a => a.NetworkId == network)
             .SelectMany(a => a.Addresses)
             .Concat(state.Services.Values.SelectMany(s => s.Endpoint.VirtualIps).Where(v => v.NetworkId == network).Select(v => v.Addr))
             .Concat(state.Attachments.Values.Where(a => a.Container.NetworkId == network).Select(a => a.Given.Address))
@@ -82,7 +83,7 @@ internal sealed class AddressPool
     /// <summary>
     /// A task keeps its addresses until its container is gone. One that was never placed, and is not to run any more, keeps none.
     /// </summary>
-    internal static bool HoldsAddresses(ServiceTask task) => !State.Apply.TaskSteps.IsGone(task);
+    internal static bool HoldsAddresses(ServiceTask task) => !task.IsGone;
 
     /// <summary>
     /// The address that was given to a task last. Tasks of the same time got theirs in ascending order. Null if the state has none.
@@ -90,7 +91,7 @@ internal sealed class AddressPool
     private static uint? Latest(NetworkId network, ClusterState state)
     {
         (DateTimeOffset Created, uint Address)? latest = null;
-        foreach (var task in state.Tasks.Values)
+        foreach (var task in state.Tasks.Scan())
         {
             foreach (var attachment in task.NetworksAttachments.Where(a => a.NetworkId == network && a.Addresses.Count > 0))
             {

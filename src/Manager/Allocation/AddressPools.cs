@@ -44,7 +44,7 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
     {
         var have = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>().ToList();
         if (have.Count == 0 || !ChosenRanges.Are(state.Swarm!, network) || !have.Exists((free ??= FreeRanges.Build(state)).IsUsed)
-            || state.Tasks.Values.Any(
+            || state.Tasks.Scan().Any(
                 t => AddressPool.HoldsAddresses(t) && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Count > 0))
             || state.Attachments.Values.Any(a => a.Container.NetworkId == network.Id) || free.TakeUnused() is not { } other)
             return network;

@@ -57,7 +57,7 @@ internal static class AttachmentPlan
         if (state.Attachments.Values.FirstOrDefault(
             a => a.Container.NetworkId == network.Id && a.Given.Address == address) is { } attachment)
             return attachment.Describe(state.Nodes);
-        var task = state.Tasks.Values.FirstOrDefault(t => AddressPool.HoldsAddresses(t)
+        var task = state.Tasks.Scan().FirstOrDefault(t => AddressPool.HoldsAddresses(t)
             && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Any(cidr => cidr.Split('/')[0] == address)));
         if (task is not null)
             return $"task {task.Name ?? task.Id.Value}";

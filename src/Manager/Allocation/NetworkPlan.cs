@@ -42,7 +42,7 @@ internal static class NetworkPlan
 
         if (state.LeavingNetworks.Count > 0)
         {
-            var inUse = state.Tasks.Values.SelectMany(t => t.NetworksAttachments).Select(a => a.NetworkId).ToHashSet();
+            var inUse = state.Tasks.Scan().SelectMany(t => t.NetworksAttachments).Select(a => a.NetworkId).ToHashSet();
             var gone = state.LeavingNetworks.Keys.Where(id => !inUse.Contains(id)).ToList();
             if (gone.Count > 0)
                 commands.Add(new DeleteNetworks(gone) { At = now });

@@ -54,6 +54,6 @@ internal static class VirtualAddressPlan
     /// An update takes the service's tasks from a network one by one. The service keeps its address there until the last of them is gone.
     /// </summary>
     private static bool HasTasksOn(ClusterState state, Service service, NetworkId network) =>
-        state.Tasks.Values.Any(
+        state.Tasks.Scan().Any(
             t => t.ServiceId == service.Id && AddressPool.HoldsAddresses(t) && t.NetworksAttachments.Any(a => a.NetworkId == network));
 }

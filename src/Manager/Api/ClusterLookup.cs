@@ -15,9 +15,9 @@ internal static class ClusterLookup
 
     /// <summary>A task by id, or by <c>NAME.SLOT</c> when one such task is wanted to run, or by <c>NAME.SLOT.ID</c>.</summary>
     internal static ServiceTask Task(ClusterState state, string reference) =>
-        ObjectLookup.TryFind(state.Tasks.Values, reference, "task", t => t.Id.Value, TaskText.Name)
+        ObjectLookup.TryFind(state.Tasks.Scan(), reference, "task", t => t.Id.Value, TaskText.Name)
         ?? ObjectLookup.Find(
-            state.Tasks.Values.Where(t => t.DesiredState <= TaskState.Running), reference, "task", t => t.Id.Value, TaskText.ShortName);
+            state.Tasks.Scan().Where(t => t.DesiredState <= TaskState.Running), reference, "task", t => t.Id.Value, TaskText.ShortName);
 
     internal static Network? Network(IEnumerable<Network> networks, string reference) =>
         ObjectLookup.TryFind(networks, reference, "network", n => n.Id.Value, n => n.Name);

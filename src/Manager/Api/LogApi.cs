@@ -60,7 +60,7 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
     private IAsyncEnumerable<TaskLine> ReadExistingAsync(
         RunningManager manager, Func<ServiceTask, bool> wanted, LogQuery query, ConcurrentQueue<string> missing, CancellationToken stop) =>
         LogMerge.ByTimeAsync(
-            [.. manager.Cluster.Current.Tasks.Values.Where(t => LogText.HasLog(t) && wanted(t))
+            [.. manager.Cluster.Current.Tasks.Scan().Where(t => LogText.HasLog(t) && wanted(t))
                 .Select(t => ReadTaskAsync(manager, t, query, missing, stop))], stop);
 
     /// <summary>

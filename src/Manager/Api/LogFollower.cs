@@ -44,12 +44,12 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<Service
             // The watch begins before the state is read, so that no task is missed in between.
             await using var changes = cluster.WatchAsync(leaving).GetAsyncEnumerator(leaving);
             var change = changes.MoveNextAsync();
-            Begin(cluster.Current.Tasks.Values, query, leaving);
+            Begin(cluster.Current.Tasks.Scan(), query, leaving);
             var withoutTail = query with { Tail = null }; // of a task that starts during the call, every line is new
             while (await change)
             {
                 if (changes.Current.Lagged)
-                    Begin(cluster.Current.Tasks.Values, withoutTail, leaving);
+                    Begin(cluster.Current.Tasks.Scan(), withoutTail, leaving);
                 else if (changes.Current.After is ServiceTask task)
                     Begin([task], withoutTail, leaving);
                 change = changes.MoveNextAsync();

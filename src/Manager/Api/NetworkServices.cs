@@ -8,7 +8,7 @@ internal static class NetworkServices
 {
     internal static IReadOnlyDictionary<string, NetworkService> On(ClusterState state, NetworkId network)
     {
-        var tasks = state.Tasks.Values
+        var tasks = state.Tasks.Scan()
             .Where(t => t.Status.State == TaskState.Running && t.NetworksAttachments.Any(a => a.NetworkId == network))
             .ToLookup(t => t.ServiceId);
         return ClusterLookup.VisibleServices(state)

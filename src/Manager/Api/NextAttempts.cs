@@ -14,8 +14,8 @@ internal sealed class NextAttempts(ClusterState state)
         {
             if (field is not null)
                 return field;
-            var services = state.Tasks.Values.Where(RestartRule.EndedByItself).Select(t => t.ServiceId).ToHashSet();
-            return field = state.Tasks.Values.Where(t => services.Contains(t.ServiceId)).ToLookup(SlotKey);
+            var services = state.Tasks.Scan().Where(RestartRule.EndedByItself).Select(t => t.ServiceId).ToHashSet();
+            return field = state.Tasks.Scan().Where(t => services.Contains(t.ServiceId)).ToLookup(SlotKey);
         }
     }
 

@@ -90,7 +90,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var found = Filter(state, request.Filters(KnownFilters));
         if (request.Flag("status"))
         {
-            var tasks = state.Tasks.Values.ToLookup(t => t.ServiceId);
+            var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
             found = [.. found.Select(s => s with { ServiceStatus = Status(state, s, tasks[s.Id]) })];
         }
 

@@ -13,7 +13,7 @@ public static class ServiceImages
     {
         var services = state.Services.Values.Where(s => !s.PendingDelete)
             .SelectMany(s => new[] { s.Spec.TaskTemplate, s.PreviousSpec?.TaskTemplate });
-        var tasks = state.Tasks.Values.Where(t => t.DesiredState <= TaskState.Running).Select(t => t.Spec);
+        var tasks = state.Tasks.Scan().Where(t => t.DesiredState <= TaskState.Running).Select(t => t.Spec);
         return [.. services.Concat(tasks).Select(t => t?.ContainerSpec?.Image).OfType<string>().Where(image => image.Length > 0)
             .Distinct(StringComparer.Ordinal)];
     }

@@ -26,7 +26,7 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
         var upToDate = filters.Boolean("_up-to-date");
         HashSet<ServiceId> services = [.. filters["service"].SelectMany(s => ServicesNamed(state, s))];
         HashSet<NodeId> nodes = [.. filters["node"].SelectMany(n => NodesNamed(state, n, self))];
-        return [.. state.Tasks.Values.Where(t =>
+        return [.. state.Tasks.Scan().Where(t =>
             filters.Any("id", id => t.Id.Value.StartsWith(id, StringComparison.Ordinal))
             && filters.Any("name", name => TaskText.Name(t).StartsWith(name, StringComparison.Ordinal))
             && (!filters.Has("service") || services.Contains(t.ServiceId))

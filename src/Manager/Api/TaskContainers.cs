@@ -33,7 +33,7 @@ public static class TaskContainers
         if (state.Tasks.TryGetValue(new TaskId(last), out var task) && HasContainer(task)
             && (last.Length < name.Length ? TaskText.Name(task) == name : naming == TaskNaming.Any))
             return task;
-        return name.Length == 64 ? state.Tasks.Values.FirstOrDefault(t => t.Status.ContainerStatus?.ContainerId == name) : null;
+        return name.Length == 64 ? state.Tasks.Scan().FirstOrDefault(t => t.Status.ContainerStatus?.ContainerId == name) : null;
     }
 
     /// <summary>
@@ -48,7 +48,7 @@ public static class TaskContainers
         var name = reference.TrimStart('/');
         if (name.Length == 0)
             return null;
-        List<ServiceTask> called = [.. state.Tasks.Values.Where(
+        List<ServiceTask> called = [.. state.Tasks.Scan().Where(
             t => HasName(t, name) || (naming == TaskNaming.Any && t.Id.Value == name))];
         return called.Count > 0 ? ChooseByName(called, name) : ByPrefix(state, name, naming);
     }
@@ -101,7 +101,7 @@ public static class TaskContainers
             return null;
         List<ServiceTask> begun =
         [
-            .. state.Tasks.Values.Where(t => HasContainer(t)
+            .. state.Tasks.Scan().Where(t => HasContainer(t)
                 && ((hex && t.Status.ContainerStatus!.ContainerId.StartsWith(name, StringComparison.Ordinal))
                     || (id && t.Id.Value.StartsWith(name, StringComparison.Ordinal)))),
         ];

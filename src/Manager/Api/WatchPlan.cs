@@ -36,7 +36,7 @@ internal static class WatchPlan
         var objects = new Dictionary<string, WatchedObject>(StringComparer.Ordinal);
         if (filters.Services is not null)
         {
-            var tasks = state.Tasks.Values.ToLookup(t => t.ServiceId);
+            var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
             foreach (var service in ServiceApi.Filter(state, filters.Services))
             {
                 var counts = ServiceApi.Status(state, service, tasks[service.Id]);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -13,7 +14,7 @@ internal sealed record SentState(
 {
     internal RegistryTable? Registry { get; init; }
 
-    internal ImmutableSortedDictionary<NodeId, Revocation>? Revocations { get; init; }
+    internal BTreeMap<NodeId, Revocation>? Revocations { get; init; }
 
     internal static SentState Nothing { get; } = new(
         0, false, ImmutableDictionary<TaskId, ServiceTask>.Empty, [], null, null, [], [], null, null);
@@ -29,7 +30,7 @@ internal static class AssignmentPlan
     {
         var state = cluster.State;
         // A task that has ended stays assigned until it is deleted from the state: its container is kept for its logs.
-        var tasks = state.Tasks.Values.Where(t => t.NodeId == node && t.Status.State >= TaskState.Assigned).ToList();
+        var tasks = state.Tasks.Scan().Where(t => t.NodeId == node && t.Status.State >= TaskState.Assigned).ToList();
         var changed = tasks.Where(t => !sent.Tasks.TryGetValue(t.Id, out var before) || (!SameForNode(before, t) && !held.Holds(t.Id)))
             .Select(t => held.Holds(t.Id) ? t with { DesiredState = TaskState.Running } : t)
             .ToList(); // a node that already knows that the task has to stop ignores this
@@ -121,7 +122,7 @@ internal static class AssignmentPlan
         !ReferenceEquals(sent, now) && now?.TrustedRootsPem is { } roots && roots != sent?.TrustedRootsPem ? roots : null;
 
     private static List<NodeId> RemovedNodes(
-        ImmutableSortedDictionary<NodeId, Revocation>? sent, ImmutableSortedDictionary<NodeId, Revocation> now) =>
+        BTreeMap<NodeId, Revocation>? sent, BTreeMap<NodeId, Revocation> now) =>
         ReferenceEquals(sent, now)
             ? []
             : [.. now.Values.Where(r => r.Removed && sent?.GetValueOrDefault(r.NodeId) is not { Removed: true }).Select(r => r.NodeId)];

@@ -56,9 +56,9 @@ internal sealed record DeregistrationPlan(ImmutableDictionary<TaskId, DeferredSt
     internal static IReadOnlyList<ServiceTask> Leaving(ClusterState state, NodeId node, SentState sent) =>
     [
         .. (sent.Complete
-                ? sent.Tasks.Values.Where(t => t.DesiredState <= TaskState.Running).Select(t => state.Tasks.GetValueOrDefault(t.Id))
+                ? sent.Tasks.Values.Where(t => t.DesiredState <= TaskState.Running).Select(t => state.Tasks.Find(t.Id))
                     .OfType<ServiceTask>()
-                : state.Tasks.Values.Where(t => t.NodeId == node))
+                : state.Tasks.Scan().Where(t => t.NodeId == node))
             .Where(t => t is { Status.State: TaskState.Running, DesiredState: > TaskState.Running, NetworksAttachments.Count: > 0 }),
     ];
 

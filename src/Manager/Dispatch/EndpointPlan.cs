@@ -33,7 +33,7 @@ internal static class EndpointPlan
         var names = new SortedDictionary<(NetworkId Network, string Name), SortedSet<string>>(
             Comparer<(NetworkId Network, string Name)>.Create(
             static (a, b) => a.Network.CompareTo(b.Network) is var order and not 0 ? order : string.CompareOrdinal(a.Name, b.Name)));
-        var byService = state.Tasks.Values.Where(t => Serves(t) && IsReady(state, t.NodeId)).ToLookup(t => t.ServiceId);
+        var byService = state.Tasks.Scan().Where(t => Serves(t) && IsReady(state, t.NodeId)).ToLookup(t => t.ServiceId);
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var tasks = byService[service.Id].OrderBy(t => t.Slot).ThenBy(t => t.Id).ToList();

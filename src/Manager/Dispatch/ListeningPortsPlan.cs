@@ -12,7 +12,7 @@ internal static class ListeningPortsPlan
 {
     /// <summary>The ports of each service that has any.</summary>
     internal static ImmutableDictionary<ServiceId, IReadOnlyList<string>> BuildAll(ClusterState state) =>
-        state.Tasks.Values.Where(t => t.RunningSince is not null).GroupBy(t => t.ServiceId)
+        state.Tasks.Scan().Where(t => t.RunningSince is not null).GroupBy(t => t.ServiceId)
             .Select(service => KeyValuePair.Create(service.Key, FromTasks([.. service]))).Where(service => service.Value.Count > 0)
             .ToImmutableDictionary();
 

@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Dispatch;
 internal static class LoginPlan
 {
     /// <param name="tasks">The tasks of one node.</param>
-    internal static List<RegistryLogin> Plan(ClusterState state, IReadOnlyList<ServiceTask> tasks) => state.RegistryLogins.IsEmpty
+    internal static List<RegistryLogin> Plan(ClusterState state, IReadOnlyList<ServiceTask> tasks) => state.RegistryLogins.Count == 0
         ? []
         : [.. tasks.Where(t => !t.Status.State.IsTerminal()).GroupBy(t => t.ServiceId).OrderBy(g => g.Key)
             .SelectMany(g => OfService(state, [.. g]))];

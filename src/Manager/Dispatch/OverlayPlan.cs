@@ -67,7 +67,7 @@ internal static class OverlayPlan
         var published = state.Services.Values.Where(s => s.Endpoint.Ports.Any(p => p.PublishMode == "ingress")).Select(s => s.Id)
             .ToHashSet();
         var tasks = ImmutableArray.CreateBuilder<PlacedEndpoint>();
-        foreach (var task in state.Tasks.Values.Where(t => t.Status.State >= TaskState.Assigned && !TaskSteps.IsGone(t)))
+        foreach (var task in state.Tasks.Scan().Where(t => t.Status.State >= TaskState.Assigned && !t.IsGone))
         {
             if (!addresses.TryGetValue(task.NodeId, out var peer))
                 continue;

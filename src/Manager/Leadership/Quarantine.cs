@@ -65,7 +65,7 @@ internal sealed class Quarantine(LoopWork work)
     private static IEnumerable<(Service Service, Exception Failure)> Culprits(
         Reconciler reconciler, ClusterState state, ImmutableHashSet<ServiceId> skipped, DateTimeOffset now, IdSource ids)
     {
-        var tasks = state.Tasks.Values.ToLookup(t => t.ServiceId);
+        var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
         foreach (var service in state.Services.Values.Where(s => !skipped.Contains(s.Id)))
         {
             if (Try(reconciler, Reconciler.Alone(state, service, tasks[service.Id]), now, ids, out _) is { } failure)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
@@ -28,16 +29,16 @@ internal sealed record Reconciler(
     /// <summary>The state without these services and their tasks, as far as they can be hidden from the reconciler.</summary>
     internal ClusterState Without(ClusterState state, IReadOnlySet<ServiceId> services) => services.Count == 0 ? state : state with
     {
-        Tasks = state.Tasks.RemoveRange(state.Tasks.Values.Where(t => services.Contains(t.ServiceId) && HasNothing(t)).Select(t => t.Id)),
-        Services = state.Services.RemoveRange(
-            services.Where(s => state.Services.GetValueOrDefault(s) is { } service && HasNothing(service))),
+        Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan().Where(t => !(services.Contains(t.ServiceId) && HasNothing(t)))),
+        Services = services.Where(s => state.Services.GetValueOrDefault(s) is { } service && HasNothing(service))
+            .Aggregate(state.Services, (left, s) => left.Remove(s)),
     };
 
     /// <summary>The state with one service and its tasks alone.</summary>
     internal static ClusterState Alone(ClusterState state, Service service, IEnumerable<ServiceTask> tasks) => state with
     {
-        Services = ImmutableSortedDictionary<ServiceId, Service>.Empty.Add(service.Id, service),
-        Tasks = tasks.ToImmutableSortedDictionary(t => t.Id, t => t),
+        Services = BTreeMap<ServiceId, Service>.Empty.SetItem(service.Id, service),
+        Tasks = TaskTable.Empty.SetItems(tasks),
     };
 
     private bool HasNothing(ServiceTask task) => Allocates switch

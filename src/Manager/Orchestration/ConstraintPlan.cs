@@ -14,7 +14,7 @@ internal static class ConstraintPlan
 {
     internal static Decision Plan(ClusterState state, DateTimeOffset now, IdSource ids)
     {
-        var misplaced = state.Tasks.Values
+        var misplaced = state.Tasks.Scan()
             .Where(t => t.DesiredState <= TaskState.Running && !t.Status.State.IsTerminal() && !IsAllowed(state, t)).Select(t => t.Id)
             .ToHashSet();
         if (misplaced.Count == 0)

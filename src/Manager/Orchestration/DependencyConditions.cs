@@ -125,7 +125,7 @@ internal sealed class DependencyConditions(ClusterState state)
     private IEnumerable<ServiceTask> Live(Service service) =>
         Tasks(service).Where(t => t.DesiredState <= TaskState.Running && !t.Status.State.IsTerminal());
 
-    private IEnumerable<ServiceTask> Tasks(Service service) => (tasks ??= state.Tasks.Values.ToLookup(t => t.ServiceId))[service.Id];
+    private IEnumerable<ServiceTask> Tasks(Service service) => (tasks ??= state.Tasks.Scan().ToLookup(t => t.ServiceId))[service.Id];
 
     private Service? Find(string name) => (byName ??= ByName()).GetValueOrDefault(name);
 

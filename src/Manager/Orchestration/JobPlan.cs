@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -23,7 +24,7 @@ internal static class JobPlan
             if (service.Spec.Mode.ReplicatedJob is not { } job)
                 continue;
             var total = (int)(job.TotalCompletions ?? job.MaxConcurrent ?? 1);
-            var stops = all.Former.Where(t => !TaskSteps.IsGone(t)).Select(t => t.Slot).ToHashSet();
+            var stops = all.Former.Where(t => !t.IsGone).Select(t => t.Slot).ToHashSet();
             var filled = slots.Where(s => s.IsFilled).Select(s => s.Number).ToHashSet();
             var free = (int)(job.MaxConcurrent ?? 1) - slots.Count(s => s.HasLive && s.Number <= total);
             for (var number = 1; number <= total && free > 0; number++)

@@ -12,7 +12,7 @@ internal static class ReapPlan
     {
         var remove = new List<DesiredChange>();
         var delete = new SortedSet<TaskId>();
-        foreach (var task in state.Tasks.Values)
+        foreach (var task in state.Tasks.Scan())
         {
             var orphan = !state.Services.TryGetValue(task.ServiceId, out var service) || service.PendingDelete;
             if (orphan && task.DesiredState < TaskState.Remove)
@@ -32,7 +32,7 @@ internal static class ReapPlan
 
         var services = state.Services.Values.Where(s => s.PendingDelete).Select(s => s.Id).ToHashSet();
         if (services.Count > 0)
-            services.ExceptWith(state.Tasks.Values.Where(t => !delete.Contains(t.Id)).Select(t => t.ServiceId));
+            services.ExceptWith(state.Tasks.Scan().Where(t => !delete.Contains(t.Id)).Select(t => t.ServiceId));
         var commands = new List<Command>();
         if (remove.Count > 0)
             commands.Add(new SetDesiredStates(remove) { At = now });

@@ -45,7 +45,7 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
     /// <summary>Every service that is not being removed, with its slots.</summary>
     internal static IEnumerable<ServiceSlots> All(ClusterState state)
     {
-        var byService = state.Tasks.Values.ToLookup(t => t.ServiceId);
+        var byService = state.Tasks.Scan().ToLookup(t => t.ServiceId);
         return state.Services.Values.Where(s => !s.PendingDelete).Select(s => new ServiceSlots(s, ForService(s, byService[s.Id]))
         {
             Former = s.Spec.Mode.IsJob ? byService[s.Id].Where(t => t.JobIteration != s.JobStatus?.JobIteration) : [],
@@ -68,7 +68,7 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
 
     /// <summary>As <see cref="FirstDesired(string?)"/>, for a slot that is filled again while its former task may still stop.</summary>
     internal static TaskState FirstDesired(string? waits, Service service, Slot? slot) =>
-        slot is not null && slot.Tasks.Any(t => !TaskSteps.IsGone(t) && IsExclusive(service, t)) ? TaskState.Ready : FirstDesired(waits);
+        slot is not null && slot.Tasks.Any(t => !t.IsGone && IsExclusive(service, t)) ? TaskState.Ready : FirstDesired(waits);
 
     internal NewTask CreateTask(
         Service service, TaskId id, TaskState desired, DateTimeOffset? notBefore = null, TaskReplacement? replaces = null) =>

@@ -35,7 +35,7 @@ internal static class UpdatePlan
     {
         var dependencies = new DependencyConditions(state);
         var (lost, _) = FindLostNodes(state, now);
-        var tasks = state.Tasks.Values.ToLookup(t => t.ServiceId);
+        var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
         return services
             .Where(s => new ServiceUpdate(s, SlotsToUpdate(state, s, Slot.ForService(s, tasks[s.Id])), dependencies, lost, now).IsStalled())
             .Select(s => s.Id).ToHashSet();

@@ -62,7 +62,7 @@ internal sealed class Candidate(Node node, NetworkFit networks)
         var networks = new NetworkFit(state);
         var candidates = state.Nodes.Values.Select(n => new Candidate(n, networks)).ToList();
         var byId = candidates.ToDictionary(c => c.Node.Id);
-        foreach (var task in state.Tasks.Values)
+        foreach (var task in state.Tasks.Scan())
         {
             if (task.Status.State is >= TaskState.Assigned and <= TaskState.Running && byId.TryGetValue(task.NodeId, out var candidate))
                 candidate.Add(task);

@@ -34,7 +34,7 @@ internal sealed class NetworkFit(ClusterState state)
 
     private HashSet<(NodeId, NetworkId)> NetworksInUse() =>
     [
-        .. state.Tasks.Values.Where(t => t.RunningSince is not null)
+        .. state.Tasks.Scan().Where(t => t.RunningSince is not null)
             .SelectMany(t => t.NetworksAttachments, (t, a) => (t.NodeId, a.NetworkId)),
         .. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId)),
     ];

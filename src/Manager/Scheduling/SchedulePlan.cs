@@ -13,7 +13,7 @@ internal static class SchedulePlan
 {
     internal static Decision Plan(ClusterState state, DateTimeOffset now)
     {
-        var waiting = state.Tasks.Values.Where(t => t.Status.State == TaskState.Pending && t.DesiredState <= TaskState.Running)
+        var waiting = state.Tasks.Scan().Where(t => t.Status.State == TaskState.Pending && t.DesiredState <= TaskState.Running)
             .OrderBy(t => t.CreatedAt).ThenBy(t => t.ServiceId).ThenBy(t => t.Slot).ThenBy(t => t.Id).ToList();
         if (waiting.Count == 0)
             return Decision.Nothing;

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -18,7 +20,7 @@ internal static class UpdateEvictionPlan
     internal static Decision Plan(
         ClusterState state, DateTimeOffset now, IdSource ids, Func<IEnumerable<Service>, IReadOnlySet<ServiceId>> findStalled)
     {
-        var waiting = state.Tasks.Values.Where(
+        var waiting = state.Tasks.Scan().Where(
             t => t is { Status: { State: TaskState.Pending, Err: not null }, DesiredState: <= TaskState.Running, Replaces: null }
             && state.Services.GetValueOrDefault(t.ServiceId) is { PendingDelete: false, UpdateStatus.IsInProgress: true })
             .ToList();
@@ -28,10 +30,10 @@ internal static class UpdateEvictionPlan
         // The resources of tasks that are already stopping become free without this plan.
         var staying = state with
         {
-            Tasks = state.Tasks.RemoveRange(state.Tasks.Values.Where(t => t.DesiredState > TaskState.Running).Select(t => t.Id)),
+            Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan().Where(t => t.IsLive)),
         };
         var candidates = Candidate.BuildAll(staying);
-        var tasks = staying.Tasks.Values.ToLookup(t => t.ServiceId);
+        var tasks = staying.Tasks.Scan().ToLookup(t => t.ServiceId);
         var affinity = new VolumeAffinity(state, now);
         var stalled = findStalled(waiting.Select(t => t.ServiceId).Distinct().Select(id => state.Services[id]));
         var change = new List<DesiredChange>();

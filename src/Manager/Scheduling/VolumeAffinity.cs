@@ -16,9 +16,9 @@ internal sealed record VolumePin(Node Node, string Volume, DateTimeOffset? Until
 /// </summary>
 internal sealed class VolumeAffinity(ClusterState state, DateTimeOffset now)
 {
-    private ILookup<(ServiceId, int), ServiceTask> Slots => field ??= state.Tasks.Values.ToLookup(t => (t.ServiceId, t.Slot));
+    private ILookup<(ServiceId, int), ServiceTask> Slots => field ??= state.Tasks.Scan().ToLookup(t => (t.ServiceId, t.Slot));
 
-    private ILookup<(ServiceId, NodeId), ServiceTask> Placed => field ??= state.Tasks.Values
+    private ILookup<(ServiceId, NodeId), ServiceTask> Placed => field ??= state.Tasks.Scan()
         .Where(t => t.DesiredState <= TaskState.Running && t.Status.State is >= TaskState.Assigned and <= TaskState.Running)
         .ToLookup(t => (t.ServiceId, t.NodeId));
 

@@ -6,6 +6,7 @@ using Orchestrator.Manager.Raft;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
@@ -179,7 +180,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         broadcast.Restored(restored);
     }
 
-    private sealed record CachedRules(ImmutableSortedDictionary<NodeId, Node> Nodes, ImmutableArray<MemberStatus> Statuses, int Rules);
+    private sealed record CachedRules(BTreeMap<NodeId, Node> Nodes, ImmutableArray<MemberStatus> Statuses, int Rules);
 
     /// <param name="asRead">The command as read from the entry's JSON. Null if the entry was written from a command object, which may hold
     /// more than its JSON.</param>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
@@ -25,30 +26,42 @@ public sealed record ClusterState
     /// The cluster's CA and tokens. Null before <c>swarm init</c>, and right after the update of a cluster that had none.
     /// </summary>
     public ClusterSecurity? Security { get; init; }
-    /// <summary>Revoked certificates of nodes that were removed or demoted.</summary>
-    public ImmutableSortedDictionary<NodeId, Revocation> Revocations { get; init; } = ImmutableSortedDictionary<NodeId, Revocation>.Empty;
 
-    public ImmutableSortedDictionary<NodeId, Node> Nodes { get; init; } = ImmutableSortedDictionary<NodeId, Node>.Empty;
-    public ImmutableSortedDictionary<ServiceId, Service> Services { get; init; } = ImmutableSortedDictionary<ServiceId, Service>.Empty;
-    public ImmutableSortedDictionary<TaskId, ServiceTask> Tasks { get; init; } = ImmutableSortedDictionary<TaskId, ServiceTask>.Empty;
-    public ImmutableSortedDictionary<NetworkId, Network> Networks { get; init; } = ImmutableSortedDictionary<NetworkId, Network>.Empty;
+    /// <summary>Revoked certificates of nodes that were removed or demoted.</summary>
+    public BTreeMap<NodeId, Revocation> Revocations { get; init; } = BTreeMap<NodeId, Revocation>.Empty;
+
+    public BTreeMap<NodeId, Node> Nodes
+    {
+        get;
+        init => (field, NodeIndex) = (value, value.ChangesSince(field).Aggregate(NodeIndex, (index, change) => index.With(change)));
+    } = BTreeMap<NodeId, Node>.Empty;
+
+    /// <summary>Follows <see cref="Nodes"/>.</summary>
+    internal NodeIndex NodeIndex { get; private init; } = NodeIndex.Empty;
+
+    public BTreeMap<ServiceId, Service> Services
+    {
+        get;
+        init => (field, ServiceIndex) = (value, value.ChangesSince(field).Aggregate(ServiceIndex, (index, change) => index.With(change)));
+    } = BTreeMap<ServiceId, Service>.Empty;
+
+    /// <summary>Follows <see cref="Services"/>.</summary>
+    internal ServiceIndex ServiceIndex { get; private init; } = ServiceIndex.Empty;
+
+    public TaskTable Tasks { get; init; } = TaskTable.Empty;
+    public BTreeMap<NetworkId, Network> Networks { get; init; } = BTreeMap<NetworkId, Network>.Empty;
 
     /// <summary>Containers that were manually attached to networks, by <see cref="Attachment.Key"/>.</summary>
-    public ImmutableSortedDictionary<string, Attachment> Attachments { get; init; } = ImmutableSortedDictionary.Create<string, Attachment>(
-        StringComparer.Ordinal);
+    public BTreeMap<string, Attachment> Attachments { get; init; } = BTreeMap<string, Attachment>.Empty;
 
     /// <summary>Removed networks that tasks still use. The API no longer shows them, but their subnets are not free yet.</summary>
-    public ImmutableSortedDictionary<NetworkId, Network> LeavingNetworks { get; init; } =
-        ImmutableSortedDictionary<NetworkId, Network>.Empty;
+    public BTreeMap<NetworkId, Network> LeavingNetworks { get; init; } = BTreeMap<NetworkId, Network>.Empty;
 
-    public ImmutableSortedDictionary<string, Secret> Secrets { get; init; } = ImmutableSortedDictionary.Create<string, Secret>(
-        StringComparer.Ordinal);
-    public ImmutableSortedDictionary<string, Config> Configs { get; init; } = ImmutableSortedDictionary.Create<string, Config>(
-        StringComparer.Ordinal);
+    public BTreeMap<string, Secret> Secrets { get; init; } = BTreeMap<string, Secret>.Empty;
+    public BTreeMap<string, Config> Configs { get; init; } = BTreeMap<string, Config>.Empty;
 
     /// <summary>Registry credentials, by the service that they were sent with.</summary>
-    public ImmutableSortedDictionary<ServiceId, RegistryLogin> RegistryLogins { get; init; } =
-        ImmutableSortedDictionary<ServiceId, RegistryLogin>.Empty;
+    public BTreeMap<ServiceId, RegistryLogin> RegistryLogins { get; init; } = BTreeMap<ServiceId, RegistryLogin>.Empty;
 
     /// <summary>The cluster's registry; null: it was never used.</summary>
     public RegistrySetup? Registry { get; init; }
@@ -66,14 +79,16 @@ public sealed record ClusterState
     /// Whether any of the parts has changed since the earlier state. Apply makes a new collection only for what it changes, so references
     /// are compared.
     /// </summary>
-    internal bool Differs(ClusterState earlier, StateParts parts) =>
-        ((parts & StateParts.Members) != StateParts.None
-            && !(ReferenceEquals(Nodes, earlier.Nodes) && ReferenceEquals(Swarm, earlier.Swarm)
-                && ReferenceEquals(Security, earlier.Security)
-                && ReferenceEquals(Revocations, earlier.Revocations) && ReferenceEquals(Registry, earlier.Registry)))
-        || ((parts & StateParts.Work) != StateParts.None
-            && !(ReferenceEquals(Tasks, earlier.Tasks) && ReferenceEquals(Services, earlier.Services)
-                && ReferenceEquals(Networks, earlier.Networks)
-                && ReferenceEquals(LeavingNetworks, earlier.LeavingNetworks) && ReferenceEquals(RegistryLogins, earlier.RegistryLogins)
-                && ReferenceEquals(Attachments, earlier.Attachments)));
+    internal bool Differs(ClusterState earlier, StateParts parts)
+    {
+        foreach (var kind in StoredKinds.All)
+        {
+            if ((parts & kind.Part) != StateParts.None && kind.Differs(this, earlier))
+                return true;
+        }
+
+        return ((parts & StateParts.Work) != StateParts.None && !ReferenceEquals(Tasks, earlier.Tasks))
+            || ((parts & StateParts.Members) != StateParts.None && !(ReferenceEquals(Swarm, earlier.Swarm)
+                && ReferenceEquals(Security, earlier.Security) && ReferenceEquals(Registry, earlier.Registry)));
+    }
 }

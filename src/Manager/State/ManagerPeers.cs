@@ -8,7 +8,7 @@ internal static class ManagerPeers
 {
     internal static ImmutableArray<ManagerPeer> From(ClusterState state) =>
     [
-        .. state.Nodes.Values.Where(n => n.ManagerStatus is { Addr.Length: > 0 })
+        .. state.NodeIndex.Managers.Values.Where(n => n.ManagerStatus is { Addr.Length: > 0 })
             .Select(n => new ManagerPeer { NodeId = n.Id, Address = n.ManagerStatus!.Addr, Member = n.ManagerStatus.Member }),
     ];
 }

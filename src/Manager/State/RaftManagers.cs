@@ -17,7 +17,7 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
         {
             var members = log.Members;
             var names = new Dictionary<MemberKey, NodeId?>();
-            foreach (var node in cluster.Current.Nodes.Values)
+            foreach (var node in cluster.Current.NodeIndex.Managers.Values)
             {
                 if (node.Id != self && node.ManagerStatus is { } status)
                     names[MemberNumber.For(node.Id, status.Member)] = node.Id;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
@@ -56,25 +57,8 @@ internal static class StateSnapshot
             yield return Line(new() { Swarm = swarm });
         if (state.Security is { } security)
             yield return Line(new() { Security = security });
-        foreach (var revocation in state.Revocations.Values)
-            yield return Line(new() { Revocation = revocation });
-        foreach (var node in state.Nodes.Values)
-            yield return Line(new() { Node = node });
-        foreach (var network in state.Networks.Values)
-            yield return Line(new() { Network = network });
-        foreach (var network in state.LeavingNetworks.Values)
-            yield return Line(new() { LeavingNetwork = network });
-        foreach (var attachment in state.Attachments.Values)
-            yield return Line(new() { Attachment = attachment });
-        foreach (var secret in state.Secrets.Values)
-            yield return Line(new() { Secret = secret });
-        foreach (var config in state.Configs.Values)
-            yield return Line(new() { Config = config });
-        foreach (var service in state.Services.Values)
-            yield return Line(new() { Service = service });
-        foreach (var login in state.RegistryLogins.Values)
-            yield return Line(new() { RegistryLogin = login });
-
+        foreach (var record in StoredKinds.All.SelectMany(kind => kind.ToRecords(state)))
+            yield return Line(record);
         if (state.Registry is { } registry)
             yield return Line(new() { Registry = registry });
         foreach (var repository in state.Repositories.Values)
@@ -86,7 +70,7 @@ internal static class StateSnapshot
 
         var digests = new Dictionary<TaskSpec, string>(ReferenceEqualityComparer.Instance);
         var written = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var task in state.Tasks.Values)
+        foreach (var task in state.Tasks.Scan())
         {
             if (!digests.TryGetValue(task.Spec, out var digest))
                 digests[task.Spec] = digest = Digest(task.Spec);
@@ -128,6 +112,7 @@ internal static class StateSnapshot
     private sealed class Loader
     {
         private readonly Dictionary<string, TaskSpec> specs = new(StringComparer.Ordinal);
+        private readonly List<ServiceTask> tasks = [];
         private ClusterState? state;
 
         internal void Take(SnapshotRecord record, string line)
@@ -145,23 +130,22 @@ internal static class StateSnapshot
             {
                 { Swarm: { } swarm } => before with { Swarm = swarm },
                 { Security: { } security } => before with { Security = security },
-                { Revocation: { } revocation } => before with { Revocations = before.Revocations.Add(revocation.NodeId, revocation) },
-                { Node: { } node } => before with { Nodes = before.Nodes.Add(node.Id, node) },
-                { Network: { } network } => before with { Networks = before.Networks.Add(network.Id, network) },
-                { LeavingNetwork: { } network } => before with { LeavingNetworks = before.LeavingNetworks.Add(network.Id, network) },
-                { Attachment: { } attachment } => before with { Attachments = before.Attachments.Add(attachment.Key, attachment) },
-                { Secret: { } secret } => before with { Secrets = before.Secrets.Add(secret.Id, secret) },
-                { Config: { } config } => before with { Configs = before.Configs.Add(config.Id, config) },
-                { Service: { } service } => before with { Services = before.Services.Add(service.Id, Shared(service)) },
-                { RegistryLogin: { } login } => before with { RegistryLogins = before.RegistryLogins.Add(login.ServiceId, login) },
+                { Service: { } service } => StoredKinds.Services.Load(before, new() { Service = Shared(service) }),
                 { Registry: { } registry } => before with { Registry = registry },
                 { Manifest: { } manifest } => before with { Repositories = With(before.Repositories, manifest) },
                 { Spec: { } spec } => Known(before, spec, line),
-                { Task: { } task } => before with { Tasks = before.Tasks.Add(task.Task.Id, task.Task with { Spec = specs[task.Spec] }) },
+                { Task: { } task } => Add(before, task),
                 { Request: { } request } => before with { Requests = before.Requests.Remember(request.Id, request.Outcome) },
                 { Audit: { } change } => before with { Audit = before.Audit.Add(change) },
-                _ => throw new JsonException("a snapshot record of an unknown kind: it comes from a newer version"),
+                _ => StoredKinds.All.Select(kind => kind.Load(before, record)).FirstOrDefault(loaded => loaded is not null)
+                    ?? throw new JsonException("a snapshot record of an unknown kind: it comes from a newer version"),
             };
+        }
+
+        private ClusterState Add(ClusterState before, StoredTask stored)
+        {
+            tasks.Add(stored.Task with { Spec = specs[stored.Spec] });
+            return before;
         }
 
         private static ImmutableSortedDictionary<string, Repository> With(
@@ -175,7 +159,8 @@ internal static class StateSnapshot
             });
         }
 
-        internal ClusterState Finish() => state ?? throw new JsonException("the snapshot is empty");
+        internal ClusterState Finish() =>
+            (state ?? throw new JsonException("the snapshot is empty")) with { Tasks = TaskTable.Empty.SetItems(tasks) };
 
         /// <summary>
         /// Tasks refer to a spec by the digest of its text as it was written, so this text is hashed: another release may write the spec

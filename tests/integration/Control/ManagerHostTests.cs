@@ -25,7 +25,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
                 (await host.Cluster.ProposeAsync(new CreateService(new("web"), Spec("web", 3)) { At = TimeProvider.System.GetUtcNow() },
                     CancellationToken.None)).Refusal);
             await UntilAsync(
-                host, s => s.Tasks.Count == 3 && s.Tasks.Values.All(t => t.Status is { State: TaskState.Pending, Err: not null }));
+                host, s => s.Tasks.Count == 3 && s.Tasks.Scan().All(t => t.Status is { State: TaskState.Pending, Err: not null }));
             await host.StopAsync();
             before = StateSnapshot.Digest(host.Cluster.Current with { Index = 0 });
         }
@@ -71,7 +71,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
             await host.Cluster.ProposeAsync(
                 new CreateService(new(name), Spec(name, (ulong)replicas)) { At = TimeProvider.System.GetUtcNow() }, CancellationToken.None);
             await UntilAsync(
-                host, s => s.Tasks.Values.Count(t => t.ServiceName == name && t.Status.State == TaskState.Running) == replicas);
+                host, s => s.Tasks.Scan().Count(t => t.ServiceName == name && t.Status.State == TaskState.Running) == replicas);
             output.WriteLine($"{name}: {replicas} running after {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0.0} ms and {host.Cluster.Current.Index - entries} entries");
         }
 

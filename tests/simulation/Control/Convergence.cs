@@ -26,13 +26,13 @@ internal static class Convergence
                 return $"service {service.Spec.Name} is still being removed";
             if (IsHeld(state, service))
                 continue;
-            var live = state.Tasks.Values
+            var live = state.Tasks.Scan()
                 .Where(t => t.ServiceId == service.Id && t.DesiredState == TaskState.Running && t.Status.State == TaskState.Running)
                 .ToList();
             var desired = service.Spec.Mode.Global is not null ? state.Nodes.Count : (int)service.Spec.Mode.Replicated!.Replicas!.Value;
             if (live.Count != desired)
                 return $"service {service.Spec.Name} has {live.Count} of {desired} tasks: "
-                    + string.Join(", ", state.Tasks.Values.Where(t => t.ServiceId == service.Id)
+                    + string.Join(", ", state.Tasks.Scan().Where(t => t.ServiceId == service.Id)
                         .Select(t => $"{t.Slot}/{t.NodeId}/{t.Status.State}/{t.DesiredState}/{t.Status.Err}"));
             if (live.Any(t => !ReferenceEquals(t.Spec, service.Spec.TaskTemplate)))
                 return $"service {service.Spec.Name} still has tasks of an old spec ({service.UpdateStatus?.State})";
@@ -40,9 +40,9 @@ internal static class Convergence
                 return $"the update of service {service.Spec.Name} does not end";
         }
 
-        if (state.Tasks.Values.FirstOrDefault(t => t.DesiredState == TaskState.Running && t.Status.State < TaskState.Running) is { } stuck)
+        if (state.Tasks.Scan().FirstOrDefault(t => t.DesiredState == TaskState.Running && t.Status.State < TaskState.Running) is { } stuck)
             return $"task {stuck.Id} is to run and is {stuck.Status.State}";
-        var wanted = state.Tasks.Values.Where(t => t.DesiredState == TaskState.Running).Select(t => t.Id).Order();
+        var wanted = state.Tasks.Scan().Where(t => t.DesiredState == TaskState.Running).Select(t => t.Id).Order();
         return wanted.SequenceEqual(agents.SelectMany(a => a.Running).Select(t => t.Id).Order())
             ? null
             : "containers run that nobody wants, or the other way round";

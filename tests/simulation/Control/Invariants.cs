@@ -39,7 +39,7 @@ internal sealed class Invariants
     {
         if (!ReferenceEquals(now, before))
         {
-            foreach (var task in now.Tasks.Values.Where(t => t.NodeId.Value.Length > 0 && t.Status.State >= TaskState.Assigned))
+            foreach (var task in now.Tasks.Scan().Where(t => t.NodeId.Value.Length > 0 && t.Status.State >= TaskState.Assigned))
                 needed.UnionWith(task.Spec.ContainerSpec!.Secrets.Select(s => (task.NodeId, s.SecretId)));
             removedSecrets.UnionWith(before.Secrets.Keys.Except(now.Secrets.Keys));
         }
@@ -56,7 +56,7 @@ internal sealed class Invariants
 
     private void StatesOnlyGrow(ClusterState now)
     {
-        foreach (var (id, old) in before.Tasks)
+        foreach (var (id, old) in before.Tasks.Scan().Select(t => (t.Id, t)))
         {
             if (now.Tasks.TryGetValue(id, out var task) && (task.Status.State < old.Status.State || task.DesiredState < old.DesiredState))
                 throw new InvalidOperationException(
@@ -69,7 +69,7 @@ internal sealed class Invariants
     private static void NoAddressTwice(ClusterState now)
     {
         var seen = new Dictionary<(NetworkId, string), string>();
-        var tasks = now.Tasks.Values.Where(
+        var tasks = now.Tasks.Scan().Where(
             t => t.DesiredState <= TaskState.Running || t.Status.State is >= TaskState.Assigned and <= TaskState.Running)
             .SelectMany(t => t.NetworksAttachments.Select(a => (a.NetworkId, Address: a.Addresses[0], Owner: $"task {t.Id}")));
         var services = now.Services.Values.SelectMany(
@@ -109,7 +109,7 @@ internal sealed class Invariants
     /// </summary>
     private void DependantsComeAfter(ClusterState now)
     {
-        foreach (var task in now.Tasks.Values.Where(
+        foreach (var task in now.Tasks.Scan().Where(
             t => t.Status.State == TaskState.Running || t.Status is { State: TaskState.Starting, ContainerStatus: not null }))
             everRan.Add(task.ServiceId);
         everRan.UnionWith(now.Services.Values.Where(s => s.Spec.Mode.Replicated is { Replicas: 0 }
@@ -120,7 +120,7 @@ internal sealed class Invariants
             foreach (var need in service.Spec.Orch!.DependsOn.Where(d => !d.Optional && d.Condition == DependencyCondition.Healthy))
             {
                 var other = now.Services.Values.FirstOrDefault(s => s.Spec.Name == need.Service);
-                var early = now.Tasks.Values.FirstOrDefault(t => t.ServiceId == service.Id && t.DesiredState == TaskState.Running);
+                var early = now.Tasks.Scan().FirstOrDefault(t => t.ServiceId == service.Id && t.DesiredState == TaskState.Running);
                 if (other is not null && early is not null && !everRan.Contains(other.Id))
                     throw new InvalidOperationException(
                         $"task {early.Id} of {service.Spec.Name} is to run before {other.Spec.Name} ever ran");
@@ -133,7 +133,7 @@ internal sealed class Invariants
         foreach (var service in now.Services.Values)
         {
             // The replacement of a task on a drained node exists beside it until it runs.
-            var live = now.Tasks.Values.Where(t => t.ServiceId == service.Id && t.DesiredState <= TaskState.Running && t.Replaces is null)
+            var live = now.Tasks.Scan().Where(t => t.ServiceId == service.Id && t.DesiredState <= TaskState.Running && t.Replaces is null)
                 .GroupBy(t => (t.Slot, Node: service.Spec.Mode.Global is null ? default : t.NodeId)).ToList();
             var perSlot = service.Spec.UpdateConfig?.Order == "start-first" || service.PreviousSpec?.UpdateConfig?.Order == "start-first"
                 ? 3

@@ -14,7 +14,7 @@ public sealed class LeaderChangeTests
     public void A_leader_change_restarts_and_reassigns_nothing(ulong seed)
     {
         var lab = Running(seed);
-        var before = lab.State.Tasks.Values.ToList();
+        var before = lab.State.Tasks.Scan().ToList();
         for (var change = 1; change <= 10; change++)
         {
             lab.Transfer(1 + (change % 3));
@@ -29,7 +29,7 @@ public sealed class LeaderChangeTests
     public void A_leader_that_is_cut_off_costs_no_other_nodes_task_its_place(ulong seed)
     {
         var lab = Running(seed);
-        var before = lab.State.Tasks.Values.ToList();
+        var before = lab.State.Tasks.Scan().ToList();
         lab.CutManager(1, next: 2);
         lab.RunFor(TimeSpan.FromSeconds(60));
         Assert.Equal([LivenessLab.Id(1)], lab.EverDown);
@@ -65,8 +65,8 @@ public sealed class LeaderChangeTests
     private static void Unmoved(LivenessLab lab, IReadOnlyList<ServiceTask> before)
     {
         Assert.Empty(lab.EverDown);
-        Assert.Equal(before.Select(t => t.Id), lab.State.Tasks.Values.Select(t => t.Id));
-        Assert.All(lab.State.Tasks.Values, t => Assert.Equal((TaskState.Running, TaskState.Running), (t.DesiredState, t.Status.State)));
+        Assert.Equal(before.Select(t => t.Id), lab.State.Tasks.Scan().Select(t => t.Id));
+        Assert.All(lab.State.Tasks.Scan(), t => Assert.Equal((TaskState.Running, TaskState.Running), (t.DesiredState, t.Status.State)));
         Assert.All(before, t => Assert.Equal(1, lab.Hosts.Sum(h => h.Starts(t.Id))));
         Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.History), s => s.What is "stop" or "remove");
     }

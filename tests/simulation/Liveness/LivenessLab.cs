@@ -111,7 +111,7 @@ internal sealed class LivenessLab
     /// <summary>Waits for all services to run as wanted.</summary>
     internal TimeSpan UntilSettled(TimeSpan max) => Until(
         s => s.Services.Values.All(
-            service => s.Tasks.Values.Count(
+            service => s.Tasks.Scan().Count(
                 t => t.ServiceId == service.Id && t.DesiredState == TaskState.Running && t.Status.State == TaskState.Running
             && s.Nodes[t.NodeId].Status.State == NodeState.Ready) == (int)(service.Spec.Mode.Replicated?.Replicas ?? (ulong)s.Nodes.Count)),
             max, "all tasks run");

@@ -14,7 +14,7 @@ public sealed class LostNodeTests
     public void A_cut_of_some_seconds_replaces_nothing(ulong seed)
     {
         var lab = Running(seed);
-        var before = lab.State.Tasks.Keys.ToList();
+        var before = lab.State.Tasks.Scan().Select(t => t.Id).ToList();
         foreach (var seconds in new[] { 2, 5, 12, 25 })
         {
             lab.CutNode(5);
@@ -23,7 +23,7 @@ public sealed class LostNodeTests
             lab.RunFor(TimeSpan.FromSeconds(10));
         }
 
-        Assert.Equal(before, lab.State.Tasks.Keys);
+        Assert.Equal(before, lab.State.Tasks.Scan().Select(t => t.Id));
         Assert.All(before, t => Assert.Equal(1, lab.Hosts.Sum(h => h.Starts(t))));
         Assert.DoesNotContain(lab.Hosts.SelectMany(h => h.History), s => s.What is "stop" or "remove");
     }
@@ -33,13 +33,13 @@ public sealed class LostNodeTests
     public void When_all_nodes_were_cut_off_together_for_minutes_each_keeps_its_tasks(ulong seed)
     {
         var lab = Running(seed);
-        var before = lab.State.Tasks.Keys.ToList();
+        var before = lab.State.Tasks.Scan().Select(t => t.Id).ToList();
         for (var node = 1; node <= 5; node++)
             lab.CutNode(node);
         lab.RunFor(TimeSpan.FromMinutes(5));
         lab.Heal();
         lab.RunFor(TimeSpan.FromMinutes(1));
-        Assert.Equal(before, lab.State.Tasks.Keys);
+        Assert.Equal(before, lab.State.Tasks.Scan().Select(t => t.Id));
         Assert.All(before, t => Assert.Equal(1, lab.Hosts.Sum(h => h.Starts(t))));
     }
 
@@ -52,7 +52,7 @@ public sealed class LostNodeTests
         lab.CutNode(5);
         var lost = lab.Hosts[4].Running.ToHashSet();
         var took = lab.Until(
-            s => s.Tasks.Values.Count(
+            s => s.Tasks.Scan().Count(
                 t => t is { Slot: > 0, DesiredState: TaskState.Running, Status.State: TaskState.Running }
                     && t.NodeId != LivenessLab.Id(5)) == 10,
             TimeSpan.FromSeconds(33), "ten replicas run on the other nodes");
@@ -93,7 +93,7 @@ public sealed class LostNodeTests
         lab.CutNode(5);
         lab.CutManager(1, next: 3);
         lab.Until(
-            s => s.Tasks.Values.Count(t => t is { Slot: > 0, DesiredState: TaskState.Running, Status.State: TaskState.Running }
+            s => s.Tasks.Scan().Count(t => t is { Slot: > 0, DesiredState: TaskState.Running, Status.State: TaskState.Running }
                 && t.NodeId != LivenessLab.Id(5) && t.NodeId != LivenessLab.Id(1)) == 10,
             TimeSpan.FromSeconds(45), "ten replicas run on the other three nodes");
         Assert.Equal([LivenessLab.Id(1), LivenessLab.Id(5)], lab.EverDown.Order());
@@ -128,7 +128,7 @@ public sealed class LostNodeTests
             s =>
             {
                 Assert.True(
-                    s.Tasks.Values.Where(t => t.Slot > 0 && t.Status.State == TaskState.Running).Select(t => t.Slot).Distinct()
+                    s.Tasks.Scan().Where(t => t.Slot > 0 && t.Status.State == TaskState.Running).Select(t => t.Slot).Distinct()
                         .Count() == 10);
                 return lab.Hosts[3].Running.Count == 0;
             },

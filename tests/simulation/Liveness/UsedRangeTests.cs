@@ -20,7 +20,7 @@ public sealed class UsedRangeTests
         lab.Until(s => s.Nodes.Values.All(n => n.Description!.UsedRanges.Count == 1), Soon, "the managers know of the routes");
         Scale(lab, web, 2);
         lab.Until(
-            s => s.Tasks.Values.Count(
+            s => s.Tasks.Scan().Count(
                 t => t.Status is { State: TaskState.Pending,
                     Err: "no suitable node (network's addresses already in use on 3 nodes: 10.9.1.0/24)" }) == 2,
             Soon, "both wait and say for what");

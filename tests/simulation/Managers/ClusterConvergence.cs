@@ -31,7 +31,7 @@ internal sealed class ClusterConvergence(
         if (agents.Count == 0)
             return null;
         var managing = managers.Select(m => m.Node); // they run no agents here
-        return Convergence.Missing(oracle.State with { Nodes = oracle.State.Nodes.RemoveRange(managing) }, agents);
+        return Convergence.Missing(oracle.State with { Nodes = managing.Aggregate(oracle.State.Nodes, (all, n) => all.Remove(n)) }, agents);
     }
 
     /// <summary>Every Raft member sees every other, once all of them are there.</summary>

@@ -258,7 +258,8 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
         if (ReferenceEquals(a, b))
             return null;
         return Pairs(a.Nodes, b.Nodes, n => n.Version.Index) ?? Pairs(a.Services, b.Services, s => s.Version.Index)
-            ?? Pairs(a.Tasks, b.Tasks, t => t.Version.Index) ?? Pairs(a.Networks, b.Networks, n => n.Version?.Index ?? 0)
+            ?? Pairs(a.Tasks.Scan().ToDictionary(t => t.Id), b.Tasks.Scan().ToDictionary(t => t.Id), t => t.Version.Index)
+            ?? Pairs(a.Networks, b.Networks, n => n.Version?.Index ?? 0)
             ?? Pairs(a.LeavingNetworks, b.LeavingNetworks, n => n.Version?.Index ?? 0) ?? Pairs(a.Secrets, b.Secrets, s => s.Version.Index)
             ?? Pairs(a.Configs, b.Configs, c => c.Version.Index)
             ?? (a.Requests.Outcomes.Count != b.Requests.Outcomes.Count

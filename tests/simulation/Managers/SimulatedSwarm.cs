@@ -101,7 +101,7 @@ internal sealed class SimulatedSwarm
     }
 
     private List<string> Serving() =>
-        [.. oracle.State.Tasks.Values.Where(t => t.DesiredState == TaskState.Running)
+        [.. oracle.State.Tasks.Scan().Where(t => t.DesiredState == TaskState.Running)
             .Select(t => $"{t.Id} on {t.NodeId} since {t.RunningSince?.Ticks}").Order(StringComparer.Ordinal)];
 
     private void Agree()

@@ -23,7 +23,7 @@ public sealed class MistypedImageTests
         lab.RunFor(TimeSpan.FromHours(6));
         Assert.All(lab.Hosts, h => Assert.InRange(h.RegistryRequests.Count, 6 * 12, (6 * 24) + 12));
         Assert.InRange(lab.State.Index - entries, 1ul, (ulong)nodes * 6 * 24 * 10);
-        Assert.All(lab.State.Tasks.Values.GroupBy(t => t.Slot), slot => Assert.InRange(slot.Count(), 1, 5));
+        Assert.All(lab.State.Tasks.Scan().GroupBy(t => t.Slot), slot => Assert.InRange(slot.Count(), 1, 5));
         lab.Until(_ => Live(lab)
             .All(t => t.Status.Err?.Contains("No such image: wbe:1 (the registry has none)", StringComparison.Ordinal) == true),
             TimeSpan.FromMinutes(1), "each task says why it waits");
@@ -55,7 +55,7 @@ public sealed class MistypedImageTests
         Assert.Equal(UpdateState.Paused, lab.State.Services[id].UpdateStatus!.State);
         Update(lab, id, "web:2");
         lab.Until(
-            s => s.Tasks.Values.Count(
+            s => s.Tasks.Scan().Count(
                 t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running }
                     && t.Spec.ContainerSpec!.Image == "web:2") == 2,
             TimeSpan.FromSeconds(20), "the new image runs");
@@ -68,7 +68,7 @@ public sealed class MistypedImageTests
         lab.Create(Service("other", Mistyped, replicas: 1));
         lab.RunFor(TimeSpan.FromHours(1));
         var id = lab.Create(Service("web", "web:1", replicas: 3));
-        lab.Until(s => s.Tasks.Values.Count(t => t.ServiceId == id && t.Status.State == TaskState.Running) == 3, TimeSpan.FromSeconds(10),
+        lab.Until(s => s.Tasks.Scan().Count(t => t.ServiceId == id && t.Status.State == TaskState.Running) == 3, TimeSpan.FromSeconds(10),
             "it runs");
         Update(lab, id, Mistyped);
         lab.Until(s => s.Services[id].UpdateStatus?.State == UpdateState.Paused, TimeSpan.FromSeconds(3), "the update is paused");
@@ -93,7 +93,7 @@ public sealed class MistypedImageTests
         return lab;
     }
 
-    private static IEnumerable<ServiceTask> Live(LivenessLab lab) => lab.State.Tasks.Values.Where(t => t.DesiredState <= TaskState.Running);
+    private static IEnumerable<ServiceTask> Live(LivenessLab lab) => lab.State.Tasks.Scan().Where(t => t.DesiredState <= TaskState.Running);
 
     private static ServiceSpec Service(string name, string image, ulong replicas) => new()
     {

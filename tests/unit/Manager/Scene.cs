@@ -31,7 +31,7 @@ internal sealed class Scene
 
     internal IdSource Ids { get; }
 
-    internal IReadOnlyList<ServiceTask> Tasks => [.. State.Tasks.Values.OrderBy(t => t.Slot).ThenBy(t => t.CreatedAt)];
+    internal IReadOnlyList<ServiceTask> Tasks => [.. State.Tasks.Scan().OrderBy(t => t.Slot).ThenBy(t => t.CreatedAt)];
 
     internal Applied Do(Command command)
     {

@@ -32,9 +32,9 @@ internal static class ApplyRules
     internal static int InForce(ClusterState state)
     {
         var common = Newest;
-        foreach (var node in state.Nodes.Values)
+        foreach (var node in state.NodeIndex.Managers.Values)
         {
-            if (common > 0 && ClusterCapability.CountsAsManager(node))
+            if (common > 0)
                 common = Math.Min(common, GetNumber(ClusterCapability.GetRelease(node)));
         }
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -9,7 +10,7 @@ internal static class AttachmentSteps
     internal static void Attach(Draft draft, AttachContainers command)
     {
         foreach (var key in command.Gone)
-            draft.Detach(key);
+            draft.Remove(StoredKinds.Attachments, key);
         if (!draft.Nodes.ContainsKey(command.NodeId))
             return;
         foreach (var container in command.Containers)
@@ -17,7 +18,7 @@ internal static class AttachmentSteps
             // A container keeps its address, unless it reports another one.
             var given = draft.Attachments.GetValueOrDefault(Attachment.KeyOf(command.NodeId, container))?.Given ?? Attachment.Waits;
             var keeps = given.Problem is null && (container.Address.Length == 0 || container.Address == given.Address);
-            draft.Put(new Attachment(command.NodeId, container, keeps ? given : Attachment.Waits));
+            draft.Put(StoredKinds.Attachments, new Attachment(command.NodeId, container, keeps ? given : Attachment.Waits));
         }
     }
 
@@ -26,13 +27,13 @@ internal static class AttachmentSteps
         foreach (var plan in command.Containers)
         {
             if (draft.Attachments.TryGetValue(plan.Key, out var attachment) && attachment.IsWaiting)
-                draft.Put(attachment with { Given = plan.Given });
+                draft.Put(StoredKinds.Attachments, attachment with { Given = plan.Given });
         }
     }
 
     internal static void DetachAll(Draft draft, NodeId node)
     {
         foreach (var attachment in draft.Attachments.Values.Where(a => a.NodeId == node).ToList())
-            draft.Detach(attachment.Key);
+            draft.Remove(StoredKinds.Attachments, attachment.Key);
     }
 }

@@ -1,75 +1,65 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
 /// <summary>
-/// The next state while one entry is applied: it collects the objects that are put and removed, the problems, and the changes.
+/// The next state while one entry is applied: it collects the objects that are put and removed, the problems, and the changes. Each table
+/// that it returns is immutable, and does not show later edits.
 /// </summary>
-internal sealed class Draft
+internal sealed class Draft(ClusterState start, ulong index, Command command)
 {
-    private readonly ClusterState start;
-    private readonly int rules;
-    private readonly ImmutableSortedDictionary<NodeId, Node>.Builder nodes;
-    private readonly ImmutableSortedDictionary<ServiceId, Service>.Builder services;
-    private readonly ImmutableSortedDictionary<TaskId, ServiceTask>.Builder tasks;
-    private readonly ImmutableSortedDictionary<NetworkId, Network>.Builder networks;
-    private readonly ImmutableSortedDictionary<NetworkId, Network>.Builder leaving;
-    private readonly ImmutableSortedDictionary<string, Attachment>.Builder attachments;
-    private readonly ImmutableSortedDictionary<string, Secret>.Builder secrets;
-    private readonly ImmutableSortedDictionary<string, Config>.Builder configs;
-    private readonly ImmutableSortedDictionary<ServiceId, RegistryLogin>.Builder logins;
-    private readonly Dictionary<object, (object? Before, object? After)> changes = [];
-    private readonly List<object> order = [];
+    private readonly ChangeList changes = new();
     private readonly List<Problem> problems = [];
+    private ClusterState state = start;
 
-    internal Draft(ClusterState start, ulong index, Command command)
-    {
-        this.start = start;
-        Version = new(index);
-        At = command.At;
-        rules = command.Rules;
-        Swarm = start.Swarm;
-        Security = start.Security;
-        Revocations = start.Revocations;
-        Registry = start.Registry;
-        Repositories = start.Repositories;
-        nodes = start.Nodes.ToBuilder();
-        services = start.Services.ToBuilder();
-        tasks = start.Tasks.ToBuilder();
-        networks = start.Networks.ToBuilder();
-        leaving = start.LeavingNetworks.ToBuilder();
-        attachments = start.Attachments.ToBuilder();
-        secrets = start.Secrets.ToBuilder();
-        configs = start.Configs.ToBuilder();
-        logins = start.RegistryLogins.ToBuilder();
-    }
+    /// <summary>Edits that are not in the table yet: a turn puts a task three times, and the indexes need to change only once.</summary>
+    private OrderedDictionary<TaskId, ServiceTask?>? editedTasks;
 
-    internal ObjectVersion Version { get; }
-    internal DateTimeOffset At { get; }
-
-    internal Swarm? Swarm { get; private set; }
-    internal ClusterSecurity? Security { get; private set; }
-    internal ImmutableSortedDictionary<NodeId, Revocation> Revocations { get; private set; }
+    internal ObjectVersion Version { get; } = new(index);
+    internal DateTimeOffset At => command.At;
+    internal Swarm? Swarm => state.Swarm;
+    internal ClusterSecurity? Security => state.Security;
+    internal BTreeMap<NodeId, Revocation> Revocations => state.Revocations;
 
     /// <summary>Setting it records no change: watchers must not see the tokens.</summary>
-    internal RegistrySetup? Registry { get; set; }
+    internal RegistrySetup? Registry { get => state.Registry; set => state = state with { Registry = value }; }
 
-    internal ImmutableSortedDictionary<string, Repository> Repositories { get; set; }
-    internal IReadOnlyDictionary<NodeId, Node> Nodes => nodes;
-    internal IReadOnlyDictionary<ServiceId, Service> Services => services;
-    internal IReadOnlyDictionary<ServiceId, RegistryLogin> Logins => logins;
-    internal IReadOnlyDictionary<TaskId, ServiceTask> Tasks => tasks;
-    internal IReadOnlyDictionary<NetworkId, Network> Networks => networks;
-    internal IReadOnlyDictionary<NetworkId, Network> LeavingNetworks => leaving;
-    internal IReadOnlyDictionary<string, Attachment> Attachments => attachments;
-    internal IReadOnlyDictionary<string, Secret> Secrets => secrets;
-    internal IReadOnlyDictionary<string, Config> Configs => configs;
+    internal ImmutableSortedDictionary<string, Repository> Repositories
+    {
+        get => state.Repositories;
+        set => state = state with { Repositories = value };
+    }
+
+    internal BTreeMap<NodeId, Node> Nodes => state.Nodes;
+    internal NodeIndex NodeIndex => state.NodeIndex;
+    internal BTreeMap<ServiceId, Service> Services => state.Services;
+    internal ServiceIndex ServiceIndex => state.ServiceIndex;
+    internal BTreeMap<ServiceId, RegistryLogin> Logins => state.RegistryLogins;
+    internal BTreeMap<NetworkId, Network> Networks => state.Networks;
+    internal BTreeMap<NetworkId, Network> LeavingNetworks => state.LeavingNetworks;
+    internal BTreeMap<string, Attachment> Attachments => state.Attachments;
+    internal BTreeMap<string, Secret> Secrets => state.Secrets;
+    internal BTreeMap<string, Config> Configs => state.Configs;
+
+    /// <summary>Brings the indexes up to date. For one task, <see cref="FindTask"/> is cheaper.</summary>
+    internal TaskTable Tasks
+    {
+        get
+        {
+            if (editedTasks is not null)
+                (state, editedTasks) = (state with { Tasks = state.Tasks.Edit(editedTasks) }, null);
+            return state.Tasks;
+        }
+    }
 
     /// <summary>The kind of the first problem, which decides the status of the response.</summary>
     internal RefusalKind? Refused { get; private set; }
+
     internal IReadOnlyList<Problem> Problems => problems;
 
     /// <param name="member">The member of the object at <paramref name="where"/> that causes the problem.</param>
@@ -80,17 +70,23 @@ internal sealed class Draft
     }
 
     /// <summary>Whether the entry is applied with the capability: every manager supported it when the leader wrote the entry.</summary>
-    internal bool Has(ClusterCapability capability) => ApplyRules.Includes(rules, capability);
+    internal bool Has(ClusterCapability capability) => ApplyRules.Includes(command.Rules, capability);
+
+    internal void Put<TKey, TValue>(StoredKind<TKey, TValue> kind, TValue value) where TKey : IComparable<TKey> where TValue : class =>
+        Edit(kind, kind.Key(value), value);
+
+    internal void Remove<TKey, TValue>(StoredKind<TKey, TValue> kind, TKey key) where TKey : IComparable<TKey> where TValue : class =>
+        Edit(kind, key, null);
 
     internal void Put(Swarm swarm)
     {
         var next = swarm with { Version = Version, UpdatedAt = At };
-        RecordChange(typeof(Swarm), Swarm, next);
-        Swarm = next;
+        changes.Add(typeof(Swarm), Swarm, next);
+        state = state with { Swarm = next };
     }
 
     /// <summary>Records no change: watchers must not see secrets.</summary>
-    internal void Put(ClusterSecurity security) => Security = security with { Version = Version };
+    internal void Put(ClusterSecurity security) => state = state with { Security = security with { Version = Version } };
 
     /// <summary>Revokes the node's certificates, and deletes revocations of certificates that have expired.</summary>
     internal void Revoke(NodeId node, RevocationKind kind)
@@ -98,165 +94,87 @@ internal sealed class Draft
         // No certificate lives longer than this: it is the default lifetime, or the configured one if that is longer.
         var lifetime = Swarm!.Spec.CaConfig.NodeCertExpiry;
         var usual = new SwarmCaOptions().NodeCertExpiry;
-        Revocations = Revocations.RemoveRange(Revocations.Values.Where(r => r.Until < At).Select(r => r.NodeId))
-            .SetItem(node,
-                new() { NodeId = node, Removed = kind == RevocationKind.Removed, At = At,
-                    Until = At + (lifetime > usual ? lifetime : usual) });
+        foreach (var expired in Revocations.Values.Where(r => r.Until < At))
+            Remove(StoredKinds.Revocations, expired.NodeId);
+        Put(StoredKinds.Revocations,
+            new() { NodeId = node, Removed = kind == RevocationKind.Removed, At = At, Until = At + (lifetime > usual ? lifetime : usual) });
     }
 
-    internal void Put(Node node) => Put(node, Version);
+    internal void Put(Node node) => Put(StoredKinds.Nodes, node with { Version = Version, UpdatedAt = At });
 
     /// <summary>
     /// Writes what the cluster itself found out. The version stays: a client that read the node before may still change its spec.
     /// </summary>
-    internal void Record(Node node) => Put(node, Has(ClusterCapabilities.StableVersions) ? node.Version : Version);
+    internal void Record(Node node) => Put(StoredKinds.Nodes, node with { Version = Kept(node.Version), UpdatedAt = At });
 
-    private void Put(Node node, ObjectVersion version)
-    {
-        var next = node with { Version = version, UpdatedAt = At };
-        RecordChange(node.Id, nodes.GetValueOrDefault(node.Id), next);
-        nodes[node.Id] = next;
-    }
-
-    internal void Put(Service service) => Put(service, Version);
+    internal void Put(Service service) => Put(StoredKinds.Services, service with { Version = Version, UpdatedAt = At });
 
     /// <summary>
     /// Writes what the cluster itself did for the service. The version stays: a client that read the service before may still change its
     /// spec.
     /// </summary>
-    internal void Record(Service service) => Put(service, Has(ClusterCapabilities.StableVersions) ? service.Version : Version);
+    internal void Record(Service service) => Put(StoredKinds.Services, service with { Version = Kept(service.Version), UpdatedAt = At });
 
-    private void Put(Service service, ObjectVersion version)
-    {
-        var next = service with { Version = version, UpdatedAt = At };
-        RecordChange(service.Id, services.GetValueOrDefault(service.Id), next);
-        services[service.Id] = next;
-    }
-
-    /// <summary>Records no change, as for secrets.</summary>
-    internal void Put(RegistryLogin login) => logins[login.ServiceId] = login;
-
-    internal void Put(ServiceTask task)
-    {
-        var next = task with { Version = Version, UpdatedAt = At };
-        RecordChange(task.Id, tasks.GetValueOrDefault(task.Id), next);
-        tasks[task.Id] = next;
-    }
-
-    internal void Put(Network network)
-    {
-        var next = network with { Version = Version };
-        RecordChange(network.Id, networks.GetValueOrDefault(network.Id), next);
-        networks[network.Id] = next;
-    }
+    internal void Put(Network network) => Put(StoredKinds.Networks, network with { Version = Version });
 
     internal void Put(StoredPayload payload)
     {
         var next = payload with { Version = Version, UpdatedAt = At };
-        RecordChange((payload.Noun, payload.Id), (StoredPayload?)secrets.GetValueOrDefault(payload.Id)
-            ?? configs.GetValueOrDefault(payload.Id), next);
         if (next is Secret secret)
-            secrets[secret.Id] = secret;
+            Put(StoredKinds.Secrets, secret);
         else
-            configs[next.Id] = (Config)next;
+            Put(StoredKinds.Configs, (Config)next);
     }
 
     internal void Remove(StoredPayload payload)
     {
-        RecordChange((payload.Noun, payload.Id), payload, after: null);
         if (payload is Secret)
-            secrets.Remove(payload.Id);
+            Remove(StoredKinds.Secrets, payload.Id);
         else
-            configs.Remove(payload.Id);
+            Remove(StoredKinds.Configs, payload.Id);
     }
 
-    internal void Remove(NodeId id)
+    internal ServiceTask? FindTask(TaskId id) => editedTasks?.TryGetValue(id, out var edited) == true ? edited : state.Tasks.Find(id);
+
+    /// <param name="before">The stored task; null for a new one.</param>
+    internal void Put(ServiceTask? before, ServiceTask task)
     {
-        RecordChange(id, nodes[id], after: null);
-        nodes.Remove(id);
+        Invariant.Assert(
+            before is null || (task.Status.State >= before.Status.State && task.DesiredState >= before.DesiredState),
+            "a task's observed and desired states only move forward");
+        Edit(before, task with { Version = Version, UpdatedAt = At });
     }
 
-    internal void Remove(ServiceId id)
-    {
-        RecordChange(id, services[id], after: null);
-        services.Remove(id);
-        logins.Remove(id);
-    }
-
-    internal void Remove(TaskId id)
-    {
-        RecordChange(id, tasks[id], after: null);
-        tasks.Remove(id);
-    }
-
-    /// <summary>Hides the network from the API. It stays reserved until no task uses it.</summary>
-    internal void Leave(NetworkId id)
-    {
-        var network = networks[id];
-        RecordChange(id, network, after: null);
-        networks.Remove(id);
-        leaving[id] = network;
-    }
-
-    internal void Forget(NetworkId id) => leaving.Remove(id);
-
-    /// <summary>Records no change: the container's host publishes the event.</summary>
-    internal void Put(Attachment attachment) => attachments[attachment.Key] = attachment;
-
-    internal void Detach(string attachment) => attachments.Remove(attachment);
+    internal void Remove(ServiceTask task) => Edit(task, null);
 
     /// <summary>Records for the audit trail what a client did to the registry. Watchers get only this record.</summary>
     internal void RecordChange(RegistryChange act, ChangeKind kind) =>
-        RecordChange((object)act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
+        changes.Add(act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
 
-    internal ClusterState Finish() => start with
+    internal ClusterState Finish()
     {
-        Index = Version.Index,
-        Swarm = Swarm,
-        Security = Security,
-        Revocations = Revocations,
-        Nodes = nodes.ToImmutable(),
-        Services = services.ToImmutable(),
-        Tasks = tasks.ToImmutable(),
-        Networks = networks.ToImmutable(),
-        LeavingNetworks = leaving.ToImmutable(),
-        Attachments = attachments.ToImmutable(),
-        Secrets = secrets.ToImmutable(),
-        Configs = configs.ToImmutable(),
-        RegistryLogins = logins.ToImmutable(),
-        Registry = Registry,
-        Repositories = Repositories,
-    };
-
-    /// <summary>One change for each object that differs from before the entry, however often it was put.</summary>
-    internal IEnumerable<ObjectChange> Changes()
-    {
-        foreach (var key in order)
-        {
-            var change = changes[key] switch
-            {
-                (null, null) => null,
-                (null, { } after) => new ObjectChange(ChangeKind.Created, null, after),
-                ({ } before, null) => new(ChangeKind.Removed, before, null),
-                ({ } before, { } after) => new(ChangeKind.Updated, before, after),
-            };
-            if (change is not null)
-                yield return change;
-        }
+        var tasks = Tasks;
+        return state with { Index = index, Tasks = tasks };
     }
 
-    private void RecordChange(object key, object? before, object? after)
-    {
-        if (changes.TryGetValue(key, out var noted))
-        {
-            changes[key] = (noted.Before, after);
-            return;
-        }
+    /// <summary>The changes of the kinds that are watched.</summary>
+    internal IEnumerable<ObjectChange> Changes() => changes.Net();
 
-        changes[key] = (before, after);
-        order.Add(key);
+    private ObjectVersion Kept(ObjectVersion version) => Has(ClusterCapabilities.StableVersions) ? version : Version;
+
+    private void Edit(ServiceTask? before, ServiceTask? after)
+    {
+        var id = (after ?? before)!.Id;
+        changes.Add(id, before, after);
+        (editedTasks ??= [])[id] = after;
+    }
+
+    private void Edit<TKey, TValue>(StoredKind<TKey, TValue> kind, TKey key, TValue? value)
+        where TKey : IComparable<TKey> where TValue : class
+    {
+        var table = kind.Get(state);
+        if (kind.IsWatched)
+            changes.Add((kind, key), table.GetValueOrDefault(key), value);
+        state = kind.Set(state, table.SetOrRemove(key, value));
     }
 }
-
-/// <summary>One object changed by one entry.</summary>
-internal sealed record ObjectChange(ChangeKind Kind, object? Before, object? After);

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -58,8 +59,12 @@ internal static class NetworkSteps
             draft.Refuse(RefusalKind.Conflict, $"network {network.Name} is in use by service {service.Spec.Name}");
         foreach (var attachment in draft.Attachments.Values.Where(a => a.Container.NetworkId == command.Id && a.Given.Problem is null))
             draft.Refuse(RefusalKind.Conflict, $"network {network.Name} is in use by {attachment.Describe(draft.Nodes)}");
-        if (draft.Refused is null)
-            draft.Leave(command.Id);
+        if (draft.Refused is not null)
+            return;
+
+        // The API no longer shows the network, but it stays reserved until no task uses it.
+        draft.Remove(StoredKinds.Networks, command.Id);
+        draft.Put(StoredKinds.LeavingNetworks, network);
     }
 
     internal static void Allocate(Draft draft, AllocateNetwork command)
@@ -74,8 +79,8 @@ internal static class NetworkSteps
     {
         foreach (var id in command.Ids)
         {
-            if (draft.LeavingNetworks.ContainsKey(id) && !draft.Tasks.Values.Any(t => t.NetworksAttachments.Any(a => a.NetworkId == id)))
-                draft.Forget(id);
+            if (draft.Tasks.IndexFor(id).Count == 0)
+                draft.Remove(StoredKinds.LeavingNetworks, id);
         }
     }
 

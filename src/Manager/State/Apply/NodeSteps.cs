@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -39,11 +40,11 @@ internal static class NodeSteps
         }
         else
         {
-            draft.Remove(command.Id);
+            draft.Remove(StoredKinds.Nodes, command.Id);
             AttachmentSteps.DetachAll(draft, command.Id);
             draft.Revoke(command.Id, RevocationKind.Removed);
-            foreach (var task in draft.Tasks.Values.Where(t => t.NodeId == command.Id && !t.Status.State.IsTerminal()).ToList())
-                draft.Put(task with
+            foreach (var task in draft.Tasks.OnNode(command.Id).Where(t => !t.Status.State.IsTerminal()))
+                draft.Put(task, task with
                 {
                     Status = task.Status with { State = TaskState.Orphaned, Timestamp = draft.At, Message = "node removed", Err = null },
                 });
@@ -123,7 +124,7 @@ internal static class NodeSteps
 
     internal static void ForceNewCluster(Draft draft, ForceNewCluster command)
     {
-        foreach (var node in draft.Nodes.Values.Where(n => n.Spec.Role == NodeRole.Manager || n.ManagerStatus is not null).ToList())
+        foreach (var node in draft.NodeIndex.Managers.Values)
         {
             if (node.Id == command.Self)
                 draft.Put(
@@ -149,7 +150,7 @@ internal static class NodeSteps
     }
 
     private static bool IsLastManager(Draft draft, Node node) =>
-        node.Spec.Role == NodeRole.Manager && draft.Nodes.Values.Count(n => n.Spec.Role == NodeRole.Manager) == 1;
+        node.Spec.Role == NodeRole.Manager && draft.NodeIndex.Managers.Values.Count(n => n.Spec.Role == NodeRole.Manager) == 1;
 
     internal static void SetState(Draft draft, SetNodeState command)
     {

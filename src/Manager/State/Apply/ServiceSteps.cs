@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -143,8 +144,11 @@ internal static class ServiceSteps
     {
         foreach (var id in command.Ids)
         {
-            if (draft.Services.TryGetValue(id, out var service) && service.PendingDelete && !draft.Tasks.Values.Any(t => t.ServiceId == id))
-                draft.Remove(id);
+            if (draft.Services.TryGetValue(id, out var service) && service.PendingDelete && draft.Tasks.IndexFor(id).Counts.All == 0)
+            {
+                draft.Remove(StoredKinds.Services, id);
+                draft.Remove(StoredKinds.RegistryLogins, id);
+            }
         }
     }
 
@@ -160,7 +164,7 @@ internal static class ServiceSteps
     /// </summary>
     internal static void Replace(Draft draft, Service service, ServiceSpec spec, UpdateStatus? status)
     {
-        var known = draft.Tasks.Values.Where(t => t.ServiceId == service.Id).Select(t => t.Spec)
+        var known = draft.Tasks.IndexFor(service.Id).Templates.Select(t => t.Template)
             .Prepend(service.PreviousSpec?.TaskTemplate).Prepend(service.Spec.TaskTemplate);
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
@@ -186,18 +190,19 @@ internal static class ServiceSteps
 
     private static void GiveTemplate(Draft draft, ServiceId service, ServiceSpec spec)
     {
-        var others = draft.Tasks.Values.Where(t => t.ServiceId == service && !ReferenceEquals(t.Spec, spec.TaskTemplate))
-            .ToLookup(t => t.Spec, ReferenceEqualityComparer.Instance);
-        foreach (var same in others.Where(o => SpecEquivalence.HasSameTasks(spec, spec with { TaskTemplate = (TaskSpec)o.Key! })))
-        {
-            foreach (var task in same)
-                draft.Put(task with { Spec = spec.TaskTemplate });
-        }
+        var equivalent = new HashSet<TaskSpec>(
+            draft.Tasks.IndexFor(service).Templates.Select(t => t.Template)
+                .Where(t => !ReferenceEquals(t, spec.TaskTemplate) && SpecEquivalence.HasSameTasks(spec, spec with { TaskTemplate = t })),
+            ReferenceEqualityComparer.Instance);
+        if (equivalent.Count == 0)
+            return;
+        foreach (var task in draft.Tasks.OfService(service).Where(t => equivalent.Contains(t.Spec)))
+            draft.Put(task, task with { Spec = spec.TaskTemplate });
     }
 
     internal static void RefuseTakenName(Draft draft, ServiceId id, ServiceSpec spec, string where)
     {
-        if (draft.Services.Values.Any(s => s.Id != id && !s.PendingDelete && s.Spec.Name == spec.Name))
+        if (draft.ServiceIndex.Named(spec.Name) is { } other && other.Id != id)
             draft.Refuse(RefusalKind.Conflict, $"name conflicts with an existing object: service {spec.Name} already exists", where);
     }
 

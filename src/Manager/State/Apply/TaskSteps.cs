@@ -13,9 +13,9 @@ internal static class TaskSteps
         foreach (var plan in command.Tasks)
         {
             if (!draft.Services.TryGetValue(plan.ServiceId, out var service) || service.PendingDelete
-                || service.SpecVersion.Index != plan.SpecVersion || draft.Tasks.ContainsKey(plan.Id))
+                || service.SpecVersion.Index != plan.SpecVersion || draft.FindTask(plan.Id) is not null)
                 continue;
-            draft.Put(new ServiceTask
+            draft.Put(null, new ServiceTask
             {
                 Id = plan.Id,
                 CreatedAt = draft.At,
@@ -40,8 +40,8 @@ internal static class TaskSteps
     {
         foreach (var change in command.Tasks)
         {
-            if (draft.Tasks.TryGetValue(change.Id, out var task) && task.DesiredState < change.State)
-                draft.Put(task with { DesiredState = change.State });
+            if (draft.FindTask(change.Id) is { } task && task.DesiredState < change.State)
+                draft.Put(task, task with { DesiredState = change.State });
         }
     }
 
@@ -49,9 +49,9 @@ internal static class TaskSteps
     {
         foreach (var plan in command.Tasks)
         {
-            if (draft.Tasks.TryGetValue(plan.Id, out var task) && task.Status.State == TaskState.New)
+            if (draft.FindTask(plan.Id) is { } task && task.Status.State == TaskState.New)
             {
-                draft.Put(task with
+                draft.Put(task, task with
                 {
                     NetworksAttachments = plan.Attachments,
                     Status = new() { Timestamp = draft.At, State = TaskState.Pending, Message = "pending task scheduling" },
@@ -64,10 +64,10 @@ internal static class TaskSteps
     {
         foreach (var plan in command.Tasks)
         {
-            if (draft.Tasks.TryGetValue(plan.Id, out var task) && task.Status.State == TaskState.Pending
+            if (draft.FindTask(plan.Id) is { } task && task.Status.State == TaskState.Pending
                 && draft.Nodes.ContainsKey(plan.NodeId))
             {
-                draft.Put(task with
+                draft.Put(task, task with
                 {
                     NodeId = plan.NodeId,
                     Status = new() { Timestamp = draft.At, State = TaskState.Assigned, Message = "scheduler assigned task to node" },
@@ -80,8 +80,8 @@ internal static class TaskSteps
     {
         foreach (var plan in command.Tasks)
         {
-            if (draft.Tasks.TryGetValue(plan.Id, out var task) && MayExplain(task))
-                draft.Put(task with { Status = task.Status with { Timestamp = draft.At, Err = plan.Error } });
+            if (draft.FindTask(plan.Id) is { } task && MayExplain(task))
+                draft.Put(task, task with { Status = task.Status with { Timestamp = draft.At, Err = plan.Error } });
         }
     }
 
@@ -91,11 +91,11 @@ internal static class TaskSteps
 
     internal static void Delete(Draft draft, DeleteTasks command)
     {
-        var gone = command.Ids.Distinct().Where(draft.Tasks.ContainsKey).Select(id => draft.Tasks[id]).Where(IsGone).ToList();
+        var gone = command.Ids.Distinct().Select(draft.FindTask).OfType<ServiceTask>().Where(t => t.IsGone).ToList();
         if (draft.Has(ClusterCapabilities.VolumeLocations))
             RememberVolumes(draft, gone);
         foreach (var task in gone)
-            draft.Remove(task.Id);
+            draft.Remove(task);
     }
 
     /// <summary>
@@ -108,13 +108,12 @@ internal static class TaskSteps
         if (users.Count == 0)
             return;
         var ids = users.Select(t => (TaskId?)t.Id).ToHashSet();
-        var slots = draft.Tasks.Values.ToLookup(t => (t.ServiceId, t.Slot));
         foreach (var ofService in users.GroupBy(t => t.ServiceId))
         {
             if (!draft.Services.TryGetValue(ofService.Key, out var service) || service.PendingDelete)
                 continue;
             var lost = ofService.Select(t => t.Slot).Distinct()
-                .SelectMany(slot => LocalVolumes.Locations(service, slot, slots[(service.Id, slot)]).Take(1))
+                .SelectMany(slot => LocalVolumes.Locations(service, slot, draft.Tasks.InSlot(service.Id, new(slot))).Take(1))
                 .Where(best => ids.Contains(best.Task)).Select(best => best.Location).ToList();
             if (lost.Count == 0)
                 continue;
@@ -129,12 +128,12 @@ internal static class TaskSteps
         {
             foreach (var update in report.Updates)
             {
-                if (!draft.Tasks.TryGetValue(update.TaskId, out var task) || task.NodeId != report.NodeId
+                if (draft.FindTask(update.TaskId) is not { } task || task.NodeId != report.NodeId
                     || task.Status.State.IsTerminal() || update.Status.State < task.Status.State || task.Status.State < TaskState.Assigned)
                     continue;
                 var container = update.Status.ContainerStatus ?? task.Status.ContainerStatus;
                 var listens = update.Status.Listens.Count > 0 ? update.Status.Listens : task.Status.Listens;
-                draft.Put(task with
+                draft.Put(task, task with
                 {
                     Status = draft.Has(ClusterCapabilities.TaskNetworkStatus)
                         ? update.Status with { ContainerStatus = container, Listens = listens }
@@ -144,10 +143,6 @@ internal static class TaskSteps
             }
         }
     }
-
-    /// <summary>No host has anything of the task: it never reached one, or it has ended there.</summary>
-    internal static bool IsGone(ServiceTask task) =>
-        task.DesiredState > TaskState.Running && (task.Status.State.IsTerminal() || task.Status.State < TaskState.Assigned);
 
     internal static IReadOnlyList<PortConfig> HostPorts(ServiceSpec spec) =>
         [.. (spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishMode == "host")];

@@ -35,9 +35,9 @@ public static class RestorePlan
                 AttachmentSteps.DetachAll(draft, manager.Id); // containers that were not the swarm's, on disks that are lost
             draft.Put(self with { CreatedAt = draft.Nodes.GetValueOrDefault(self.Id)?.CreatedAt ?? now });
             NodeSteps.ForceNewCluster(draft, force);
-            foreach (var task in draft.Tasks.Values.Where(t => t.NodeId == self.Id && !t.Status.State.IsTerminal()).ToList())
+            foreach (var task in draft.Tasks.OnNode(self.Id).Where(t => !t.Status.State.IsTerminal()))
                 draft.Put(
-                    task with
+                    task, task with
                     {
                         Status = task.Status with
                         {

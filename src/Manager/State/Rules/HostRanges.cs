@@ -21,7 +21,7 @@ internal static class HostRanges
             .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
                 .Select(subnet => Against(node, subnet)).FirstOrDefault(used => used is not null)))
             .Where(found => found.Used is not null
-                && !state.Tasks.Values.Any(
+                && !state.Tasks.Scan().Any(
                     t => t.NodeId == node.Id && t.RunningSince is not null
                         && t.NetworksAttachments.Any(a => a.NetworkId == found.Network.Id)))
             .Select(found => $"network {found.Network.Name} ({string.Join(", ", found.Network.Ipam.Config.Select(c => c.Subnet))}) cannot be used on this node, because it overlaps {found.Used!.By}: "

@@ -362,7 +362,7 @@ public sealed class AllocationTests
                 if (scale % 2 == 0)
                     story.Obey();
                 story.Settle();
-                var held = story.Tasks.Where(t => !Orchestrator.Manager.State.Apply.TaskSteps.IsGone(t))
+                var held = story.Tasks.Where(t => !t.IsGone)
                     .SelectMany(t => t.NetworksAttachments).Select(a => a.Addresses[0])
                     .Concat(Virtual(story, id).Select(v => v.Address)).ToList();
                 if (held.Distinct().Count() != held.Count || held.Contains("10.9.0.1/28") || held.Contains("10.9.0.15/28"))

@@ -254,7 +254,7 @@ public sealed class RangeTests
             }
 
             var ranges = story.State.Networks.Values.SelectMany(n => n.Ipam.Config).Select(c => Ipv4Subnet.Parse(c.Subnet)!.Value).ToList();
-            var held = story.Tasks.Where(t => !Orchestrator.Manager.State.Apply.TaskSteps.IsGone(t)).SelectMany(t => t.NetworksAttachments)
+            var held = story.Tasks.Where(t => !t.IsGone).SelectMany(t => t.NetworksAttachments)
                 .Select(a => a.Addresses[0])
                 .Concat(services.SelectMany(s => story.State.Services[s].Endpoint.VirtualIps).Select(v => v.Addr)).ToList();
             return ranges.Select((r, i) => ranges.Skip(i + 1).All(other => !other.Overlaps(r))).All(disjoint => disjoint)

@@ -34,7 +34,7 @@ public sealed class ClusterApiTests : ShopScene
         var node = new Node { Id = new("m"), Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = "a:1", Member = 7 } };
         var fake = new FakeNode
         {
-            Current = ClusterState.Empty with { Swarm = new() { Id = "swarm" }, Nodes = ClusterState.Empty.Nodes.Add(node.Id, node) },
+            Current = ClusterState.Empty with { Swarm = new() { Id = "swarm" }, Nodes = ClusterState.Empty.Nodes.SetItem(node.Id, node) },
         };
         var call = await fake.SendAsync("GET", path);
         Assert.Contains("a:1", call.Text, StringComparison.Ordinal);
@@ -199,7 +199,7 @@ public sealed class ClusterApiTests : ShopScene
             Id = new("m"), Spec = new() { Role = NodeRole.Manager }, Description = new() { Engine = new() { EngineVersion = "0.1.0" } },
         };
         var state = Cluster.State();
-        var node = new FakeNode { Current = state with { Nodes = state.Nodes.Add(old.Id, old) } };
+        var node = new FakeNode { Current = state with { Nodes = state.Nodes.SetItem(old.Id, old) } };
         var refused = await node.SendAsync("POST", "/swarm/update?version=0", """{"Dispatcher":{"NodeLostAfter":5000000000}}""");
         Assert.Equal(400, refused.Status);
         Assert.Contains("needs orch 0.10.0 on every manager", refused.Text, StringComparison.Ordinal);
@@ -252,7 +252,7 @@ public sealed class ClusterApiTests : ShopScene
                 Cluster.Task("b", once, 2, TaskState.Failed, TaskState.Shutdown),
                 Cluster.Task("c", Agent, 0), Cluster.Task("d", Agent, 0) with { NodeId = lost.Id },
             ]);
-        var node = new FakeNode { Current = state with { Nodes = state.Nodes.Add(lost.Id, lost) } };
+        var node = new FakeNode { Current = state with { Nodes = state.Nodes.SetItem(lost.Id, lost) } };
         var status = (await node.SendAsync("GET", "/services?status=true")).Json.EnumerateArray().ToDictionary(
             s => s.GetProperty("ID").GetString()!, s =>
                 $"{Count(s, "RunningTasks")}/{Count(s, "DesiredTasks")}, {Count(s, "CompletedTasks")} done");

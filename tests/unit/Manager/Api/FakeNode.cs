@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -161,9 +162,9 @@ internal static class Cluster
     internal static ClusterState State(IEnumerable<Service>? services = null, IEnumerable<ServiceTask>? tasks = null,
         IEnumerable<Network>? networks = null) => ClusterState.Empty with
     {
-        Services = ClusterState.Empty.Services.AddRange((services ?? []).Select(s => KeyValuePair.Create(s.Id, s))),
-        Tasks = ClusterState.Empty.Tasks.AddRange((tasks ?? []).Select(t => KeyValuePair.Create(t.Id, t))),
-        Networks = ClusterState.Empty.Networks.AddRange((networks ?? []).Select(n => KeyValuePair.Create(n.Id, n))),
+        Services = (services ?? []).Aggregate(ClusterState.Empty.Services, (all, s) => all.SetItem(s.Id, s)),
+        Tasks = TaskTable.Empty.SetItems((tasks ?? [])),
+        Networks = (networks ?? []).Aggregate(ClusterState.Empty.Networks, (all, n) => all.SetItem(n.Id, n)),
         Swarm = new Swarm { Id = "swarm" },
     };
 }

@@ -68,7 +68,7 @@ public sealed class LogFollowerTests
     private static async Task<List<string>> ReadAsync(ITaskLogs logs, int lines)
     {
         var node = new FakeNode { Current = Cluster.State(tasks: [Task1]) };
-        node.Current = node.Current with { Nodes = node.Current.Nodes.Add(new("self"), new() { Id = new("self") }) };
+        node.Current = node.Current with { Nodes = node.Current.Nodes.SetItem(new("self"), new() { Id = new("self") }) };
         var follower = new LogFollower(node, logs, _ => true, new() { Follow = true }, new(new HastyClock(), NullLogger.Instance));
         using var enough = new CancellationTokenSource();
         var got = new List<string>();

@@ -58,7 +58,7 @@ public sealed class MemberStatusTests
         {
             Current = swarm with
             {
-                Nodes = swarm.Nodes.Add(other,
+                Nodes = swarm.Nodes.SetItem(other,
                     new() { Id = other, Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = "192.0.2.2:2377" } }),
             },
             View = new(self, self, [new(new(1), self, Votes: true, Reachable: true), new(new(2), other, Votes: true, leaderHears)])

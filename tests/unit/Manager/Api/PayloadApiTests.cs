@@ -11,8 +11,8 @@ public sealed class PayloadApiTests
     {
         Current = Cluster.State() with
         {
-            Secrets = ClusterState.Empty.Secrets.Add("aaa1", Secret("aaa1", "db")).Add("aab2", Secret("aab2", "db_old")),
-            Configs = ClusterState.Empty.Configs.Add(
+            Secrets = ClusterState.Empty.Secrets.SetItem("aaa1", Secret("aaa1", "db")).SetItem("aab2", Secret("aab2", "db_old")),
+            Configs = ClusterState.Empty.Configs.SetItem(
                 "ccc3", new() { Id = "ccc3", Spec = new() { Name = "db", Data = "open"u8.ToArray() } }),
         },
     };

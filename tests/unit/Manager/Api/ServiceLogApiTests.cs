@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Shared.Http;
@@ -30,7 +31,7 @@ public sealed class ServiceLogApiTests : ShopScene
         var node = Node();
         node.Logs[new TaskId("t1")] = [new LogRecord { Time = DateTimeOffset.UnixEpoch, Stream = "stdout", Line = "fine\n"u8.ToArray() }];
         var before = node.Current;
-        node.BeforeRead = () => node.Current = before with { Tasks = before.Tasks.Clear() };
+        node.BeforeRead = () => node.Current = before with { Tasks = TaskTable.Empty };
         var router = node.Router();
         var call = await ApiCall.SendAsync(router, "GET", "/services/shop_web/logs?stdout=1&details=1");
         Assert.Contains("fine", call.Text, StringComparison.Ordinal);

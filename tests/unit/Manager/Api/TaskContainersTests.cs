@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -25,7 +26,7 @@ public sealed class TaskContainersTests
 
     private static readonly ClusterState State = ClusterState.Empty with
     {
-        Tasks = ClusterState.Empty.Tasks.AddRange(Tasks.Select(t => KeyValuePair.Create(t.Id, t))),
+        Tasks = TaskTable.Empty.SetItems(Tasks),
     };
 
     private static string Id(char letter) => new(letter, 25);

@@ -59,7 +59,7 @@ public sealed class WatchPlanTests
     public void A_manager_is_sent_again_when_only_its_gossip_status_has_changed()
     {
         var node = new Node { Id = new("m"), Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = "10.0.0.1:2377" } };
-        var state = ClusterState.Empty with { Nodes = ClusterState.Empty.Nodes.Add(node.Id, node) };
+        var state = ClusterState.Empty with { Nodes = ClusterState.Empty.Nodes.SetItem(node.Id, node) };
         WatchedState Seen(bool reachable) => WatchPlan.Select(
             state, new(null, null, ApiFilters.None), new("self"),
             new(new("self"), new("self"), [new(new(1), node.Id, Votes: true, reachable)]));

@@ -120,7 +120,7 @@ public sealed class OverlayPlanTests
     private OverlayTable Plan(int node, params NetworkId[] existing) =>
         OverlayPlan.Part(OverlayPlan.BuildAll(scene.State), new($"node-{node}"), [.. existing.Select(n => scene.State.Networks[n])]);
 
-    private IEnumerable<RemoteEndpoint> Elsewhere(int node) => scene.State.Tasks.Values.Where(t => t.NodeId != new NodeId($"node-{node}"))
+    private IEnumerable<RemoteEndpoint> Elsewhere(int node) => scene.State.Tasks.Scan().Where(t => t.NodeId != new NodeId($"node-{node}"))
         .Select(t => new RemoteEndpoint(
             t.NetworksAttachments[0].NetworkId, t.NetworksAttachments[0].Addresses[0].Split('/')[0], $"192.0.2.{t.NodeId.Value[^1]}"));
 }

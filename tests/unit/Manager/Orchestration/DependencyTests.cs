@@ -293,7 +293,7 @@ public sealed class DependencyTests
         };
 
     private ServiceTask TaskOf(ServiceId service) =>
-        scene.State.Tasks.Values.Where(t => t.ServiceId == service).OrderBy(t => t.CreatedAt)
+        scene.State.Tasks.Scan().Where(t => t.ServiceId == service).OrderBy(t => t.CreatedAt)
             .ThenBy(t => t.DesiredState <= TaskState.Running).Last();
 
     private void Run()

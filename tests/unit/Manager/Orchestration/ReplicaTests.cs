@@ -56,7 +56,7 @@ public sealed class ReplicaTests
         scene.Obey();
         scene.Settle();
         Assert.Empty(scene.State.Services);
-        Assert.Empty(scene.State.Tasks);
+        Assert.Empty(scene.State.Tasks.Scan());
     }
 
     [Fact]

@@ -87,7 +87,7 @@ public sealed class RolePlanTests
     private static ClusterState State(Node[] nodes) => ClusterState.Empty with
     {
         Swarm = new Swarm { Id = "swarm" },
-        Nodes = ClusterState.Empty.Nodes.AddRange(nodes.Select(n => KeyValuePair.Create(n.Id, n))),
+        Nodes = nodes.Aggregate(ClusterState.Empty.Nodes, (all, n) => all.SetItem(n.Id, n)),
     };
 
     private static Node Node(string id, NodeRole role, NodeState state = NodeState.Ready) => new()

@@ -52,7 +52,7 @@ public sealed class VolumeAffinityTests
             scene.Report(Live, end);
         }
 
-        Assert.DoesNotContain(first.Id, scene.State.Tasks.Keys);
+        Assert.DoesNotContain(first.Id, scene.State.Tasks.Scan().Select(t => t.Id));
     }
 
     [Fact]

@@ -17,8 +17,8 @@ public sealed class SnapshotTests
             foreach (var act in acts)
                 Act(scene, act);
             var restored = Restore(scene.State);
-            var sharing = scene.State.Tasks.Values.Select(t => t.Spec).Distinct(ReferenceEqualityComparer.Instance).Count();
-            var sharingAfter = restored.Tasks.Values.Select(t => t.Spec).Distinct(ReferenceEqualityComparer.Instance).Count();
+            var sharing = scene.State.Tasks.Scan().Select(t => t.Spec).Distinct(ReferenceEqualityComparer.Instance).Count();
+            var sharingAfter = restored.Tasks.Scan().Select(t => t.Spec).Distinct(ReferenceEqualityComparer.Instance).Count();
             return StateSnapshot.Digest(restored) == StateSnapshot.Digest(scene.State) && sharingAfter <= sharing;
         }));
 

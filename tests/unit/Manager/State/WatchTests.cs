@@ -64,15 +64,15 @@ public sealed class WatchTests
         var any = broadcast.WantedAsync(() => current, s => s.Index > 1, stop);
         Assert.False(any.IsCompleted);
 
-        Apply(current with { Index = 2, Configs = current.Configs.Add("c", new() { Id = "c", Spec = new() }) });
+        Apply(current with { Index = 2, Configs = current.Configs.SetItem("c", new() { Id = "c", Spec = new() }) });
         Assert.Equal(2u, (await any).Index);
         Assert.False(work.IsCompleted || members.IsCompleted);
 
-        Apply(current with { Index = 3, Nodes = current.Nodes.Add(new("n"), new() { Id = new("n") }) });
+        Apply(current with { Index = 3, Nodes = current.Nodes.SetItem(new("n"), new() { Id = new("n") }) });
         Assert.Equal(3u, (await members).Index);
         Assert.False(work.IsCompleted);
 
-        Apply(current with { Index = 4, Services = current.Services.Add(new("s"), new() { Id = new("s"), Spec = new() { Name = "s" } }) });
+        Apply(current with { Index = 4, Services = current.Services.SetItem(new("s"), new() { Id = new("s"), Spec = new() { Name = "s" } }) });
         Assert.Equal(4u, (await work).Index);
 
         void Apply(ClusterState state)

@@ -50,9 +50,9 @@ public sealed class SpecRoutesTests
             IsBroken = isBroken,
             Current = state with
             {
-                Nodes = state.Nodes.Add(Self.Id, Self),
-                Secrets = state.Secrets.Add("x1", new() { Id = "x1", Spec = new() { Name = "s" } }),
-                Configs = state.Configs.Add("x1", new() { Id = "x1", Spec = new() { Name = "c" } }),
+                Nodes = state.Nodes.SetItem(Self.Id, Self),
+                Secrets = state.Secrets.SetItem("x1", new() { Id = "x1", Spec = new() { Name = "s" } }),
+                Configs = state.Configs.SetItem("x1", new() { Id = "x1", Spec = new() { Name = "c" } }),
             },
         };
         node.HostNetworks.Add(new() { Id = new("b1"), Name = "bridge", Scope = "local", Driver = "bridge" });

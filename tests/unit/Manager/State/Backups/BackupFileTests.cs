@@ -33,7 +33,7 @@ public sealed class BackupFileTests
         var service = Assert.Single(state.Services.Values);
         Assert.Equal(("web", 2UL, "password"), (service.Spec.Name, service.Spec.Mode.Replicated!.Replicas,
             service.Spec.TaskTemplate.ContainerSpec!.Secrets.Single().SecretName));
-        Assert.Equal(2, state.Tasks.Values.Count(t => t.DesiredState <= Orchestrator.Shared.Model.TaskState.Running));
+        Assert.Equal(2, state.Tasks.Scan().Count(t => t.DesiredState <= Orchestrator.Shared.Model.TaskState.Running));
         Assert.Equal((32, true), (state.Security!.UnlockKey!.Length, state.Swarm!.Spec.EncryptionConfig.AutoLockManagers));
     }
 

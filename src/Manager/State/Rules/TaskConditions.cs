@@ -1,0 +1,31 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>The predicates on one task that plans, indexes and the dispatcher share.</summary>
+internal static class TaskConditions
+{
+    extension(ServiceTask task)
+    {
+        /// <summary>It is meant to run, now or after a delay.</summary>
+        internal bool IsLive => task.DesiredState <= TaskState.Running;
+
+        /// <summary>It runs, is meant to run and is healthy. An unhealthy task gets no more connections before it is stopped.</summary>
+        internal bool IsServing => task is { Status: { State: TaskState.Running, Err: null }, DesiredState: TaskState.Running };
+
+        /// <summary>It has a node and has not ended there, so it holds its reservations and host ports.</summary>
+        internal bool OccupiesNode => task.Status.State is >= TaskState.Assigned and <= TaskState.Running;
+
+        /// <summary>No host has anything of it: it never reached one, or it has ended there. Until then it holds its addresses.</summary>
+        internal bool IsGone => !task.IsLive && !task.OccupiesNode;
+
+        /// <summary>Its container was started and its hooks have ended, or it has completed.</summary>
+        internal bool HasStarted => task.Status.State switch
+        {
+            TaskState.Starting => task is { Status: { ContainerStatus: not null, RunsHooks: false }, DesiredState: TaskState.Running },
+            TaskState.Running => task.DesiredState == TaskState.Running,
+            TaskState.Complete => true,
+            _ => false,
+        };
+    }
+}

@@ -1,0 +1,33 @@
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Tables;
+
+/// <summary>The sums over the tasks that occupy a node.</summary>
+/// <param name="LiveTasks">A task that has to stop keeps its resources until it has ended, but is not counted here.</param>
+/// <param name="HostPorts">The number of ports that the tasks publish in host mode.</param>
+internal readonly record struct NodeUsage(long NanoCpus, long MemoryBytes, int LiveTasks, int HostPorts)
+{
+    /// <param name="sign">1 to add the task, -1 to take it out.</param>
+    internal NodeUsage Add(ServiceTask? task, int sign) => task is null || !task.OccupiesNode ? this : new(
+        NanoCpus + (sign * (task.Spec.Resources?.Reservations?.NanoCpus ?? 0)),
+        MemoryBytes + (sign * (task.Spec.Resources?.Reservations?.MemoryBytes ?? 0)),
+        LiveTasks + (task.IsLive ? sign : 0),
+        HostPorts + (sign * task.HostPorts.Count));
+}
+
+/// <summary>The index of the tasks that name one node, in whatever state. The node may have been removed.</summary>
+internal sealed record NodeTasks(BTreeMap<TaskId, ServiceTask> Tasks, NodeUsage Usage)
+{
+    internal static NodeTasks Empty { get; } = new(BTreeMap<TaskId, ServiceTask>.Empty, default);
+
+    /// <summary>Returns the index with one task added, changed or removed; null if no task is left.</summary>
+    internal NodeTasks? With(ServiceTask? before, ServiceTask? after, EditBatch batch)
+    {
+        var next = new NodeTasks(Tasks.SetOrRemove((after ?? before)!.Id, after, batch), Usage.Add(before, -1).Add(after, 1));
+        Invariant.Assert(next.Usage.LiveTasks >= 0 && next.Usage.LiveTasks <= next.Tasks.Count, "a node's live tasks are among its tasks");
+        Invariant.Assert(next.Tasks.Count > 0 || next.Usage == default, "a node without tasks has no usage");
+        return next.Tasks.Count == 0 ? null : next;
+    }
+}

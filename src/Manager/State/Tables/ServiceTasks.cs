@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Tables;
+
+/// <summary>The index of one service's tasks. Tasks are read through <see cref="TaskTable"/>, which counts the reads.</summary>
+internal sealed record ServiceTasks
+{
+    internal static ServiceTasks Empty { get; } = new();
+
+    /// <summary>The tasks of each slot, oldest first.</summary>
+    internal BTreeMap<SlotId, ImmutableArray<ServiceTask>> Slots { get; private init; } =
+        BTreeMap<SlotId, ImmutableArray<ServiceTask>>.Empty;
+
+    internal TaskCounts Counts { get; private init; }
+
+    /// <summary>In no defined order: it depends on the edits that led here.</summary>
+    internal ImmutableArray<TemplateCounts> Templates { get; private init; } = [];
+
+    /// <summary>The number of live tasks that occupy each node.</summary>
+    internal BTreeMap<NodeId, int> LiveByNode { get; private init; } = BTreeMap<NodeId, int>.Empty;
+
+    /// <summary>The number of tasks on each network that are not gone.</summary>
+    internal BTreeMap<NetworkId, int> ByNetwork { get; private init; } = BTreeMap<NetworkId, int>.Empty;
+
+    /// <summary>The slots with tasks that wait for their start: their desired state is ready.</summary>
+    internal BTreeMap<SlotId, int> PreparedSlots { get; private init; } = BTreeMap<SlotId, int>.Empty;
+
+    /// <summary>The slots with tasks that have an error.</summary>
+    internal BTreeMap<SlotId, int> SlotsWithErrors { get; private init; } = BTreeMap<SlotId, int>.Empty;
+
+    /// <summary>Returns the index with one task added, changed or removed; null if no task is left.</summary>
+    internal ServiceTasks? With(ServiceTask? before, ServiceTask? after, EditBatch batch)
+    {
+        var slot = SlotId.For(after ?? before!);
+        var old = Slots.GetValueOrDefault(slot, []);
+        var tasks = Replace(old, before, after);
+        if (tasks.IsEmpty && Slots.Count == 1)
+            return null;
+        var templates = Templates;
+        var counts = Counts;
+        if (before is not null)
+            (templates, counts) = (CountTask(templates, before, -1), counts.Add(before, -1));
+        if (after is not null)
+            (templates, counts) = (CountTask(templates, after, 1), counts.Add(after, 1));
+        templates = CountSlot(CountSlot(templates, old, -1), tasks, 1).RemoveAll(t => t.Tasks.All == 0);
+        return new()
+        {
+            Slots = tasks.IsEmpty ? Slots.Remove(slot, batch) : Slots.SetItem(slot, tasks, batch),
+            Counts = counts,
+            Templates = templates,
+            LiveByNode = Count(LiveByNode, static t => t.IsLive && t.OccupiesNode ? t.NodeId : null, before, after, batch),
+            ByNetwork = CountNetworks(before, after, batch),
+            PreparedSlots = Count(PreparedSlots, static t => t.DesiredState == TaskState.Ready ? SlotId.For(t) : null, before, after, batch),
+            SlotsWithErrors = Count(SlotsWithErrors, static t => t.Status.Err is { Length: > 0 } ? SlotId.For(t) : null, before, after, batch),
+        };
+    }
+
+    private static ImmutableArray<ServiceTask> Replace(ImmutableArray<ServiceTask> tasks, ServiceTask? before, ServiceTask? after)
+    {
+        var at = 0;
+        while (at < tasks.Length && IsOlder(tasks[at], before ?? after!))
+            at++;
+        if (before is null)
+            return tasks.Insert(at, after!);
+        Invariant.Assert(at < tasks.Length && ReferenceEquals(tasks[at], before), "a stored task is in its slot");
+        return after is null ? tasks.RemoveAt(at) : tasks.SetItem(at, after);
+    }
+
+    private static bool IsOlder(ServiceTask a, ServiceTask b) =>
+        a.CreatedAt != b.CreatedAt ? a.CreatedAt < b.CreatedAt : a.Id.CompareTo(b.Id) < 0;
+
+    private static BTreeMap<TKey, int> Count<TKey>(
+        BTreeMap<TKey, int> counts, Func<ServiceTask, TKey?> key, ServiceTask? before, ServiceTask? after, EditBatch batch)
+        where TKey : struct, IComparable<TKey>
+    {
+        var (old, now) = (before is null ? null : key(before), after is null ? null : key(after));
+        if (EqualityComparer<TKey?>.Default.Equals(old, now))
+            return counts;
+        counts = old is { } left ? counts.AddCount(left, -1, batch) : counts;
+        return now is { } entered ? counts.AddCount(entered, 1, batch) : counts;
+    }
+
+    private static ImmutableArray<TemplateCounts> CountTask(ImmutableArray<TemplateCounts> templates, ServiceTask task, int sign) =>
+        Find(templates, task) is var at and >= 0
+            ? templates.SetItem(at, templates[at] with { Tasks = templates[at].Tasks.Add(task, sign) })
+            : templates.Add(new(task.Spec, task.JobIteration?.Index, default(TaskCounts).Add(task, sign), 0, 0));
+
+    private static ImmutableArray<TemplateCounts> CountSlot(ImmutableArray<TemplateCounts> templates, ImmutableArray<ServiceTask> slot, int sign)
+    {
+        if (slot is not [.., var newest])
+            return templates;
+        var at = Find(templates, newest);
+        var completed = newest.Status.State == TaskState.Complete ? sign : 0;
+        return templates.SetItem(
+            at, templates[at] with { Slots = templates[at].Slots + sign, CompletedSlots = templates[at].CompletedSlots + completed });
+    }
+
+    private static int Find(ImmutableArray<TemplateCounts> templates, ServiceTask task)
+    {
+        var at = templates.Length - 1;
+        while (at >= 0 && !(ReferenceEquals(templates[at].Template, task.Spec) && templates[at].JobIteration == task.JobIteration?.Index))
+            at--;
+        return at;
+    }
+
+    private BTreeMap<NetworkId, int> CountNetworks(ServiceTask? before, ServiceTask? after, EditBatch batch)
+    {
+        var old = before is null || before.IsGone ? [] : before.NetworksAttachments;
+        var now = after is null || after.IsGone ? [] : after.NetworksAttachments;
+        var counts = ByNetwork;
+        if (ReferenceEquals(old, now))
+            return counts;
+        for (var i = 0; i < old.Count; i++)
+            counts = counts.AddCount(old[i].NetworkId, -1, batch);
+        for (var i = 0; i < now.Count; i++)
+            counts = counts.AddCount(now[i].NetworkId, 1, batch);
+        return counts;
+    }
+}

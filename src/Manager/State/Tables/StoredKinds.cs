@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Tables;
+
+/// <summary>
+/// Registers the kinds of stored objects. Apply, snapshots, watchers and the waiting of loops all work from this list. A new kind needs an
+/// entry here, and the members of <see cref="ClusterState"/> and <see cref="SnapshotRecord"/> that the entry names.
+/// </summary>
+/// <remarks>Tasks are not in the list: they have indexes and a snapshot record of their own (<see cref="TaskTable"/>).</remarks>
+internal static class StoredKinds
+{
+    internal static readonly StoredKind<NodeId, Revocation> Revocations = new()
+    {
+        Key = r => r.NodeId, Get = state => state.Revocations, Set = (state, table) => state with { Revocations = table },
+        ToRecord = r => new() { Revocation = r }, FromRecord = record => record.Revocation, Part = StateParts.Members,
+    };
+
+    internal static readonly StoredKind<NodeId, Node> Nodes = new()
+    {
+        Key = n => n.Id, Get = state => state.Nodes, Set = (state, table) => state with { Nodes = table },
+        ToRecord = n => new() { Node = n }, FromRecord = record => record.Node, Part = StateParts.Members, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<NetworkId, Network> Networks = new()
+    {
+        Key = n => n.Id, Get = state => state.Networks, Set = (state, table) => state with { Networks = table },
+        ToRecord = n => new() { Network = n }, FromRecord = record => record.Network, Part = StateParts.Work, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<NetworkId, Network> LeavingNetworks = new()
+    {
+        Key = n => n.Id, Get = state => state.LeavingNetworks, Set = (state, table) => state with { LeavingNetworks = table },
+        ToRecord = n => new() { LeavingNetwork = n }, FromRecord = record => record.LeavingNetwork, Part = StateParts.Work,
+    };
+
+    internal static readonly StoredKind<string, Attachment> Attachments = new()
+    {
+        Key = a => a.Key, Get = state => state.Attachments, Set = (state, table) => state with { Attachments = table },
+        ToRecord = a => new() { Attachment = a }, FromRecord = record => record.Attachment, Part = StateParts.Work,
+    };
+
+    internal static readonly StoredKind<string, Secret> Secrets = new()
+    {
+        Key = s => s.Id, Get = state => state.Secrets, Set = (state, table) => state with { Secrets = table },
+        ToRecord = s => new() { Secret = s }, FromRecord = record => record.Secret, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<string, Config> Configs = new()
+    {
+        Key = c => c.Id, Get = state => state.Configs, Set = (state, table) => state with { Configs = table },
+        ToRecord = c => new() { Config = c }, FromRecord = record => record.Config, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<ServiceId, Service> Services = new()
+    {
+        Key = s => s.Id, Get = state => state.Services, Set = (state, table) => state with { Services = table },
+        ToRecord = s => new() { Service = s }, FromRecord = record => record.Service, Part = StateParts.Work, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<ServiceId, RegistryLogin> RegistryLogins = new()
+    {
+        Key = l => l.ServiceId, Get = state => state.RegistryLogins, Set = (state, table) => state with { RegistryLogins = table },
+        ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin, Part = StateParts.Work,
+    };
+
+    /// <summary>In the order of a snapshot.</summary>
+    internal static readonly ImmutableArray<StoredKind> All =
+        [Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins];
+}
