@@ -121,6 +121,12 @@ public sealed record NodeDescription
     /// by nodes of release 0.1.0.
     /// </summary>
     public string? TunnelKey { get; init; }
+
+    /// <summary>
+    /// The most memory that the daemon's heap may take, if its cgroup allows it less than the machine has. Tasks run in other cgroups, so
+    /// it does not limit <see cref="Resources"/>. Not in Docker's API, and not reported by nodes before release 0.11.0.
+    /// </summary>
+    public long? HeapLimitBytes { get; init; }
 }
 
 /// <summary>An operating system and CPU architecture, which a node has or a task's placement requires.</summary>
