@@ -49,7 +49,15 @@ public sealed record ClusterState
     internal ServiceIndex ServiceIndex { get; private init; } = ServiceIndex.Empty;
 
     public TaskTable Tasks { get; init; } = TaskTable.Empty;
-    public BTreeMap<NetworkId, Network> Networks { get; init; } = BTreeMap<NetworkId, Network>.Empty;
+
+    public BTreeMap<NetworkId, Network> Networks
+    {
+        get;
+        init => (field, NetworkNames) = (value, NetworkNames.Follow(field, value, static x => (x.Name, x.Id.Value)));
+    } = BTreeMap<NetworkId, Network>.Empty;
+
+    /// <summary>Follows <see cref="Networks"/>.</summary>
+    internal NameIndex NetworkNames { get; private init; } = NameIndex.Empty;
 
     /// <summary>Containers that were manually attached to networks, by <see cref="Attachment.Key"/>.</summary>
     public BTreeMap<string, Attachment> Attachments { get; init; } = BTreeMap<string, Attachment>.Empty;
@@ -57,8 +65,23 @@ public sealed record ClusterState
     /// <summary>Removed networks that tasks still use. The API no longer shows them, but their subnets are not free yet.</summary>
     public BTreeMap<NetworkId, Network> LeavingNetworks { get; init; } = BTreeMap<NetworkId, Network>.Empty;
 
-    public BTreeMap<string, Secret> Secrets { get; init; } = BTreeMap<string, Secret>.Empty;
-    public BTreeMap<string, Config> Configs { get; init; } = BTreeMap<string, Config>.Empty;
+    public BTreeMap<string, Secret> Secrets
+    {
+        get;
+        init => (field, SecretNames) = (value, SecretNames.Follow(field, value, static x => (x.Spec.Name, x.Id)));
+    } = BTreeMap<string, Secret>.Empty;
+
+    /// <summary>Follows <see cref="Secrets"/>.</summary>
+    internal NameIndex SecretNames { get; private init; } = NameIndex.Empty;
+
+    public BTreeMap<string, Config> Configs
+    {
+        get;
+        init => (field, ConfigNames) = (value, ConfigNames.Follow(field, value, static x => (x.Spec.Name, x.Id)));
+    } = BTreeMap<string, Config>.Empty;
+
+    /// <summary>Follows <see cref="Configs"/>.</summary>
+    internal NameIndex ConfigNames { get; private init; } = NameIndex.Empty;
 
     /// <summary>Registry credentials, by the service that they were sent with.</summary>
     public BTreeMap<ServiceId, RegistryLogin> RegistryLogins { get; init; } = BTreeMap<ServiceId, RegistryLogin>.Empty;
@@ -74,6 +97,12 @@ public sealed record ClusterState
 
     /// <summary>The newest changes by clients.</summary>
     public AuditTrail Audit { get; init; } = AuditTrail.Empty;
+
+    internal Network? NetworkNamed(string name) => NetworkNames.Find(name) is { } id ? Networks[new(id)] : null;
+
+    internal Secret? SecretNamed(string name) => SecretNames.Find(name) is { } id ? Secrets[id] : null;
+
+    internal Config? ConfigNamed(string name) => ConfigNames.Find(name) is { } id ? Configs[id] : null;
 
     /// <summary>
     /// Whether any of the parts has changed since the earlier state. Apply makes a new collection only for what it changes, so references

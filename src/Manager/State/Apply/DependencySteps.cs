@@ -9,14 +9,15 @@ namespace Orchestrator.Manager.State.Apply;
 internal static class DependencySteps
 {
     /// <summary>To be called when the draft holds the service's new spec.</summary>
-    internal static void Refuse(Draft draft, ServiceSpec spec, string where)
+    /// <param name="cycle">The result of <see cref="FindCycle"/>, if it serves several services.</param>
+    internal static void Refuse(Draft draft, ServiceSpec spec, string where, Lazy<IReadOnlyList<string>?>? cycle = null)
     {
         if (spec.Orch is not { } extension)
             return;
         var field = where.Length == 0 ? "Orch.DependsOn" : where + ".Orch.DependsOn";
         foreach (var need in extension.DependsOn)
         {
-            var other = draft.Services.Values.FirstOrDefault(s => !s.PendingDelete && s.Spec.Name == need.Service);
+            var other = draft.ServiceIndex.Named(need.Service);
             if (other is null && !need.Optional)
                 draft.Refuse(RefusalKind.Invalid, $"service {spec.Name} depends on {need.Service}, which does not exist", field);
             if (other is not null && need.Condition == DependencyCondition.Completed && !other.Spec.Mode.IsJob
@@ -29,11 +30,14 @@ internal static class DependencySteps
             }
         }
 
-        var needs = draft.Services.Values.Where(s => !s.PendingDelete && s.Spec.Orch is not null)
-            .GroupBy(s => s.Spec.Name, StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, IReadOnlyList<string> (g) => [.. g.First().Spec.Orch!.DependsOn.Select(d => d.Service)],
-                StringComparer.Ordinal);
-        if (DependencyCycle.Find(needs) is { } cycle && cycle.Contains(spec.Name))
-            draft.Refuse(RefusalKind.Invalid, $"services wait for each other in a circle: {string.Join(" → ", cycle)}", field);
+        // A service that nothing depends on is in no cycle.
+        if (draft.ServiceIndex.DependentsOf(spec.Name).Any() && (cycle is null ? FindCycle(draft) : cycle.Value) is { } names
+            && names.Contains(spec.Name))
+            draft.Refuse(RefusalKind.Invalid, $"services wait for each other in a circle: {string.Join(" → ", names)}", field);
     }
+
+    /// <summary>The first cycle among all services. It passes over those that have dependencies.</summary>
+    internal static IReadOnlyList<string>? FindCycle(Draft draft) => DependencyCycle.Find(
+        draft.ServiceIndex.ByDependency.Values.DistinctBy(s => s.Spec.Name, StringComparer.Ordinal).ToDictionary(
+            s => s.Spec.Name, IReadOnlyList<string> (s) => [.. s.Spec.Orch!.DependsOn.Select(d => d.Service)], StringComparer.Ordinal));
 }

@@ -46,6 +46,12 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     internal BTreeMap<string, Secret> Secrets => state.Secrets;
     internal BTreeMap<string, Config> Configs => state.Configs;
 
+    internal Network? NetworkNamed(string name) => state.NetworkNamed(name);
+
+    internal Secret? SecretNamed(string name) => state.SecretNamed(name);
+
+    internal Config? ConfigNamed(string name) => state.ConfigNamed(name);
+
     /// <summary>Brings the indexes up to date. For one task, <see cref="FindTask"/> is cheaper.</summary>
     internal TaskTable Tasks
     {

@@ -12,7 +12,7 @@ internal static class NetworkSteps
 {
     internal static void Create(Draft draft, NetworkId id, NetworkCreateRequest spec, string where = "")
     {
-        if (draft.Networks.Values.Any(n => n.Name == spec.Name))
+        if (draft.NetworkNamed(spec.Name) is not null)
             draft.Refuse(RefusalKind.Conflict, $"network with name {spec.Name} already exists", where);
         var ingress = spec.Ingress && draft.Has(ClusterCapabilities.CustomIngress);
         if (ingress && draft.Networks.Values.FirstOrDefault(n => n.Ingress) is { } present)

@@ -3,20 +3,17 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>All stored secrets or all stored configs, and the word for one of them.</summary>
-internal sealed record PayloadKind(string Noun, IEnumerable<StoredPayload> All, Func<string, StoredPayload?> Find)
-{
-    internal StoredPayload? Named(string name) => All.FirstOrDefault(p => p.Content.Name == name);
-}
+/// <summary>The look-ups of secrets or of configs, by id and by name, and the word for one of them.</summary>
+internal sealed record PayloadKind(string Noun, Func<string, StoredPayload?> Find, Func<string, StoredPayload?> Named);
 
 /// <summary>
 /// Creates, labels and removes secrets and configs, and resolves services' references to them. The rules and messages are swarmkit's.
 /// </summary>
 internal static class PayloadSteps
 {
-    internal static PayloadKind Secrets(Draft draft) => new("secret", draft.Secrets.Values, id => draft.Secrets.GetValueOrDefault(id));
+    internal static PayloadKind Secrets(Draft draft) => new("secret", id => draft.Secrets.GetValueOrDefault(id), draft.SecretNamed);
 
-    internal static PayloadKind Configs(Draft draft) => new("config", draft.Configs.Values, id => draft.Configs.GetValueOrDefault(id));
+    internal static PayloadKind Configs(Draft draft) => new("config", id => draft.Configs.GetValueOrDefault(id), draft.ConfigNamed);
 
     internal static void Create(Draft draft, StoredPayload made, string where)
     {
@@ -59,7 +56,8 @@ internal static class PayloadSteps
     /// <summary>The names of the services whose spec refers to it.</summary>
     internal static IReadOnlyList<string> Users(Draft draft, StoredPayload stored) =>
     [
-        .. draft.Services.Values.Where(s => !s.PendingDelete && s.Spec.TaskTemplate.ContainerSpec is { } container
+        .. draft.ServiceIndex.References.Using(stored.Id).Select(id => draft.Services[id])
+            .Where(s => s.Spec.TaskTemplate.ContainerSpec is { } container
                 && (stored is Secret
                     ? container.Secrets.Any(r => r.SecretId == stored.Id)
                     : container.Configs.Any(r => r.ConfigId == stored.Id)))

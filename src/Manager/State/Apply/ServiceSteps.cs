@@ -221,7 +221,8 @@ internal static class ServiceSteps
         if (ports.Count == 0)
             return;
         var numbers = ports.Select(p => p.PublishedPort).ToHashSet();
-        var held = draft.Services.Values.Where(s => s.Id != id && !s.PendingDelete)
+        var held = numbers.SelectMany(number => draft.ServiceIndex.References.Publishing(number)).Distinct().Order()
+            .Where(other => other != id).Select(other => draft.Services[other])
             .SelectMany(s => HeldPorts(s).Where(p => numbers.Contains(p.PublishedPort)), (other, taken) => (Other: other, Taken: taken))
             .ToLookup(h => h.Taken.PublishedPort);
         foreach (var port in ports)

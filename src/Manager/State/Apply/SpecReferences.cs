@@ -75,9 +75,7 @@ internal static class SpecReferences
     };
 
     internal static Network? Find(Draft draft, string nameOrId) =>
-        draft.Networks.TryGetValue(new(nameOrId), out var byId)
-            ? byId
-            : draft.Networks.Values.FirstOrDefault(n => n.Name == nameOrId) ?? Predefined(draft, nameOrId);
+        draft.Networks.GetValueOrDefault(new(nameOrId)) ?? draft.NetworkNamed(nameOrId) ?? Predefined(draft, nameOrId);
 
     /// <summary>Managers of release 0.1.0 do not accept the network <c>bridge</c> for a service.</summary>
     private static Network? Predefined(Draft draft, string name) =>

@@ -27,15 +27,16 @@ internal static class StackSteps
         if (spec.Prune)
             changes.AddRange(Prune(draft, command));
 
-        var services = new List<(ServiceId Id, ServiceSpec Spec, string Where)>();
+        var services = new DeployedServices();
         for (var i = 0; i < spec.Services.Count; i++)
             changes.Add(Service(draft, command, spec.Services[i], command.ServiceIds[i], services));
 
         // Ports are checked when every service has its new ones, so that two services of a stack can exchange theirs.
-        foreach (var (id, stored, where) in services)
+        var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));
+        foreach (var (id, stored, where) in services.All)
         {
             ServiceSteps.RefuseTakenPorts(draft, id, stored, where);
-            DependencySteps.Refuse(draft, stored, where);
+            DependencySteps.Refuse(draft, stored, where, cycle);
         }
 
         // Last, when no service of the stack needs them any more.
@@ -47,7 +48,7 @@ internal static class StackSteps
     private static StackChange Network(Draft draft, DeployStack command, NetworkCreateRequest wanted, NetworkId id)
     {
         var where = $"networks.{wanted.Name}";
-        if (draft.Networks.Values.FirstOrDefault(n => n.Name == wanted.Name) is not { } existing)
+        if (draft.NetworkNamed(wanted.Name) is not { } existing)
         {
             NetworkSteps.Create(draft, id, wanted, where);
             return new("network", wanted.Name, id.Value, StackAction.Created);
@@ -73,21 +74,19 @@ internal static class StackSteps
         }
     }
 
-    private static StackChange Service(
-        Draft draft, DeployStack command, ServiceSpec wanted, ServiceId id, List<(ServiceId Id, ServiceSpec Spec, string Where)> services)
+    private static StackChange Service(Draft draft, DeployStack command, ServiceSpec wanted, ServiceId id, DeployedServices services)
     {
         var where = $"services.{wanted.Name}";
         var stored = SpecReferences.Resolve(draft, wanted, where);
-        if (draft.Services.Values.FirstOrDefault(s => !s.PendingDelete && s.Spec.Name == wanted.Name) is not { } existing)
+        if (draft.ServiceIndex.Named(wanted.Name) is not { } existing)
         {
             ServiceSteps.Put(draft, id, stored);
             LoginSteps.Set(draft, id, command.Registries.GetValueOrDefault(wanted.Name));
-            services.Add((id, stored, where));
+            services.Add(id, stored, where);
             return new("service", wanted.Name, id.Value, StackAction.Created);
         }
 
-        services.Add((existing.Id, stored, where));
-        if (services.Count(s => s.Id == existing.Id) > 1)
+        if (!services.Add(existing.Id, stored, where))
             draft.Refuse(RefusalKind.Invalid, $"service {wanted.Name} is named twice in stack {command.Name}", where);
         else if (!InStack(existing.Spec.Labels, command.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
@@ -124,5 +123,20 @@ internal static class StackSteps
             return "setting of attachable";
         var given = wanted.Ipam is { Config: [var first, ..] } ? first.Subnet : null;
         return given is not null && existing.Ipam.Config.All(c => c.Subnet != given) ? "subnet" : null;
+    }
+
+    /// <summary>The services of the stack with their stored specs, in the order of the stack.</summary>
+    private sealed class DeployedServices
+    {
+        private readonly HashSet<ServiceId> ids = [];
+
+        internal List<(ServiceId Id, ServiceSpec Spec, string Where)> All { get; } = [];
+
+        /// <summary>Returns false if the stack has named the service before.</summary>
+        internal bool Add(ServiceId id, ServiceSpec spec, string where)
+        {
+            All.Add((id, spec, where));
+            return ids.Add(id);
+        }
     }
 }

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tables;
 
-/// <summary>The indexes of the services that are not being removed.</summary>
+/// <summary>The indexes of the services. A service that is being removed is only in <see cref="Removing"/>.</summary>
 internal sealed record ServiceIndex
 {
     internal static ServiceIndex Empty { get; } = new();
@@ -14,6 +14,24 @@ internal sealed record ServiceIndex
     /// <summary>Each service under the name of every service that it depends on.</summary>
     internal BTreeMap<NameKey, Service> ByDependency { get; private init; } = BTreeMap<NameKey, Service>.Empty;
 
+    internal ServiceReferences References { get; private init; } = ServiceReferences.Empty;
+
+    internal BTreeMap<ServiceId, Service> Removing { get; private init; } = BTreeMap<ServiceId, Service>.Empty;
+
+    /// <summary>The sum of <see cref="SlotsOf"/> over all services.</summary>
+    internal long Slots { get; private init; }
+
+    /// <summary>The slots of a replicated service or job. A global one has none of its own: it has one for each node.</summary>
+    internal static long SlotsOf(ServiceMode mode) => (long)Math.Min(int.MaxValue, mode switch
+    {
+        { IsGlobal: true } => 0,
+        { ReplicatedJob: { } job } => job.TotalCompletions ?? job.MaxConcurrent ?? 1,
+        _ => mode.Replicated?.Replicas ?? 1,
+    });
+
+    internal IEnumerable<Service> WithNamePrefix(string prefix) => ByName.From(new(prefix, default))
+        .TakeWhile(entry => entry.Key.Name.StartsWith(prefix, StringComparison.Ordinal)).Select(entry => entry.Value);
+
     internal Service? Named(string name) => Under(ByName, name).FirstOrDefault();
 
     internal IEnumerable<Service> DependentsOf(string name) => ByDependency.Count == 0 ? [] : Under(ByDependency, name);
@@ -21,21 +39,31 @@ internal sealed record ServiceIndex
     internal ServiceIndex With(EntryChange<ServiceId, Service> change)
     {
         var (id, before, after) = change;
-        var (byName, byDependency) = (ByName, ByDependency);
+        var (byName, byDependency, slots) = (ByName, ByDependency, Slots);
         if (before is { PendingDelete: false })
         {
+            slots -= SlotsOf(before.Spec.Mode);
             byName = byName.Remove(new(before.Spec.Name, id));
             byDependency = Dependencies(before).Aggregate(byDependency, (map, key) => map.Remove(key));
         }
 
         if (after is { PendingDelete: false })
         {
+            slots += SlotsOf(after.Spec.Mode);
             byName = byName.SetItem(new(after.Spec.Name, id), after);
             byDependency = Dependencies(after).Aggregate(byDependency, (map, key) => map.SetItem(key, after));
         }
 
         var global = Global.SetOrRemove(id, after is { PendingDelete: false, Spec.Mode.IsGlobal: true } ? after : null);
-        return new() { Global = global, ByName = byName, ByDependency = byDependency };
+        return new()
+        {
+            Global = global,
+            ByName = byName,
+            ByDependency = byDependency,
+            References = References.With(change),
+            Removing = Removing.SetOrRemove(id, after is { PendingDelete: true } ? after : null),
+            Slots = slots,
+        };
     }
 
     private static IEnumerable<NameKey> Dependencies(Service service) =>

@@ -94,8 +94,10 @@ internal sealed record ServiceTasks
             return templates;
         var at = Find(templates, newest);
         var completed = newest.Status.State == TaskState.Complete ? sign : 0;
+        var done = RestartRule.IsDone(newest) && !slot.Any(static t => t.IsLive) ? sign : 0;
+        var old = templates[at];
         return templates.SetItem(
-            at, templates[at] with { Slots = templates[at].Slots + sign, CompletedSlots = templates[at].CompletedSlots + completed });
+            at, old with { Slots = old.Slots + sign, CompletedSlots = old.CompletedSlots + completed, DoneSlots = old.DoneSlots + done });
     }
 
     private static int Find(ImmutableArray<TemplateCounts> templates, ServiceTask task)
