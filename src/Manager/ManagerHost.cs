@@ -109,6 +109,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("control plane",
                     new ControlLoop(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>(), options.Reconcilers).RunAsync),
                 ("dispatcher", dispatcher.RunAsync),
+                ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
                 ("rotation of the CA",
                     new RotationLoop(cluster, options.Random, options.Time, options.Logs.CreateLogger<RotationLoop>()).RunAsync),
@@ -160,6 +161,8 @@ public sealed class ManagerHost : IAsyncDisposable
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
         if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");
+        if (TaskAdmission.DescribeExcess(cluster.Current) is { } excess)
+            yield return ("tasks", excess);
         if (JournalProblem is { } outage)
             yield return ("journal", outage);
     }
@@ -279,7 +282,7 @@ public sealed class ManagerHost : IAsyncDisposable
         while (true)
         {
             var state = cluster.Current;
-            var now = state.Nodes.Values.Where(n => n.ManagerStatus is not null)
+            var now = state.NodeIndex.Managers.Values.Where(n => n.ManagerStatus is not null)
                 .ToImmutableDictionary(n => new PeerId(MemberNumber.For(n.Id, n.ManagerStatus!.Member).Value), n => n.ManagerStatus!.Addr);
             foreach (var (peer, address) in now)
             {

@@ -11,7 +11,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary><c>/orch/stacks</c>: services, networks, secrets and configs under one name, deployed in one log entry.</summary>
+/// <summary><c>/orch/stacks</c>: services, networks, secrets and configs under one name, deployed as a whole or not at all.</summary>
 internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
 {
     /// <summary>The request holds the data of the stack's secrets and configs, each up to a megabyte.</summary>
@@ -116,7 +116,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
         });
     }
 
-    /// <summary>The log entry that the request asks for.</summary>
+    /// <summary>The command that the request asks for.</summary>
     private async Task<DeployStack> ReadAsync(ApiRequest request, List<string> warnings)
     {
         var name = request.Argument("name");
@@ -125,7 +125,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
         var spec = await request.StrictBodyAsync<StackSpec>();
         await access.FreshAsync(request.Stop);
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(access.State, n)));
-        List<Node> nodes = [.. access.State.Nodes.Values];
+        List<Node> nodes = [.. access.State.NodeIndex.Outdated.Values];
         spec = spec with { Services = [.. spec.Services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
         return new DeployStack(
             name,

@@ -97,7 +97,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         var (old, next) = (before.Shown().NodeLostAfter, wanted.NodeLostAfter);
         if (next is null || next == old)
             return wanted with { NodeLostAfter = before.NodeLostAfter };
-        var problems = ClusterCapabilities.NodeLossTimeout.Check(state.Nodes.Values, "Dispatcher.NodeLostAfter");
+        var problems = ClusterCapabilities.NodeLossTimeout.Check(state.NodeIndex.Outdated.Values, "Dispatcher.NodeLostAfter");
         return problems.Count == 0 ? wanted : throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems]));
     }
 }

@@ -8,6 +8,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State;
 
@@ -15,11 +16,13 @@ namespace Orchestrator.Manager.State;
 /// The replicated state on this node. Log entries change it, readers take <see cref="Current"/>, and proposers wait for the outcome of
 /// their entry.
 /// </summary>
-/// <param name="process">A random number that distinguishes this process's log entries from those of others.</param>
-/// <param name="log">Reports entries that could not be applied.</param>
-/// <param name="step">Applies one command; by default <see cref="CommandApplier.Step"/>.</param>
-internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? step = null) : ICluster, IStateMachine
+internal sealed class Cluster : ICluster, IStateMachine
 {
+    private readonly ulong process;
+    private readonly ILogger? log;
+    private readonly ApplyStep? step;
+    private readonly TaskAdmission admission;
+    private readonly PartWriter partWriter;
     private readonly ConcurrentDictionary<ulong, Waiter> waiting = new();
     private readonly ChangeBroadcast broadcast = new();
     private volatile ClusterState current = ClusterState.Empty;
@@ -32,6 +35,16 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
     private ulong requests;
     private long faults;
     private long refusals;
+
+    /// <param name="process">A random number that distinguishes this process's log entries from those of others.</param>
+    /// <param name="log">Reports entries that could not be applied.</param>
+    /// <param name="step">Applies one command; by default <see cref="CommandApplier.Step"/>.</param>
+    internal Cluster(ulong process, ILogger? log = null, ApplyStep? step = null)
+    {
+        (this.process, this.log, this.step) = (process, log, step);
+        admission = new(() => current);
+        partWriter = new(() => current, (part, stop) => WriteAsync(part, null, stop));
+    }
 
     public ClusterState Current => current;
 
@@ -61,7 +74,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
             return ProposeAsLeaderAsync(command, stop);
         if (Preflight.Check(current, command) is { } refusal)
             return Task.FromResult(new Outcome(current.Index, refusal));
-        var id = command.RequestId ?? string.Create(CultureInfo.InvariantCulture, $"{process:x}-{Interlocked.Increment(ref requests):x}");
+        var id = command.RequestId ?? UniqueId(Interlocked.Increment(ref requests));
         return target.ProposeAsync(command with { RequestId = id }, stop);
     }
 
@@ -109,16 +122,45 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         var seen = current;
         if ((Preflight.Check(seen, command) ?? guard?.Invoke(seen, command)) is { } refusal)
             return new(seen.Index, refusal);
+        if (admission.Reserve(command, out var tasks) is { } excess)
+            return new(seen.Index, excess);
+        try
+        {
+            return await WriteAsync(command, json, stop);
+        }
+        finally
+        {
+            admission.Release(tasks);
+        }
+    }
+
+    /// <summary>Writes the command in one entry, or in parts if it is too large for one.</summary>
+    private async Task<Outcome> WriteAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop)
+    {
         var target = proposer ?? throw new ClusterUnavailableException("this node is not part of a cluster: run \"orch swarm init\" first");
+        var seen = current;
         var number = Interlocked.Increment(ref proposals);
         var tag = new ProposalTag(process, number);
         command = command with { Rules = RulesInForce(seen) };
+        var entry = json is { } bytes ? EntryCodec.Write(tag, bytes.Span, command.Rules) : EntryCodec.Write(tag, command);
+        var canDivide = ApplyRules.Includes(command.Rules, ClusterCapabilities.CommandParts);
+        if (!canDivide && command is AddPart or ApplyParts)
+            throw new ProposalDroppedException("a manager of an older release has joined while the change was being written");
+        if (entry.Length > EntryLimits.MaxEntryBytes)
+        {
+            var refusal = EntryLimits.Check(entry.Length)
+                ?? (canDivide || command is LeaderCommand ? null : EntryLimits.CheckUndivided(seen, entry.Length));
+            if (refusal is not null)
+                return new(seen.Index, refusal);
+            if (canDivide)
+                return await partWriter.WriteAsync(UniqueId(number), EntryCodec.CommandText(entry), command.At, stop);
+        }
+
         var waiter = new Waiter(json is null ? null : command);
         waiting[number] = waiter;
         try
         {
-            await target.ProposeAsync(
-                json is { } bytes ? EntryCodec.Write(tag, bytes.Span, command.Rules) : EntryCodec.Write(tag, command), stop);
+            await target.ProposeAsync(entry, stop);
 
             // The proposal completes after Apply, which has set the outcome already.
             return await waiter.Task;
@@ -129,12 +171,25 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         }
     }
 
-    /// <summary>Every write calls this. Computing the result reads every node, and nodes seldom change.</summary>
+    /// <summary>Runs while this manager leads: removes the parts that a former leader or a cancelled request has left.</summary>
+    internal async Task DiscardAbandonedPartsAsync(TimeProvider time, CancellationToken stop)
+    {
+        while (true)
+        {
+            await broadcast.WantedAsync(() => current, static state => state.CommandParts.Count > 0, stop);
+            if (await AsLeaderAsync(partWriter.DiscardAbandonedAsync(time.GetUtcNow(), stop)) is { Refusal: { } refusal })
+                throw new InvalidOperationException($"the parts of an abandoned command were not removed: {refusal.Message}");
+        }
+    }
+
+    private string UniqueId(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{process:x}-{number:x}");
+
+    /// <summary>Every write calls this. Computing the result parses the release of every manager, and managers seldom change.</summary>
     private int RulesInForce(ClusterState state)
     {
         var now = memberStatuses();
-        if (cachedRules is not { } known || !ReferenceEquals(known.Nodes, state.Nodes) || known.Statuses != now)
-            cachedRules = known = new(state.Nodes, now, ApplyRules.InForce(state, now));
+        if (cachedRules is not { } known || !ReferenceEquals(known.Managers, state.NodeIndex.Managers) || known.Statuses != now)
+            cachedRules = known = new(state.NodeIndex.Managers, now, ApplyRules.InForce(state, now));
         return known.Rules;
     }
 
@@ -180,7 +235,7 @@ internal sealed class Cluster(ulong process, ILogger? log = null, ApplyStep? ste
         broadcast.Restored(restored);
     }
 
-    private sealed record CachedRules(BTreeMap<NodeId, Node> Nodes, ImmutableArray<MemberStatus> Statuses, int Rules);
+    private sealed record CachedRules(BTreeMap<NodeId, Node> Managers, ImmutableArray<MemberStatus> Statuses, int Rules);
 
     /// <param name="asRead">The command as read from the entry's JSON. Null if the entry was written from a command object, which may hold
     /// more than its JSON.</param>

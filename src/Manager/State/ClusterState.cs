@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
@@ -91,6 +92,9 @@ public sealed record ClusterState
 
     /// <summary>The repositories of the cluster's registry, by name.</summary>
     public ImmutableSortedDictionary<string, Repository> Repositories { get; init; } = Repository.None;
+
+    /// <summary>The parts of the large command that is being written, by their numbers.</summary>
+    internal BTreeMap<int, CommandPart> CommandParts { get; init; } = BTreeMap<int, CommandPart>.Empty;
 
     /// <summary>The outcomes of the newest commands that carried a request id.</summary>
     public IdempotencyCache Requests { get; init; } = IdempotencyCache.Empty;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
@@ -23,6 +24,7 @@ internal sealed record SnapshotRecord
     public TaskSpec? Spec { get; init; }
     public Service? Service { get; init; }
     public RegistryLogin? RegistryLogin { get; init; }
+    public CommandPart? CommandPart { get; init; }
     public StoredTask? Task { get; init; }
     public StoredRequest? Request { get; init; }
 

@@ -21,6 +21,7 @@ internal static class NodeFacts
             NanoCpus = Environment.ProcessorCount * 1_000_000_000L,
             MemoryBytes = memory,
         },
+        HeapLimitBytes = HeapLimit(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, memory),
         Engine = new EngineDescription
         {
             EngineVersion = engineVersion,
@@ -33,6 +34,9 @@ internal static class NodeFacts
             ],
         },
     };
+
+    /// <summary>The runtime reads the limit of the daemon's cgroup at its start. Without one it reports the machine's memory.</summary>
+    internal static long? HeapLimit(long available, long memory) => available < memory / 4 * 3 ? available : null;
 
     /// <summary>The same description with these drivers for volumes.</summary>
     internal static NodeDescription WithVolumeDrivers(NodeDescription node, IEnumerable<string> drivers) => node with

@@ -29,7 +29,9 @@ internal static class CommandApplier
             return new(state with { Index = index }, earlier, []);
         try
         {
-            return RunAtomic(state, index, command, step ?? Step);
+            return command is ApplyParts last && PartSteps.Assemble(state, last) is { } assembled
+                ? Run(assembled.State, index, assembled.Command, step)
+                : RunAtomic(state, index, command, step ?? Step);
         }
         catch (Exception fault) when (!IsOfThisProcess(fault))
         {
@@ -134,6 +136,9 @@ internal static class CommandApplier
             case RemoveRegistryToken remove: RegistrySteps.Remove(draft, remove); break;
             case PutManifest put: RegistrySteps.Put(draft, put); break;
             case RemoveManifest remove: RegistrySteps.Remove(draft, remove); break;
+            case AddPart add: PartSteps.Add(draft, add.Part); break;
+            case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
+            case DiscardParts: PartSteps.Discard(draft); break;
             case DeployStack deploy: return StackSteps.Deploy(draft, deploy);
             case Turn turn:
                 foreach (var step in turn.Steps)

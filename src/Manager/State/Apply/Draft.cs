@@ -45,6 +45,7 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     internal BTreeMap<string, Attachment> Attachments => state.Attachments;
     internal BTreeMap<string, Secret> Secrets => state.Secrets;
     internal BTreeMap<string, Config> Configs => state.Configs;
+    internal BTreeMap<int, CommandPart> CommandParts => state.CommandParts;
 
     internal Network? NetworkNamed(string name) => state.NetworkNamed(name);
 

@@ -65,7 +65,11 @@ internal static class NodeSteps
             var port = command.Address.LastIndexOf(':');
             var address = command.Address.Length == 0 ? node.Status.Addr : port < 0 ? command.Address : command.Address[..port]
                 .Trim('[', ']');
-            var description = command.Description with { TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo };
+            var description = command.Description with
+            {
+                TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo,
+                HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
+            };
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
             draft.Record(node with
             {

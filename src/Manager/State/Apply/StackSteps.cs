@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>Deploys a whole stack in one entry. If anything is wrong, nothing changes and every problem is reported.</summary>
+/// <summary>Deploys a whole stack in one step. If anything is wrong, nothing changes and every problem is reported.</summary>
 internal static class StackSteps
 {
     internal static StackReply? Deploy(Draft draft, DeployStack command)

@@ -28,6 +28,9 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RemoveRegistryToken), "registry-token-remove")]
 [JsonDerivedType(typeof(PutManifest), "registry-manifest-put")]
 [JsonDerivedType(typeof(RemoveManifest), "registry-manifest-remove")]
+[JsonDerivedType(typeof(AddPart), "part-add")]
+[JsonDerivedType(typeof(ApplyParts), "parts-apply")]
+[JsonDerivedType(typeof(DiscardParts), "parts-discard")]
 [JsonDerivedType(typeof(Turn), "turn")]
 [JsonDerivedType(typeof(CreateTasks), "tasks-create")]
 [JsonDerivedType(typeof(SetDesiredStates), "tasks-desire")]
@@ -151,7 +154,7 @@ public sealed record UpdateConfigLabels(string Id, ulong Version, ConfigSpec Spe
 internal sealed record RemoveConfig(string Id) : Command;
 
 /// <summary>
-/// Deploys a whole stack in one entry. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.
+/// Deploys a whole stack in one step. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.
 /// </summary>
 internal sealed record DeployStack(
     string Name, StackSpec Spec, IReadOnlyList<NetworkId> NetworkIds, IReadOnlyList<ServiceId> ServiceIds) : Command

@@ -13,9 +13,12 @@ internal sealed class ControlLink(Func<PeerId, IControl?> dial) : ILeaderLink
     public async Task<Outcome> ProposeAsync(PeerId leader, Command command, CancellationToken stop)
     {
         var control = dial(leader) ?? throw new LeaderUnreachableException($"the address of manager {leader} is not known");
+        var json = Write(command);
+        if (EntryLimits.Check(json.Length) is { } refusal)
+            return new(0, refusal);
         try
         {
-            var reply = await control.ProposeAsync(new() { Command = Write(command) }, stop);
+            var reply = await control.ProposeAsync(new() { Command = json }, stop);
             return JsonSerializer.Deserialize(reply.Outcome, StateJson.Outcome) ?? throw new LeaderUnreachableException(
                 "the leader's answer is empty");
         }

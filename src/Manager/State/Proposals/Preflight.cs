@@ -20,8 +20,8 @@ internal static class Preflight
         {
             InitSwarm init => SwarmValidation.Check(init.Swarm),
             UpdateSwarm update => SwarmValidation.CheckSpec(update.Spec),
-            CreateService create => Service(state, create.Spec),
-            UpdateService { Rollback: false } update => Service(state, Kept(state, update)),
+            CreateService create => Service(state, create.Spec, null),
+            UpdateService { Rollback: false } update => Service(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
@@ -32,7 +32,7 @@ internal static class Preflight
             _ => [],
         };
         if (problems.Count == 0)
-            return null;
+            return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal?.Problems ?? [];
         return new(RefusalKind.Invalid, [.. problems, .. also]);
     }
@@ -52,12 +52,12 @@ internal static class Preflight
             (ClusterCapabilities.CustomIpam, "IPAM.Config.AuxiliaryAddresses", config.Any(c => c.AuxiliaryAddresses?.Count > 0)),
         ];
         return [.. NetworkValidation.Check(spec), .. HostRanges.Refuse(state, spec),
-            .. settings.Where(s => s.IsUsed).SelectMany(s => s.Capability.Check(state.Nodes.Values, s.Where))];
+            .. settings.Where(s => s.IsUsed).SelectMany(s => s.Capability.Check(state.NodeIndex.Outdated.Values, s.Where))];
     }
 
     /// <summary>An older manager could not read the entry, and would remember another outcome for it.</summary>
     private static IReadOnlyList<Problem> Registry(ClusterState state, IReadOnlyList<Problem> others) =>
-        [.. ClusterCapabilities.Registry.Check(state.Nodes.Values), .. others];
+        [.. ClusterCapabilities.Registry.Check(state.NodeIndex.Outdated.Values), .. others];
 
     private static string? Difference(IReadOnlyDictionary<string, string> existing, IReadOnlyDictionary<string, string> wanted)
     {
@@ -68,8 +68,11 @@ internal static class Preflight
             : NetworkEncryption.IsOn(wanted) ? "without encryption" : "with encryption";
     }
 
-    private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec) =>
-        [.. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.Nodes.Values)];
+    private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec, Service? stored) =>
+    [
+        .. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.NodeIndex.Outdated.Values),
+        .. SpecLimit.Check(spec, stored?.Spec),
+    ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)
     {
@@ -77,8 +80,7 @@ internal static class Preflight
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));
-            if (state.Networks.Values.FirstOrDefault(n => n.Name == network.Name) is { } existing
-                && Difference(existing.Options, network.Options) is { } difference)
+            if (state.NetworkNamed(network.Name) is { } existing && Difference(existing.Options, network.Options) is { } difference)
                 problems.Add(
                     new($"networks.{network.Name}",
                         $"network {network.Name} exists {difference}: networks can't be changed, remove it first"));
@@ -91,7 +93,11 @@ internal static class Preflight
         }
 
         foreach (var service in deploy.Spec.Services)
-            problems.AddRange(Service(state, service).Select(p => p with { Where = $"services.{service.Name}.{p.Where}" }));
+        {
+            problems.AddRange(Service(state, service, state.ServiceIndex.Named(service.Name))
+                .Select(p => p with { Where = $"services.{service.Name}.{p.Where}".TrimEnd('.') }));
+        }
+
         return problems;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tables;
@@ -64,7 +65,13 @@ internal static class StoredKinds
         ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin, Part = StateParts.Work,
     };
 
+    internal static readonly StoredKind<int, CommandPart> CommandParts = new()
+    {
+        Key = p => p.Number, Get = state => state.CommandParts, Set = (state, table) => state with { CommandParts = table },
+        ToRecord = p => new() { CommandPart = p }, FromRecord = record => record.CommandPart,
+    };
+
     /// <summary>In the order of a snapshot.</summary>
     internal static readonly ImmutableArray<StoredKind> All =
-        [Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins];
+        [Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts];
 }

@@ -123,6 +123,18 @@ public static class ClusterCapabilities
         StoredMembers = ["Service.VolumeLocations"],
     });
 
+    /// <summary>A node's description holds the memory that its cgroup allows the daemon.</summary>
+    public static ClusterCapability HeapLimits { get; } = Add(new("a daemon's limit of memory", Release11, Managers)
+    {
+        StoredMembers = ["Description.HeapLimitBytes"],
+    });
+
+    /// <summary>A command that is too large for one log entry is written in several.</summary>
+    public static ClusterCapability CommandParts { get; } = Add(new("a change in several log entries", Release11, Managers)
+    {
+        StoredMembers = ["(kind=part-add)", "(kind=parts-apply)", "(kind=parts-discard)", "snapshot.CommandPart"],
+    });
+
     /// <summary>A stack deploy that only states or drops the update order is stored.</summary>
     public static ClusterCapability ExplicitUpdateOrder { get; } = Add(new("an explicit update order", Release11, Managers));
 

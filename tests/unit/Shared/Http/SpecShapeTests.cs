@@ -15,7 +15,7 @@ public sealed class SpecShapeTests
     [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks RangeTaken Listens")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
-    [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey")]
+    [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey HeapLimitBytes")]
     [InlineData("Network", typeof(Network), "Version Services")]
     [InlineData("NetworkContainer", typeof(NetworkContainer), "")]
     [InlineData("ImageSummary", typeof(ImageSummary), "VirtualSize")]
