@@ -13,15 +13,15 @@ namespace Orchestrator.Manager.Allocation;
 /// <remarks>An address is free again when its task has been deleted or has ended on its node, never before.</remarks>
 internal static class AddressPlan
 {
-    internal static Decision Plan(ClusterState state, DateTimeOffset now)
+    /// <param name="waiting">Live new tasks, in any order. They get their addresses in the order of their ids.</param>
+    internal static Decision Plan(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
     {
-        var waiting = state.Tasks.Scan().Where(t => t.Status.State == TaskState.New && t.DesiredState <= TaskState.Running).ToList();
         if (waiting.Count == 0)
             return Decision.Nothing;
         var pools = new AddressPools(state, now);
         var attached = new List<TaskAttachments>();
         var explained = new List<TaskExplanation>();
-        foreach (var task in waiting)
+        foreach (var task in waiting.OrderBy(t => t.Id))
         {
             var (attachments, problem) = Attach(state, task, pools);
             if (problem is null)

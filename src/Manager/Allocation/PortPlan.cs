@@ -12,9 +12,10 @@ internal static class PortPlan
     private const int First = 30000;
     private const int Last = 32767;
 
-    internal static Decision Plan(ClusterState state, DateTimeOffset now)
+    /// <param name="services">Services that are not being removed, in any order.</param>
+    internal static Decision Plan(ClusterState state, IReadOnlyList<Service> services, DateTimeOffset now)
     {
-        var open = state.Services.Values.Where(s => !s.PendingDelete && !IsSettled(s)).ToList();
+        var open = services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id).ToList();
         if (open.Count == 0)
             return Decision.Nothing;
         var taken = state.Services.Values.Where(s => !s.PendingDelete)
@@ -29,7 +30,8 @@ internal static class PortPlan
         ]);
     }
 
-    private static bool IsSettled(Service service)
+    /// <summary>Whether the service has all its ports, so that it does not wait for one to become free.</summary>
+    internal static bool IsSettled(ClusterState state, Service service)
     {
         var spec = service.Spec.EndpointSpec ?? new();
         return service.Endpoint.Spec.Mode == spec.Mode && service.Endpoint.Spec.Ports.SequenceEqual(spec.Ports)

@@ -11,11 +11,12 @@ namespace Orchestrator.Manager.Allocation;
 /// </summary>
 internal static class VirtualAddressPlan
 {
-    internal static Decision Plan(ClusterState state, DateTimeOffset now)
+    /// <param name="services">Services that are not being removed, in any order.</param>
+    internal static Decision Plan(ClusterState state, IReadOnlyList<Service> services, DateTimeOffset now)
     {
         var pools = new AddressPools(state, now);
         var commands = new List<Command>();
-        foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
+        foreach (var service in services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id))
         {
             var wanted = Addresses(state, service, pools);
             if (!wanted.SequenceEqual(service.Endpoint.VirtualIps))
@@ -25,35 +26,40 @@ internal static class VirtualAddressPlan
         return new([.. pools.Changed, .. commands]);
     }
 
+    /// <summary>Whether the service has exactly the addresses that it needs, so that it does not wait for one to become free.</summary>
+    internal static bool IsSettled(ClusterState state, Service service) =>
+        service.Endpoint.VirtualIps.All(v => IsKept(state, service, v)) && !Lacking(state, service, service.Endpoint.VirtualIps).Any();
+
     private static List<VirtualIp> Addresses(ClusterState state, Service service, AddressPools pools)
     {
-        if (service.Spec.EndpointSpec?.Mode == "dnsrr")
-            return [];
-        var named = service.Spec.TaskTemplate.Networks.Select(n => new NetworkId(n.Target)).ToList();
-        var addresses = service.Endpoint.VirtualIps
-            .Where(v => (named.Contains(v.NetworkId) || HasTasksOn(state, service, v.NetworkId)) && IsOn(state, v)).ToList();
-        foreach (var id in named.Where(id => !addresses.Exists(v => v.NetworkId == id)))
+        var addresses = service.Endpoint.VirtualIps.Where(v => IsKept(state, service, v)).ToList();
+        foreach (var network in Lacking(state, service, addresses))
         {
-            if (!state.Networks.TryGetValue(id, out var network) || network.Ingress)
-                continue; // one of the host's own networks
             if (pools.Next(network).Address is not { } address)
                 continue;
             pools.For(network).Take();
-            addresses.Add(new() { NetworkId = id, Addr = address });
+            addresses.Add(new() { NetworkId = network.Id, Addr = address });
         }
 
         return addresses;
     }
 
-    /// <summary>Whether the network still has the range of the address.</summary>
-    private static bool IsOn(ClusterState state, VirtualIp address) => !state.Networks.TryGetValue(address.NetworkId, out var network)
-        || Ipv4Subnet.ParseAddress(address.Addr.Split('/')[0]) is not { } number
-        || network.Ipam.Config.Any(c => Ipv4Subnet.Parse(c.Subnet)?.Contains(number) == true);
+    private static bool NeedsAddresses(Service service) => service.Spec.EndpointSpec?.Mode != "dnsrr";
+
+    /// <summary>The service's networks on which it has none of these addresses. The hosts' own networks have no virtual addresses.</summary>
+    private static IEnumerable<Network> Lacking(ClusterState state, Service service, IReadOnlyList<VirtualIp> addresses) =>
+        (NeedsAddresses(service) ? service.Spec.TaskTemplate.Networks : []).Select(n => state.Networks.GetValueOrDefault(new(n.Target)))
+            .OfType<Network>().Where(network => !network.Ingress && !addresses.Any(v => v.NetworkId == network.Id));
 
     /// <summary>
     /// An update takes the service's tasks from a network one by one. The service keeps its address there until the last of them is gone.
     /// </summary>
-    private static bool HasTasksOn(ClusterState state, Service service, NetworkId network) =>
-        state.Tasks.Scan().Any(
-            t => t.ServiceId == service.Id && AddressPool.HoldsAddresses(t) && t.NetworksAttachments.Any(a => a.NetworkId == network));
+    private static bool IsKept(ClusterState state, Service service, VirtualIp address) => NeedsAddresses(service) && IsOn(state, address)
+        && (service.Spec.TaskTemplate.Networks.Any(n => n.Target == address.NetworkId.Value)
+            || state.Tasks.IndexFor(service.Id).ByNetwork.ContainsKey(address.NetworkId));
+
+    /// <summary>Whether the network still has the range of the address.</summary>
+    private static bool IsOn(ClusterState state, VirtualIp address) => !state.Networks.TryGetValue(address.NetworkId, out var network)
+        || Ipv4Subnet.ParseAddress(address.Addr.Split('/')[0]) is not { } number
+        || network.Ipam.Config.Any(c => Ipv4Subnet.Parse(c.Subnet)?.Contains(number) == true);
 }

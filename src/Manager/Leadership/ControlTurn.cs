@@ -5,6 +5,7 @@ using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -31,10 +32,10 @@ internal static class ControlTurn
         new("starts", (state, now, _) => StartPlan.Plan(state, now)),
         new("reaping", (state, now, _) => ReapPlan.Plan(state, now)),
         new("networks", (state, now, _) => NetworkPlan.Plan(state, now), Allocated.Addresses),
-        new("ports", (state, now, _) => PortPlan.Plan(state, now), Allocated.Ports),
+        new("ports", (state, now, _) => PortPlan.Plan(state, Services(state), now), Allocated.Ports),
         new("attachments", (state, now, _) => AttachmentPlan.Plan(state, now), Allocated.Addresses),
-        new("addresses", (state, now, _) => AddressPlan.Plan(state, now), Allocated.Addresses),
-        new("virtual addresses", (state, now, _) => VirtualAddressPlan.Plan(state, now), Allocated.VirtualAddresses),
+        new("addresses", (state, now, _) => AddressPlan.Plan(state, Waiting(state, TaskState.New), now), Allocated.Addresses),
+        new("virtual addresses", (state, now, _) => VirtualAddressPlan.Plan(state, Services(state), now), Allocated.VirtualAddresses),
         new("placement", Schedule, Allocated.Nodes),
     ];
 
@@ -43,12 +44,18 @@ internal static class ControlTurn
     /// </summary>
     private static Decision Schedule(ClusterState state, DateTimeOffset now, IdSource ids)
     {
-        var placed = SchedulePlan.Plan(state, now);
+        var waiting = Waiting(state, TaskState.Pending);
+        var placed = SchedulePlan.Plan(state, waiting, now);
         return placed.Commands.Count > 0
             ? placed
-            : UpdateEvictionPlan.Plan(state, now, ids, services =>
+            : UpdateEvictionPlan.Plan(state, waiting, now, ids, services =>
                 UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
     }
+
+    private static List<Service> Services(ClusterState state) => [.. state.Services.Values.Where(s => !s.PendingDelete)];
+
+    private static List<ServiceTask> Waiting(ClusterState state, TaskState stage) =>
+        [.. state.Tasks.Scan().Where(t => t.Status.State == stage && t.DesiredState <= TaskState.Running)];
 
     /// <param name="quarantine">Handles exceptions of reconcilers and of their commands. Without it the caller gets them.</param>
     /// <param name="reconcilers">By default all of them.</param>

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -57,17 +56,5 @@ internal sealed class Candidate(Node node, NetworkFit networks)
         byService[task.ServiceId] = TasksOf(task.ServiceId) - 1;
     }
 
-    internal static List<Candidate> BuildAll(ClusterState state)
-    {
-        var networks = new NetworkFit(state);
-        var candidates = state.Nodes.Values.Select(n => new Candidate(n, networks)).ToList();
-        var byId = candidates.ToDictionary(c => c.Node.Id);
-        foreach (var task in state.Tasks.Scan())
-        {
-            if (task.Status.State is >= TaskState.Assigned and <= TaskState.Running && byId.TryGetValue(task.NodeId, out var candidate))
-                candidate.Add(task);
-        }
-
-        return candidates;
-    }
+    internal bool Passes(ServiceTask task) => Filter.All.All(f => f.Passes(task, this));
 }

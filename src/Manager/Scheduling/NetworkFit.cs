@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Manager.Scheduling;
 
 /// <summary>Decides which hosts can have which of the cluster's networks. Used for one plan.</summary>
-internal sealed class NetworkFit(ClusterState state)
+internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> counts)
 {
     private readonly Dictionary<(NodeId, NetworkId), bool> judged = [];
     private HashSet<(NodeId, NetworkId)>? inUse;
@@ -34,7 +34,7 @@ internal sealed class NetworkFit(ClusterState state)
 
     private HashSet<(NodeId, NetworkId)> NetworksInUse() =>
     [
-        .. state.Tasks.Scan().Where(t => t.RunningSince is not null)
+        .. state.Tasks.Scan().Where(t => t.RunningSince is not null && counts(t))
             .SelectMany(t => t.NetworksAttachments, (t, a) => (t.NodeId, a.NetworkId)),
         .. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId)),
     ];

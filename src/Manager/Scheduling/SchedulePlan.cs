@@ -11,24 +11,21 @@ namespace Orchestrator.Manager.Scheduling;
 /// </summary>
 internal static class SchedulePlan
 {
-    internal static Decision Plan(ClusterState state, DateTimeOffset now)
+    /// <param name="waiting">Live pending tasks, in any order.</param>
+    internal static Decision Plan(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
     {
-        var waiting = state.Tasks.Scan().Where(t => t.Status.State == TaskState.Pending && t.DesiredState <= TaskState.Running)
-            .OrderBy(t => t.CreatedAt).ThenBy(t => t.ServiceId).ThenBy(t => t.Slot).ThenBy(t => t.Id).ToList();
-        if (waiting.Count == 0)
-            return Decision.Nothing;
-        var candidates = Candidate.BuildAll(state);
+        var ordered = waiting.OrderBy(t => t.CreatedAt).ThenBy(t => t.ServiceId).ThenBy(t => t.Slot).ThenBy(t => t.Id);
+        var candidates = CandidateSet.Build(state);
         var placed = new List<TaskPlacement>();
         var explained = new List<TaskExplanation>();
-        var affinity = new VolumeAffinity(state, now);
         DateTimeOffset? wake = null;
 
         // Pinned tasks come first, so that no other task takes the resources that their predecessors have freed.
-        foreach (var (task, pin) in waiting.Select(t => (Task: t, Pin: affinity.Find(t))).OrderBy(t => t.Pin is null))
+        foreach (var (task, pin) in ordered.Select(t => (Task: t, Pin: VolumeAffinity.Find(state, t, now))).OrderBy(t => t.Pin is null))
         {
             wake = Decision.Earlier(wake, pin?.Until);
             var refusals = new int[Filter.All.Length];
-            var passing = Allowed(candidates, task, pin).Where(c => Passes(task, c, refusals)).ToList();
+            var passing = candidates.Allowed(task, pin).Where(c => Passes(task, c, refusals)).ToList();
             var best = Spread.Emptiest(task, passing)
                 .OrderBy(c => c.TasksOf(task.ServiceId)).ThenBy(c => c.Tasks).ThenBy(c => c.Node.Id).FirstOrDefault();
             if (best is not null)
@@ -49,12 +46,6 @@ internal static class SchedulePlan
             commands.Add(new ExplainTasks(explained) { At = now });
         return new(commands, wake);
     }
-
-    /// <summary>The nodes to which the filters are applied.</summary>
-    internal static IEnumerable<Candidate> Allowed(IEnumerable<Candidate> candidates, ServiceTask task, VolumePin? pin) =>
-        (pin?.Node.Id ?? task.NodeId) is { Value.Length: > 0 } only ? candidates.Where(c => c.Node.Id == only) : candidates;
-
-    internal static bool Passes(ServiceTask task, Candidate node) => Filter.All.All(f => f.Passes(task, node));
 
     private static bool Passes(ServiceTask task, Candidate node, int[] refusals)
     {

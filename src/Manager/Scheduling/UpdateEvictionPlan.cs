@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -14,37 +13,34 @@ namespace Orchestrator.Manager.Scheduling;
 /// </summary>
 internal static class UpdateEvictionPlan
 {
+    /// <param name="waiting">Live pending tasks, in any order.</param>
     /// <param name="findStalled">
     /// Returns those of the services whose update cannot go on until a new task gets a node. It is called only if a task waits.
     /// </param>
     internal static Decision Plan(
-        ClusterState state, DateTimeOffset now, IdSource ids, Func<IEnumerable<Service>, IReadOnlySet<ServiceId>> findStalled)
+        ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now, IdSource ids,
+        Func<IEnumerable<Service>, IReadOnlySet<ServiceId>> findStalled)
     {
-        var waiting = state.Tasks.Scan().Where(
-            t => t is { Status: { State: TaskState.Pending, Err: not null }, DesiredState: <= TaskState.Running, Replaces: null }
+        var blocked = waiting.Where(
+            t => t is { Status.Err: not null, Replaces: null }
             && state.Services.GetValueOrDefault(t.ServiceId) is { PendingDelete: false, UpdateStatus.IsInProgress: true })
             .ToList();
-        if (waiting.Count == 0)
+        if (blocked.Count == 0)
             return Decision.Nothing;
 
         // The resources of tasks that are already stopping become free without this plan.
-        var staying = state with
-        {
-            Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan().Where(t => t.IsLive)),
-        };
-        var candidates = Candidate.BuildAll(staying);
-        var tasks = staying.Tasks.Scan().ToLookup(t => t.ServiceId);
-        var affinity = new VolumeAffinity(state, now);
-        var stalled = findStalled(waiting.Select(t => t.ServiceId).Distinct().Select(id => state.Services[id]));
+        var candidates = CandidateSet.WithoutStopping(state);
+        var stalled = findStalled(blocked.Select(t => t.ServiceId).Distinct().Select(id => state.Services[id]));
         var change = new List<DesiredChange>();
         var create = new List<NewTask>();
         var explain = new Dictionary<ServiceId, SetUpdateStatus>();
-        foreach (var task in waiting.OrderBy(t => t.CreatedAt).ThenBy(t => t.Id))
+        foreach (var task in blocked.OrderBy(t => t.CreatedAt).ThenBy(t => t.Id))
         {
             var service = state.Services[task.ServiceId];
-            var allowed = SchedulePlan.Allowed(candidates, task, affinity.Find(task)).ToList();
-            if (allowed.Exists(c => SchedulePlan.Passes(task, c))
-                || Leaving(tasks[service.Id], task, stalled).FirstOrDefault(old => FitsAfterEviction(allowed, old, task)) is not { } old)
+            var allowed = candidates.Allowed(task, VolumeAffinity.Find(state, task, now));
+            if (allowed.Any(c => c.Passes(task))
+                || Leaving(state.Tasks.OfService(service.Id).Where(t => t.IsLive), task, stalled)
+                    .FirstOrDefault(old => FitsAfterEviction(allowed, old, task)) is not { } old)
                 continue;
             change.Add(new(old.Id, TaskState.Shutdown));
             create.Add(new(ids.NextTask(), service.Id, service.SpecVersion.Index, old.Slot,
@@ -68,12 +64,12 @@ internal static class UpdateEvictionPlan
             : !ReferenceEquals(old.Spec, task.Spec) && stalled.Contains(task.ServiceId)))
         .OrderByDescending(old => SlotKey(old) == SlotKey(task)).ThenBy(old => old.Slot).ThenBy(old => old.Id);
 
-    private static bool FitsAfterEviction(List<Candidate> allowed, ServiceTask old, ServiceTask task)
+    private static bool FitsAfterEviction(IReadOnlyList<Candidate> allowed, ServiceTask old, ServiceTask task)
     {
-        if (allowed.Find(c => c.Node.Id == old.NodeId) is not { } home)
+        if (allowed.FirstOrDefault(c => c.Node.Id == old.NodeId) is not { } home)
             return false;
         home.Remove(old);
-        var fits = SchedulePlan.Passes(task, home);
+        var fits = home.Passes(task);
         home.Add(fits ? task : old);
         return fits;
     }

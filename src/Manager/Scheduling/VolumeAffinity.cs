@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
@@ -12,37 +13,36 @@ internal sealed record VolumePin(Node Node, string Volume, DateTimeOffset? Until
 /// <summary>
 /// Keeps a slot on the node that has its local volumes: on another node its next task would find empty ones. The task waits while that
 /// node is full, paused or briefly down. It goes elsewhere only when the node is drained, lost or removed, or when the service's own
-/// placement rules exclude the node. Used for one plan.
+/// placement rules exclude the node.
 /// </summary>
-internal sealed class VolumeAffinity(ClusterState state, DateTimeOffset now)
+internal static class VolumeAffinity
 {
-    private ILookup<(ServiceId, int), ServiceTask> Slots => field ??= state.Tasks.Scan().ToLookup(t => (t.ServiceId, t.Slot));
-
-    private ILookup<(ServiceId, NodeId), ServiceTask> Placed => field ??= state.Tasks.Scan()
-        .Where(t => t.DesiredState <= TaskState.Running && t.Status.State is >= TaskState.Assigned and <= TaskState.Running)
-        .ToLookup(t => (t.ServiceId, t.NodeId));
-
     /// <summary>The pin of a task that has no node yet; null: any node may take it.</summary>
-    internal VolumePin? Find(ServiceTask task)
+    internal static VolumePin? Find(ClusterState state, ServiceTask task, DateTimeOffset now)
     {
-        if (task.Slot == 0 || !LocalVolumes.Names(task.Spec).Any() || !state.Services.TryGetValue(task.ServiceId, out var service))
+        if (task.Slot == 0 || task.Spec.ContainerSpec is not { Mounts.Count: > 0 } || !LocalVolumes.Names(task.Spec).Any()
+            || !state.Services.TryGetValue(task.ServiceId, out var service))
             return null;
-        foreach (var (location, _) in LocalVolumes.Locations(service, task.Slot, Slots[(task.ServiceId, task.Slot)]))
+        var slot = state.Tasks.InSlot(task.ServiceId, new(task.Slot));
+        foreach (var (location, _) in LocalVolumes.Locations(service, task.Slot, slot))
         {
-            if (LocalVolumes.Names(task.Spec).Intersect(location.Volumes, StringComparer.Ordinal).FirstOrDefault() is { } volume)
-                return state.Nodes.TryGetValue(location.NodeId, out var node) && MayKeep(task, node) ? Pin(node, volume) : null;
+            if (LocalVolumes.Names(task.Spec).Intersect(location.Volumes, StringComparer.Ordinal).FirstOrDefault() is not { } volume)
+                continue;
+            if (!state.Nodes.TryGetValue(location.NodeId, out var node) || !MayKeep(state, task, slot, node))
+                return null;
+            return node.Status.State != NodeState.Down ? new(node, volume, null)
+                : NodeLoss.ReplacedAt(state, node) is { } lost && lost > now ? new(node, volume, lost)
+                : null;
         }
 
         return null;
     }
 
-    private VolumePin? Pin(Node node, string volume) => node.Status.State != NodeState.Down ? new(node, volume, null)
-        : NodeLoss.ReplacedAt(state, node) is { } lost && lost > now ? new(node, volume, lost)
-        : null;
-
-    private bool MayKeep(ServiceTask task, Node node) =>
-        node.Spec.Availability != NodeAvailability.Drain && PlacementConstraint.AllHold(task.Spec.Placement, node)
-        && Filter.HasPlatform(task, node)
-        && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0)
-            || (ulong)Placed[(task.ServiceId, node.Id)].Count(other => other.Slot != task.Slot) < max);
+    private static bool MayKeep(ClusterState state, ServiceTask task, ImmutableArray<ServiceTask> slot, Node node)
+    {
+        var ofOtherSlots = state.Tasks.IndexFor(task.ServiceId).LiveByNode.GetValueOrDefault(node.Id)
+            - slot.Count(t => t.IsLive && t.OccupiesNode && t.NodeId == node.Id);
+        return node.Spec.Availability != NodeAvailability.Drain && PlacementConstraint.AllHold(task.Spec.Placement, node)
+            && Filter.HasPlatform(task, node) && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)ofOtherSlots < max);
+    }
 }
