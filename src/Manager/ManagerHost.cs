@@ -35,6 +35,7 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly Cluster cluster;
     private readonly LoopWork work;
     private readonly Dispatcher dispatcher;
+    private readonly ControlLoop control;
     private readonly LeaderLoops leaderLoops;
     private readonly RpcPeerNetwork? rpc;
     private readonly PeerDirectory peers;
@@ -103,11 +104,11 @@ public sealed class ManagerHost : IAsyncDisposable
         cluster.GuardBy((state, command) => command is UpdateNode or LeaveNode ? RolePlan.Refuse(state, managers.View, command) : null);
         dispatcher = new(
             cluster, new(LeaderAddress, ids, () => Fraction(options.Random)), options.Time, options.Logs.CreateLogger<Dispatcher>());
+        control = new(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>()) { BeforeSleep = options.BeforeSleep };
         leaderLoops = new(
             raft,
             [
-                ("control plane",
-                    new ControlLoop(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>(), options.Reconcilers).RunAsync),
+                ("control plane", control.RunAsync),
                 ("dispatcher", dispatcher.RunAsync),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
@@ -159,6 +160,8 @@ public sealed class ManagerHost : IAsyncDisposable
     {
         if (cluster.Faults is > 0 and var faults)
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
+        foreach (var problem in control.Problems)
+            yield return ("control plane", problem);
         if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");
         if (TaskAdmission.DescribeExcess(cluster.Current) is { } excess)

@@ -90,8 +90,8 @@ public sealed record ManagerOptions
     /// <summary>Applies one command; by default as <see cref="CommandApplier.Step"/>.</summary>
     internal ApplyStep? Step { get; init; }
 
-    /// <summary>The control plane's reconcilers; by default all of them.</summary>
-    internal IReadOnlyList<Reconciler>? Reconcilers { get; init; }
+    /// <summary>See <see cref="ControlLoop.BeforeSleep"/>.</summary>
+    internal Action<ClusterState, DateTimeOffset, DateTimeOffset?>? BeforeSleep { get; init; }
 
     public override string ToString() => $"manager {NodeId} in {DataRoot}";
 }

@@ -1,43 +1,76 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Allocation;
+using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
 
 /// <summary>
-/// Runs the reconcilers while this manager leads. Each turn reads the state once, plans, proposes, and sleeps until the state changes or a
-/// time has come.
+/// Runs the control plane while this manager leads. Each turn reads the state once, plans the keys that have changed, and proposes. With no
+/// key left, the loop sleeps until the state changes or a time has come.
 /// </summary>
-/// <param name="reconcilers">By default all reconcilers.</param>
-internal sealed class ControlLoop(
-    Cluster cluster, TimeProvider time, IdSource ids, ILogger log, IReadOnlyList<Reconciler>? reconcilers = null)
+internal sealed class ControlLoop
 {
     /// <summary>The pause after a proposal that was not accepted: leadership is about to change or to be confirmed.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>
-    /// The parts of the state that plans depend on. Secrets and configs need no plan of their own: they exist before the services that use
-    /// them.
-    /// </summary>
-    private const StateParts WatchedParts = StateParts.Members | StateParts.Work;
+    private readonly Cluster cluster;
+    private readonly TimeProvider time;
+    private readonly IdSource ids;
+    private readonly ILogger log;
+    private readonly LoopWork work;
+    private readonly Quarantine quarantine;
 
-    private readonly LoopWork work = new("control plane", time, log);
+    internal ControlLoop(Cluster cluster, TimeProvider time, IdSource ids, ILogger log)
+    {
+        (this.cluster, this.time, this.ids, this.log) = (cluster, time, ids, log);
+        work = new("control plane", time, log);
+        quarantine = new(work);
+    }
+
+    /// <summary>Gets the state, the time and the time to wake before the loop sleeps. The simulation runs the full pass here.</summary>
+    internal Action<ClusterState, DateTimeOffset, DateTimeOffset?>? BeforeSleep { get; init; }
+
+    /// <summary>The services that are left out because their plans throw.</summary>
+    internal IEnumerable<string> Problems => quarantine.Problems;
 
     internal async Task RunAsync(CancellationToken stop)
     {
-        var waiter = new StateWaiter(cluster, WatchedParts, time);
-        var quarantine = new Quarantine(work);
-        while (true)
+        // Secrets and configs need no plan of their own: they exist before the services that use them.
+        var waiter = new StateWaiter(cluster, StateParts.Members | StateParts.Work, time);
+        var queue = new WorkQueue();
+        try
         {
-            stop.ThrowIfCancellationRequested();
-            var state = cluster.Current;
-            var now = time.GetUtcNow();
-            var decision = ControlTurn.Plan(state, now, ids, quarantine, reconcilers);
-            if (decision.Commands.Count == 0)
-                await waiter.WaitAsync(state, decision.WakeAt - now, stop);
-            else
-                await ProposeAsync(new Turn(decision.Commands) { At = now }, stop);
+            while (true)
+            {
+                stop.ThrowIfCancellationRequested();
+                var (state, now) = (cluster.Current, time.GetUtcNow());
+                var decision = ControlTurn.Plan(queue, state, now, ids, quarantine);
+                if (decision.Commands.Count > 0)
+                {
+                    await ProposeAsync(new Turn(decision.Commands) { At = now }, stop);
+                }
+                else if (queue.HasWork)
+                {
+                    await Task.Yield(); // a pass over a million slots must not keep its thread from Raft and the sessions
+                }
+                else
+                {
+                    BeforeSleep?.Invoke(state, now, decision.WakeAt);
+                    await waiter.WaitAsync(state, decision.WakeAt - now, stop);
+                }
+            }
+        }
+        finally
+        {
+            quarantine.Clear();
         }
     }
 
@@ -45,8 +78,7 @@ internal sealed class ControlLoop(
     {
         try
         {
-            // The steps of a turn belong together: a replaced task ends in the same entry in which the next one begins.
-            if ((await cluster.ProposeAsync(turn, stop)).Refusal is { IsFault: true } refusal)
+            if ((await cluster.ProposeAsync(turn, stop)).Refusal is { } refusal)
                 work.ReportFailure("writing a turn", new InvalidOperationException(refusal.Message));
             await work.BackOffAsync(stop);
         }

@@ -1,89 +1,152 @@
-using System.Collections.Immutable;
 using Orchestrator.Manager.Allocation;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
 
 /// <summary>
-/// One iteration of the control loop. Each reconciler plans with the state as the reconcilers before it will have left it: Apply is a
-/// function, so that state is known in advance. So thirty replicas are created, get addresses and are placed in one log entry.
+/// One iteration of the control loop: it plans keys up to the <see cref="TurnLimits"/>, and collects their commands for one log entry.
+/// Each plan sees the state as the commands before it will have left it: Apply is a function, so that state is known in advance. So thirty
+/// replicas are created, get addresses and are placed in one entry.
 /// </summary>
-internal static class ControlTurn
+/// <param name="quarantine">Handles exceptions of plans and of their commands. Without it the caller gets them.</param>
+internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource ids, Quarantine? quarantine)
 {
-    /// <summary>
-    /// The order matters: a replacement that has completed takes over before it is retired, ended tasks are retired before tasks are
-    /// counted, and counted before they are replaced. Tasks get addresses before nodes.
-    /// </summary>
-    internal static readonly ImmutableArray<Reconciler> Reconcilers =
-    [
-        new("losses", LossPlan.Plan),
-        new("restarts", RestartPlan.Plan),
-        new("drains", DrainPlan.Plan),
-        new("constraints", ConstraintPlan.Plan),
-        new("replicas", ReplicaPlan.Plan),
-        new("global services", GlobalPlan.Plan),
-        new("jobs", JobPlan.Plan),
-        new("updates", UpdatePlan.Plan),
-        new("starts", (state, now, _) => StartPlan.Plan(state, now)),
-        new("reaping", (state, now, _) => ReapPlan.Plan(state, now)),
-        new("networks", (state, now, _) => NetworkPlan.Plan(state, now), Allocated.Addresses),
-        new("ports", (state, now, _) => PortPlan.Plan(state, Services(state), now), Allocated.Ports),
-        new("attachments", (state, now, _) => AttachmentPlan.Plan(state, now), Allocated.Addresses),
-        new("addresses", (state, now, _) => AddressPlan.Plan(state, Waiting(state, TaskState.New), now), Allocated.Addresses),
-        new("virtual addresses", (state, now, _) => VirtualAddressPlan.Plan(state, Services(state), now), Allocated.VirtualAddresses),
-        new("placement", Schedule, Allocated.Nodes),
-    ];
+    private readonly List<Command> commands = [];
+    private readonly HashSet<ServiceId> served = [];
+
+    private ClusterState State => queue.State;
 
     /// <summary>
-    /// Evicts old tasks only when the scheduler has nothing left to do: every task has a node, or the reason why it has none.
+    /// Plans the keys that the state has added since the last turn, and those that were left or are due. If the last turn was not committed
+    /// as it was planned, the difference brings its keys back.
     /// </summary>
-    private static Decision Schedule(ClusterState state, DateTimeOffset now, IdSource ids)
-    {
-        var waiting = Waiting(state, TaskState.Pending);
-        var placed = SchedulePlan.Plan(state, waiting, now);
-        return placed.Commands.Count > 0
-            ? placed
-            : UpdateEvictionPlan.Plan(state, waiting, now, ids, services =>
-                UpdatePlan.FindStalled(state, services, now)) with { WakeAt = placed.WakeAt };
-    }
-
-    private static List<Service> Services(ClusterState state) => [.. state.Services.Values.Where(s => !s.PendingDelete)];
-
-    private static List<ServiceTask> Waiting(ClusterState state, TaskState stage) =>
-        [.. state.Tasks.Scan().Where(t => t.Status.State == stage && t.DesiredState <= TaskState.Running)];
-
-    /// <param name="quarantine">Handles exceptions of reconcilers and of their commands. Without it the caller gets them.</param>
-    /// <param name="reconcilers">By default all of them.</param>
-    internal static Decision Plan(
-        ClusterState state, DateTimeOffset now, IdSource ids, Quarantine? quarantine = null, IReadOnlyList<Reconciler>? reconcilers = null)
+    /// <returns>With no commands, the queue may still have work.</returns>
+    internal static Decision Plan(WorkQueue queue, ClusterState state, DateTimeOffset now, IdSource ids, Quarantine? quarantine = null)
     {
         if (state.Swarm is null)
             return Decision.Nothing;
-        var steps = new List<Command>();
-        DateTimeOffset? wake = null;
-        foreach (var reconciler in reconcilers ?? Reconcilers)
+        queue.Observe(state, now);
+        queue.AddDue(now);
+        var turn = new ControlTurn(queue, now, ids, quarantine);
+        turn.Orchestrate();
+        turn.Allocate();
+        turn.Place();
+        return new(turn.commands, queue.NextWake);
+    }
+
+    private void Orchestrate()
+    {
+        var orchestrator = new ServiceOrchestrator(queue, now, ids, Apply);
+        while (!orchestrator.IsExhausted && queue.TryTake(out var work))
         {
-            var decision = quarantine is null ? reconciler.Plan(state, now, ids) : quarantine.Plan(reconciler, state, now, ids);
-            wake = Decision.Earlier(wake, decision.WakeAt);
-            foreach (var command in decision.Commands)
-            {
-                // A command without effect is not worth an entry, and would be planned again and again.
-                var applied = CommandApplier.DryRun(state, command);
-                if (applied.Fault is { } fault)
-                    (quarantine ?? throw fault).Work.ReportFailure($"{command.GetType().Name} of {reconciler.Name}", fault);
-                if (applied.Changes.IsEmpty && applied.State.LeavingNetworks == state.LeavingNetworks
-                    && applied.State.Attachments == state.Attachments)
-                    continue;
-                state = applied.State with { Index = state.Index };
-                steps.Add(command);
-            }
+            var isServed = !IsQuarantined(work.Id) && Try("planning", work.Id, () => orchestrator.Serve(work));
+            if (isServed)
+                served.Add(work.Id);
+            queue.Release(work, isServed && work.IsDirty);
+        }
+    }
+
+    /// <summary>Tasks get their addresses before services do: on a full network a service works without a virtual address.</summary>
+    private void Allocate()
+    {
+        if (queue.AreNetworksDirty)
+        {
+            queue.AreNetworksDirty = false;
+            PlanKey("allocating subnets", WorkKey.Networks, NetworkPlan.Plan);
         }
 
-        return new(steps, wake);
+        PlanServices("allocating ports", Resource.Ports, PortPlan.Plan, PortPlan.IsSettled);
+        if (queue.AreAttachmentsDirty)
+        {
+            queue.AreAttachmentsDirty = false;
+            PlanKey("attaching containers", WorkKey.Attachments, AttachmentPlan.Plan);
+        }
+
+        PlanTasks("allocating addresses", queue.Unaddressed, Resource.Addresses, AddressPlan.Plan);
+        PlanServices("allocating virtual addresses", Resource.Addresses, VirtualAddressPlan.Plan, VirtualAddressPlan.IsSettled);
+    }
+
+    private void Place() => PlanTasks("placing tasks", queue.Unplaced, Resource.Capacity, SchedulePlan.Plan);
+
+    private void PlanKey(string stage, WorkKey key, Func<ClusterState, DateTimeOffset, Decision> plan)
+    {
+        if (!Try(stage, null, () => Apply(plan(State, now).Commands)))
+            queue.AddAt(now + Quarantine.Duration, key);
+    }
+
+    private void PlanServices(
+        string stage, Resource resource, Func<ClusterState, IReadOnlyList<Service>, DateTimeOffset, Decision> plan,
+        Func<ClusterState, Service, bool> isSettled)
+    {
+        var services = served.Select(State.Services.GetValueOrDefault).OfType<Service>().Where(s => !s.PendingDelete).ToList();
+        PlanBatch(stage, services, s => s.Id, some =>
+        {
+            // They wait before the plan is applied, so that its changes wake those that the bound has left out.
+            foreach (var service in some.Where(s => !isSettled(State, s)))
+                queue.AddAfter(resource, new ServiceKey(service.Id));
+            Apply(TurnLimits.Trim(plan(State, some, now).Commands));
+        });
+    }
+
+    private void PlanTasks(
+        string stage, WaitingTasks waiting, Resource resource,
+        Func<ClusterState, IReadOnlyList<ServiceTask>, DateTimeOffset, Decision> plan) =>
+        PlanBatch(stage, waiting.Take(TurnLimits.MaxTasks), t => t.ServiceId, some =>
+        {
+            var decision = plan(State, some, now);
+            queue.AddAt(decision.WakeAt, new ResourceKey(resource));
+            Apply(TurnLimits.Trim(decision.Commands));
+        });
+
+    /// <summary>
+    /// Plans the items together. If that throws, each service's items are planned alone, so that only the faulty service waits.
+    /// </summary>
+    private void PlanBatch<T>(string stage, List<T> items, Func<T, ServiceId> serviceOf, Action<List<T>> plan)
+    {
+        if (quarantine is { IsEmpty: false })
+            items.RemoveAll(item => IsQuarantined(serviceOf(item)));
+        if (items.Count == 0 || Try(stage, null, () => plan(items)))
+            return;
+        foreach (var ofService in items.GroupBy(serviceOf))
+            Try(stage, ofService.Key, () => plan([.. ofService]));
+    }
+
+    /// <summary>Adds all of the commands to the turn or, if one throws, none.</summary>
+    private void Apply(IEnumerable<Command> planned)
+    {
+        var (state, effective) = (State, new List<Command>());
+        foreach (var command in planned)
+        {
+            var applied = CommandApplier.DryRun(state, command);
+            if (applied.Fault is { } fault)
+                throw new InvalidOperationException($"{command.GetType().Name} cannot be applied: {fault.Message}", fault);
+            if (!applied.State.Differs(state, StateParts.Work))
+                continue; // a command without effect is not worth an entry
+            state = applied.State with { Index = state.Index };
+            effective.Add(command);
+        }
+
+        if (effective.Count == 0)
+            return;
+        queue.Observe(state, now);
+        commands.AddRange(effective);
+    }
+
+    private bool IsQuarantined(ServiceId service) => quarantine?.Holds(service, queue, now) ?? false;
+
+    private bool Try(string stage, ServiceId? service, Action plan)
+    {
+        if (quarantine is not null)
+            return quarantine.Try(stage, service is { } id ? State.Services.GetValueOrDefault(id) : null, plan, queue, now);
+        plan();
+        return true;
     }
 }

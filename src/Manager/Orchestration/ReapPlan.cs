@@ -1,68 +1,46 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
-/// <summary>Deletes tasks that have ended: those of removed services and slots, and the oldest in the history of each slot.</summary>
+/// <summary>Deletes a slot's tasks that are gone: those that were removed or never placed, and the oldest of its history.</summary>
 internal static class ReapPlan
 {
-    internal static Decision Plan(ClusterState state, DateTimeOffset now)
+    internal static SlotDecision Plan(Slot slot)
     {
-        var remove = new List<DesiredChange>();
-        var delete = new SortedSet<TaskId>();
-        foreach (var task in state.Tasks.Scan())
-        {
-            var orphan = !state.Services.TryGetValue(task.ServiceId, out var service) || service.PendingDelete;
-            if (orphan && task.DesiredState < TaskState.Remove)
-                remove.Add(new(task.Id, TaskState.Remove));
-            var neverPlaced = task.Status.State < TaskState.Assigned;
-            if ((neverPlaced && (orphan || task.DesiredState > TaskState.Running))
-                || (task.Status.State.IsTerminal() && (orphan || task.DesiredState == TaskState.Remove)))
-                delete.Add(task.Id);
-        }
-
-        var limit = state.Swarm?.Spec.Orchestration.TaskHistoryRetentionLimit ?? 5;
-        foreach (var (service, slots) in limit < 0 ? [] : Slot.All(state))
-        {
-            foreach (var slot in slots)
-                delete.UnionWith(Excess(slot, limit, isUpdated: service.UpdateStatus is { IsInProgress: true }));
-        }
-
-        var services = state.Services.Values.Where(s => s.PendingDelete).Select(s => s.Id).ToHashSet();
-        if (services.Count > 0)
-            services.ExceptWith(state.Tasks.Scan().Where(t => !delete.Contains(t.Id)).Select(t => t.ServiceId));
-        var commands = new List<Command>();
-        if (remove.Count > 0)
-            commands.Add(new SetDesiredStates(remove) { At = now });
-        if (delete.Count > 0)
-            commands.Add(new DeleteTasks([.. delete]) { At = now });
-        if (services.Count > 0)
-            commands.Add(new DeleteServices([.. services.Order()]) { At = now });
-        return new(commands);
+        if (slot.Former.IsEmpty && slot.Tasks.Length == slot.Live.Length)
+            return SlotDecision.Nothing;
+        var worthless = slot.Former.Concat(slot.Tasks)
+            .Where(t => t.IsGone && (t.DesiredState == TaskState.Remove || !t.Status.State.IsTerminal()));
+        return new() { Delete = [.. worthless.Select(t => t.Id).Union(Excess(slot))] };
     }
 
     /// <summary>
     /// The oldest ended tasks beyond the limit. Where restarts are counted, as many are kept as the count needs. An update needs the task
     /// that it replaced.
     /// </summary>
-    private static IEnumerable<TaskId> Excess(Slot slot, long limit, bool isUpdated)
+    private static IEnumerable<TaskId> Excess(Slot slot)
     {
-        if (slot.Tasks.Length <= limit)
+        var limit = slot.Context.State.Swarm?.Spec.Orchestration.TaskHistoryRetentionLimit ?? 5;
+        if (limit < 0 || slot.Tasks.Length <= limit)
             return [];
-        var gone = slot.Tasks.Where(t => t.DesiredState > TaskState.Running && t.Status.State.IsTerminal()).ToList();
+        var ended = slot.Tasks.Where(t => !t.IsLive && t.Status.State.IsTerminal()).ToList();
 
         // The newest stays even at a limit of 0: it says why the slot is finished.
-        var kept = new HashSet<TaskId> { slot.Newest.Id };
-        if (isUpdated && gone.Count > 0)
-            kept.Add(gone[^1].Id);
-        if (slot.Newest.Spec.RestartPolicy?.MaxAttempts is { } attempts and > 0)
+        var newest = slot.Tasks[^1];
+        var kept = new HashSet<TaskId> { newest.Id };
+        if (slot.Service.UpdateStatus is { IsInProgress: true } && ended.Count > 0)
+            kept.Add(ended[^1].Id);
+        if (newest.Spec.RestartPolicy?.MaxAttempts is { } attempts and > 0)
         {
-            kept.UnionWith(gone.Where(t => t.SpecVersion == slot.Newest.SpecVersion && RestartRule.WasAttempt(t))
+            kept.UnionWith(ended.Where(t => t.SpecVersion == newest.SpecVersion && RestartRule.WasAttempt(t))
                 .TakeLast((int)Math.Min(attempts, int.MaxValue - 1) + 1).Select(t => t.Id));
         }
 
-        return gone.Select(t => t.Id).Where(id => !kept.Contains(id)).Take((int)Math.Min(slot.Tasks.Length - limit, int.MaxValue));
+        return ended.Select(t => t.Id).Where(id => !kept.Contains(id)).Take((int)(slot.Tasks.Length - limit));
     }
 }

@@ -1,85 +1,69 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
-/// <summary>A service with its slots, lowest number first.</summary>
-internal sealed record ServiceSlots(Service Service, IReadOnlyList<Slot> Slots)
+/// <summary>One slot of a service with its tasks, which may be none.</summary>
+internal sealed class Slot
 {
-    /// <summary>The tasks of a job's earlier runs, which are in none of the slots.</summary>
-    internal IEnumerable<ServiceTask> Former { get; init; } = [];
-}
-
-/// <summary>One slot of a service: a replica's number, or a global service's node. It has all tasks of that slot, oldest first.</summary>
-internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask> Tasks)
-{
-    internal ServiceTask Newest => Tasks[^1];
-
-    /// <summary>Tasks that are meant to run, now or after a delay: more than one only while an update starts the new one first.</summary>
-    internal IEnumerable<ServiceTask> Live => Tasks.Where(t => t.DesiredState <= TaskState.Running);
-
-    internal bool HasLive => Live.Any();
-
-    /// <summary>The slot's work is over: its newest task ended and its policy wants no other. It counts as filled.</summary>
-    internal bool IsFinished =>
-        !HasLive && Newest.DesiredState == TaskState.Shutdown && !WantsAnother(Newest, Newest.UpdatedAt);
-
-    internal bool IsFilled => HasLive || IsFinished;
-
-    /// <summary>For a job, only tasks of the present run count: <see cref="JobPlan"/> removes those of earlier ones.</summary>
-    internal static IReadOnlyList<Slot> ForService(Service service, IEnumerable<ServiceTask> tasks)
+    internal Slot(ServiceContext context, SlotId id)
     {
-        var global = service.Spec.Mode.IsGlobal;
-        return
-        [
-            .. tasks.Where(t => t.JobIteration == service.JobStatus?.JobIteration).GroupBy(t => (t.Slot, Node: global ? t.NodeId : default))
-                .OrderBy(g => g.Key.Slot).ThenBy(g => g.Key.Node)
-                .Select(g => new Slot(g.Key.Slot, g.Key.Node, [.. g.OrderBy(t => t.CreatedAt).ThenBy(t => t.Id)])),
-        ];
+        (Context, Id) = (context, id);
+        var all = context.State.Tasks.InSlot(Service.Id, id);
+        var run = Service.JobStatus?.JobIteration;
+        Tasks = all.RemoveAll(t => t.JobIteration != run);
+        Former = Tasks.Length == all.Length ? [] : all.RemoveAll(t => t.JobIteration == run);
+        Live = Tasks.RemoveAll(static t => !t.IsLive);
     }
 
-    /// <summary>Every service that is not being removed, with its slots.</summary>
-    internal static IEnumerable<ServiceSlots> All(ClusterState state)
-    {
-        var byService = state.Tasks.Scan().ToLookup(t => t.ServiceId);
-        return state.Services.Values.Where(s => !s.PendingDelete).Select(s => new ServiceSlots(s, ForService(s, byService[s.Id]))
-        {
-            Former = s.Spec.Mode.IsJob ? byService[s.Id].Where(t => t.JobIteration != s.JobStatus?.JobIteration) : [],
-        });
-    }
+    internal ServiceContext Context { get; }
+    internal SlotId Id { get; }
+    internal Service Service => Context.Service;
 
-    /// <summary>A task that has to wait for other services is prepared while it waits.</summary>
-    internal static TaskState FirstDesired(string? waits) => waits is null ? TaskState.Running : TaskState.Ready;
+    /// <summary>Oldest first. For a job, those of the present run.</summary>
+    internal ImmutableArray<ServiceTask> Tasks { get; }
+
+    /// <summary>The tasks of a job's earlier runs.</summary>
+    internal ImmutableArray<ServiceTask> Former { get; }
+
+    /// <summary>More than one only while a new task starts beside the old one.</summary>
+    internal ImmutableArray<ServiceTask> Live { get; }
+
+    /// <summary>The slot has a live task, or its work is over: its newest task ended and its policy wants no other.</summary>
+    internal bool IsFilled => !Live.IsEmpty
+        || (Tasks is [.., { DesiredState: TaskState.Shutdown } newest] && !RestartRule.WantsAnother(newest, Tasks, newest.UpdatedAt));
+
+    /// <summary>
+    /// An update works on the slot. A job is run again instead. An update does not wait for the slots of a global service whose nodes are
+    /// down or drained: they are updated when the nodes are back.
+    /// </summary>
+    internal bool IsUpdatable => !Service.Spec.Mode.IsJob && IsFilled
+        && (!Service.Spec.Mode.IsGlobal || Context.State.Nodes.GetValueOrDefault(Id.Node) is
+            { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain });
 
     /// <summary>
     /// Whether the task must have ended before the next one of its slot starts: the service says <c>stop-first</c>, or it states no order
     /// and the task can write to storage that outlives it.
     /// </summary>
-    internal static bool IsExclusive(Service service, ServiceTask task) => service.Spec.UpdateConfig?.Order switch
+    internal bool IsExclusive(ServiceTask task) => Service.Spec.UpdateConfig?.Order switch
     {
         "stop-first" => true,
         "start-first" => false,
         _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
     };
 
-    /// <summary>As <see cref="FirstDesired(string?)"/>, for a slot that is filled again while its former task may still stop.</summary>
-    internal static TaskState FirstDesired(string? waits, Service service, Slot? slot) =>
-        slot is not null && slot.Tasks.Any(t => !t.IsGone && IsExclusive(service, t)) ? TaskState.Ready : FirstDesired(waits);
-
-    internal NewTask CreateTask(
-        Service service, TaskId id, TaskState desired, DateTimeOffset? notBefore = null, TaskReplacement? replaces = null) =>
-        new(id, service.Id, service.SpecVersion.Index, Number, Node, desired, notBefore, replaces);
-
-    /// <summary>Whether the task, if it has ended by itself, is followed by another one.</summary>
-    internal bool WantsAnother(ServiceTask task, DateTimeOffset at) => RestartRule.WantsAnother(task, Tasks, at);
+    internal NewTask CreateTask(TaskState desired, DateTimeOffset? notBefore = null, TaskReplacement? replaces = null) =>
+        new(Context.NextTaskId(), Service.Id, Service.SpecVersion.Index, Id.Number, Id.Node, desired, notBefore, replaces);
 
     /// <summary>The task failed as often as its restart policy allows, or may fail only once: nothing comes after it.</summary>
     internal bool IsGivenUp(ServiceTask task) =>
-        task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !WantsAnother(task, task.UpdatedAt);
+        task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task)
+            && !RestartRule.WantsAnother(task, Tasks, task.UpdatedAt);
 
     /// <summary>The live task that was created to replace this one.</summary>
     internal ServiceTask? ReplacementOf(ServiceTask task) => Live.FirstOrDefault(t => t.Replaces?.TaskId == task.Id);
@@ -88,8 +72,8 @@ internal sealed record Slot(int Number, NodeId Node, ImmutableArray<ServiceTask>
     internal ServiceTask? ReplacedBy(ServiceTask task) =>
         task.Replaces is { } replaces ? Live.FirstOrDefault(t => t.Id == replaces.TaskId) : null;
 
-    /// <summary>The new task that an update has already started beside this old one.</summary>
-    internal ServiceTask? SuccessorOf(Service service, ServiceTask task) => ReferenceEquals(task.Spec, service.Spec.TaskTemplate)
+    /// <summary>The live task that takes this one's place: its replacement, or the new task that an update has started beside it.</summary>
+    internal ServiceTask? SuccessorOf(ServiceTask task) => ReplacementOf(task) ?? (ReferenceEquals(task.Spec, Service.Spec.TaskTemplate)
         ? null
-        : Live.FirstOrDefault(t => t.Id != task.Id && ReferenceEquals(t.Spec, service.Spec.TaskTemplate));
+        : Live.FirstOrDefault(t => ReferenceEquals(t.Spec, Service.Spec.TaskTemplate)));
 }

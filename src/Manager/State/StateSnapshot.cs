@@ -115,6 +115,7 @@ internal static class StateSnapshot
     {
         private readonly Dictionary<string, TaskSpec> specs = new(StringComparer.Ordinal);
         private readonly List<ServiceTask> tasks = [];
+        private readonly HashSet<ObjectVersion> versions = [];
         private ClusterState? state;
 
         internal void Take(SnapshotRecord record, string line)
@@ -146,7 +147,7 @@ internal static class StateSnapshot
 
         private ClusterState Add(ClusterState before, StoredTask stored)
         {
-            tasks.Add(stored.Task with { Spec = specs[stored.Spec] });
+            tasks.Add(TaskCompaction.Compact(stored.Task with { Spec = specs[stored.Spec] }, before, versions));
             return before;
         }
 

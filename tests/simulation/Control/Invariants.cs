@@ -13,13 +13,17 @@ internal sealed class Invariants
     private readonly HashSet<string> removedSecrets = new(StringComparer.Ordinal);
     private ClusterState before = ClusterState.Empty;
 
+    internal KeyCheck Keys { get; } = new();
+
     internal void Check(ClusterState now, IReadOnlyList<SimulatedAgent> agents)
     {
+        Keys.Check();
         NoSecretOfAnothersTask(now, agents);
         if (ReferenceEquals(now, before))
             return;
         if (now.Index < before.Index)
             throw new InvalidOperationException($"the state went back from {before.Index} to {now.Index}");
+        ReferenceChecks.IndexesAreRight(now);
         StatesOnlyGrow(now);
         NoAddressTwice(now);
         NoPortTwice(now);

@@ -35,6 +35,7 @@ internal sealed class SimulatedControlPlane
             Logs = NullLoggerFactory.Instance,
             Time = world.Time,
             Random = Fill,
+            BeforeSleep = invariants.Keys.BeforeSleep,
         };
         (journal, host) = Boot();
         for (var i = 1; i <= nodes; i++)

@@ -78,6 +78,8 @@ internal sealed class SimulatedManager
     /// <summary>Every entry that it was ever asked to write and that no later one replaced, synced or not.</summary>
     internal Dictionary<ulong, Entry> Log { get; } = [];
 
+    internal KeyCheck Keys { get; } = new();
+
     internal void Start(
         IEnumerable<PeerId> voters, ScriptSettings settings, Func<NodeId, SimulatedManager?> find, ControlCaller leader,
         SimulatedNetwork network, Oracle oracle)
@@ -96,6 +98,7 @@ internal sealed class SimulatedManager
             Time = new SkewedTime(world.Time, Skew, process),
             Random = Fill,
             Step = FaultyStep.For(settings),
+            BeforeSleep = Keys.BeforeSleep,
             Release = "0.11.0",
             Gossip = incarnation => SimulatedGossip.Begin(incarnation, this, process, find, network, ownRandom),
         };

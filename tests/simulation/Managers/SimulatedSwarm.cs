@@ -366,6 +366,7 @@ internal sealed class SimulatedSwarm
 
         foreach (var manager in managers)
         {
+            manager.Keys.Check();
             if (manager.Disk.Fails && manager.Instance is { } instance && (instance.Host.Failed.IsFaulted || instance.Starting.IsFaulted))
                 manager.Crash(); // its daemon stops; somebody has to start it
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.State.Tables;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
@@ -106,6 +107,16 @@ public sealed class LayeringTests
         Assert.Equal("", string.Join("\n", plans.Where(m => forbidden.Any(m.RefersTo) && CanAct(m.To)).Select(m => $"{m.From} -> {m.To}")));
         Assert.Empty(plans.Where(m => m.To is "System.TimeProvider").Select(m => m.From));
     }
+
+    [Theory]
+    [InlineData("Leadership")]
+    [InlineData("Orchestration")]
+    [InlineData("Allocation")]
+    [InlineData("Scheduling")]
+    [InlineData("State/Apply")]
+    public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
+        Directory.GetFiles(Path.Combine(Checkout.Root, "src/Manager", folder)),
+        file => File.ReadAllText(file).Contains($".{nameof(TaskTable.Scan)}(", StringComparison.Ordinal));
 
     [Fact]
     public void Native_imports_stand_in_the_Linux_project_only() =>

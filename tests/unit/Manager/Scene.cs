@@ -4,12 +4,14 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager;
 
 /// <summary>A test scenario: a cluster state that grows by commands, each applied at the scene's time.</summary>
 internal sealed class Scene
 {
+    private readonly WorkQueue queue = new();
     private ulong counter;
 
     internal Scene(int nodes = 1, Swarm? swarm = null)
@@ -40,18 +42,37 @@ internal sealed class Scene
         return applied;
     }
 
-    /// <summary>Runs the control plane until it proposes nothing more; returns the number of rounds.</summary>
+    /// <summary>
+    /// Runs the control plane until it proposes nothing more, and returns the number of rounds. Then it compares with the full pass, so
+    /// every scene also tests the key function.
+    /// </summary>
     internal int Settle(int rules = 0)
     {
         for (var rounds = 0; rounds < 20; rounds++)
         {
-            var decision = ControlTurn.Plan(State, Now, Ids);
+            var decision = Plan();
             if (decision.Commands.Count == 0)
+            {
+                ReferenceChecks.IndexesAreRight(State);
+                ReferenceChecks.NoWorkIsMissed(State, Now, decision.WakeAt);
                 return rounds;
+            }
+
             Do(new Turn(decision.Commands) { At = Now, Rules = rules });
         }
 
         throw new InvalidOperationException("the control plane never rests");
+    }
+
+    /// <summary>The next turn that has commands, if there is one. It is not applied.</summary>
+    internal Decision Plan(Quarantine? quarantine = null)
+    {
+        while (true)
+        {
+            var decision = ControlTurn.Plan(queue, State, Now, Ids, quarantine);
+            if (decision.Commands.Count > 0 || !queue.HasWork)
+                return decision;
+        }
     }
 
     internal void Advance(double seconds) => Now += TimeSpan.FromSeconds(seconds);

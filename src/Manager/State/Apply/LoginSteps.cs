@@ -13,7 +13,8 @@ internal static class LoginSteps
     {
         var stored = draft.Logins.GetValueOrDefault(service);
         if (credentials is not null && stored?.Credentials != credentials)
-            draft.Put(StoredKinds.RegistryLogins, new RegistryLogin(service, $"{service}@{draft.Version.Index}", credentials) { Previous = stored?.Previous });
+            draft.Put(StoredKinds.RegistryLogins,
+                new RegistryLogin(service, $"{service}@{draft.Version.Index}", credentials) { Previous = stored?.Previous });
     }
 
     /// <summary>The service's login becomes the previous one. It also stays in use, unless only the other fits the new image.</summary>
@@ -21,7 +22,8 @@ internal static class LoginSteps
     internal static void Update(Draft draft, Service service, ServiceSpec next)
     {
         if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login))
-            draft.Put(StoredKinds.RegistryLogins, (login.For(service, next.TaskTemplate) ?? login.Current(service)) with { Previous = login.Current(service) });
+            draft.Put(StoredKinds.RegistryLogins,
+                (login.For(service, next.TaskTemplate) ?? login.Current(service)) with { Previous = login.Current(service) });
     }
 
     /// <summary>The two logins are swapped.</summary>

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -20,12 +21,12 @@ internal static class TaskSteps
                 Id = plan.Id,
                 CreatedAt = draft.At,
                 Spec = service.Spec.TaskTemplate,
-                ServiceId = plan.ServiceId,
+                ServiceId = service.Id,
                 ServiceName = service.Spec.Name,
                 Name = TaskName(service.Spec.Name, plan),
                 SpecVersion = service.SpecVersion,
                 Slot = plan.Slot,
-                NodeId = plan.NodeId,
+                NodeId = plan.Slot == 0 ? draft.Nodes.GetValueOrDefault(plan.NodeId)?.Id ?? plan.NodeId : plan.NodeId,
                 DesiredState = plan.DesiredState,
                 NotBefore = plan.NotBefore,
                 Replaces = plan.Replaces,
@@ -53,7 +54,7 @@ internal static class TaskSteps
             {
                 draft.Put(task, task with
                 {
-                    NetworksAttachments = plan.Attachments,
+                    NetworksAttachments = TaskCompaction.Compact(plan.Attachments, task.Spec, draft.Networks),
                     Status = new() { Timestamp = draft.At, State = TaskState.Pending, Message = "pending task scheduling" },
                 });
             }
@@ -65,11 +66,11 @@ internal static class TaskSteps
         foreach (var plan in command.Tasks)
         {
             if (draft.FindTask(plan.Id) is { } task && task.Status.State == TaskState.Pending
-                && draft.Nodes.ContainsKey(plan.NodeId))
+                && draft.Nodes.TryGetValue(plan.NodeId, out var node))
             {
                 draft.Put(task, task with
                 {
-                    NodeId = plan.NodeId,
+                    NodeId = node.Id,
                     Status = new() { Timestamp = draft.At, State = TaskState.Assigned, Message = "scheduler assigned task to node" },
                 });
             }
@@ -135,9 +136,9 @@ internal static class TaskSteps
                 var listens = update.Status.Listens.Count > 0 ? update.Status.Listens : task.Status.Listens;
                 draft.Put(task, task with
                 {
-                    Status = draft.Has(ClusterCapabilities.TaskNetworkStatus)
+                    Status = TaskCompaction.Compact(draft.Has(ClusterCapabilities.TaskNetworkStatus)
                         ? update.Status with { ContainerStatus = container, Listens = listens }
-                        : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false },
+                        : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false }),
                     RunningSince = task.RunningSince ?? (update.Status.State == TaskState.Running ? draft.At : null),
                 });
             }
@@ -145,7 +146,7 @@ internal static class TaskSteps
     }
 
     internal static IReadOnlyList<PortConfig> HostPorts(ServiceSpec spec) =>
-        [.. (spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishMode == "host")];
+        TaskCompaction.Compact((spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishMode == "host"));
 
     private static string TaskName(string service, NewTask plan) =>
         plan.NodeId.Value is { Length: > 0 } node

@@ -53,8 +53,10 @@ internal sealed record ServiceTasks
             Templates = templates,
             LiveByNode = Count(LiveByNode, static t => t.IsLive && t.OccupiesNode ? t.NodeId : null, before, after, batch),
             ByNetwork = CountNetworks(before, after, batch),
-            PreparedSlots = Count(PreparedSlots, static t => t.DesiredState == TaskState.Ready ? SlotId.For(t) : null, before, after, batch),
-            SlotsWithErrors = Count(SlotsWithErrors, static t => t.Status.Err is { Length: > 0 } ? SlotId.For(t) : null, before, after, batch),
+            PreparedSlots =
+                Count(PreparedSlots, static t => t.DesiredState == TaskState.Ready ? SlotId.For(t) : null, before, after, batch),
+            SlotsWithErrors =
+                Count(SlotsWithErrors, static t => t.Status.Err is { Length: > 0 } ? SlotId.For(t) : null, before, after, batch),
         };
     }
 
@@ -88,7 +90,8 @@ internal sealed record ServiceTasks
             ? templates.SetItem(at, templates[at] with { Tasks = templates[at].Tasks.Add(task, sign) })
             : templates.Add(new(task.Spec, task.JobIteration?.Index, default(TaskCounts).Add(task, sign), 0, 0));
 
-    private static ImmutableArray<TemplateCounts> CountSlot(ImmutableArray<TemplateCounts> templates, ImmutableArray<ServiceTask> slot, int sign)
+    private static ImmutableArray<TemplateCounts> CountSlot(
+        ImmutableArray<TemplateCounts> templates, ImmutableArray<ServiceTask> slot, int sign)
     {
         if (slot is not [.., var newest])
             return templates;

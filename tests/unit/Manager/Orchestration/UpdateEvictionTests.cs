@@ -1,7 +1,6 @@
-using System.Security.Cryptography;
-using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
@@ -93,10 +92,7 @@ public sealed class UpdateEvictionTests
         {
             var service = scene.State.Services[id] with { UpdateStatus = Status with { Message = message } };
             var state = scene.State with { Services = scene.State.Services.SetItem(id, service) };
-            var placement = ControlTurn.Reconcilers.Where(r => r.Name == "placement").ToList();
-            return ControlTurn.Plan(state, scene.Now, new(RandomNumberGenerator.Fill), reconcilers: placement)
-                .Commands.OfType<SetDesiredStates>()
-                .Count();
+            return ReferenceChecks.FullPass(state, scene.Now).Commands.OfType<SetDesiredStates>().Count();
         }
     }
 

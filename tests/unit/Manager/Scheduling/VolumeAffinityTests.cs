@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
@@ -134,7 +134,7 @@ public sealed class VolumeAffinityTests
         Wait(0);
         Wait(29);
         Assert.Equal(TaskState.Pending, Live.Status.State);
-        Assert.Equal(lost, ControlTurn.Plan(scene.State, scene.Now, scene.Ids, reconcilers: [ControlTurn.Reconcilers[^1]]).WakeAt);
+        Assert.Equal(lost, SchedulePlan.Plan(scene.State, [Live], scene.Now).WakeAt);
         Wait(1);
         Assert.Equal(Other, Live.NodeId);
     }

@@ -78,7 +78,7 @@ public sealed class SnapshotTests
     {
         var scene = new Scene();
         scene.Create(Scene.Spec("web", 3));
-        var decision = Orchestrator.Manager.Leadership.ControlTurn.Plan(scene.State, scene.Now, scene.Ids);
+        var decision = scene.Plan();
         var turn = new Turn(decision.Commands) { At = scene.Now };
         var direct = Orchestrator.Manager.State.Apply.CommandApplier.Run(scene.State, 99, turn).State;
         var replayed = Orchestrator.Manager.State.Apply.CommandApplier.Run(scene.State, 99, Replay(turn)).State;

@@ -1,0 +1,146 @@
+using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Manager.Leadership;
+
+/// <summary>
+/// The key function: lists the keys that the difference between two states concerns. Whatever a plan reads must have its row here. A key
+/// too many costs time. A missing one leaves work undone, and the simulation finds it by comparing with the full pass.
+/// </summary>
+/// <remarks>The states can be in either order: after a turn that was not accepted, the loop goes back to the committed state.</remarks>
+internal static class KeyPlan
+{
+    private static readonly ResourceKey Capacity = new(Resource.Capacity);
+    private static readonly ResourceKey Addresses = new(Resource.Addresses);
+    private static readonly ResourceKey Ports = new(Resource.Ports);
+
+    /// <returns>A key may be listed more than once.</returns>
+    internal static List<WorkKey> Plan(ClusterState before, ClusterState after)
+    {
+        if (!ReferenceEquals(before.Swarm, after.Swarm))
+            return [WorkKey.Everything];
+        var keys = new List<WorkKey>();
+        foreach (var change in after.Tasks.ChangesSince(before.Tasks))
+            AddTask(keys, after, change.Before, change.After);
+        foreach (var change in after.Services.ChangesSince(before.Services))
+            AddService(keys, change.Key, change.Before, change.After);
+        foreach (var change in after.Nodes.ChangesSince(before.Nodes))
+            AddNode(keys, after, change.Key);
+        foreach (var change in after.Networks.ChangesSince(before.Networks))
+            AddNetwork(keys, after, change.Key);
+        foreach (var dependent in Dependents(before, after).DistinctBy(s => s.Id))
+            AddDependent(keys, before, after, dependent);
+        if (!ReferenceEquals(before.LeavingNetworks, after.LeavingNetworks))
+            keys.AddRange(WorkKey.Networks, Addresses);
+        if (!ReferenceEquals(before.Attachments, after.Attachments))
+            keys.AddRange(WorkKey.Attachments, Addresses, Capacity);
+        if (!ReferenceEquals(before.Registry, after.Registry))
+            keys.Add(Ports);
+        if (SlotPlan.IsAtTaskLimit(before) && !SlotPlan.IsAtTaskLimit(after))
+            keys.Add(new ResourceKey(Resource.TaskLimit));
+        return keys;
+    }
+
+    private static void AddTask(List<WorkKey> keys, ClusterState state, ServiceTask? before, ServiceTask? after)
+    {
+        var task = (after ?? before)!;
+        keys.Add(new SlotKey(task.ServiceId, SlotId.For(task)));
+        if (before?.Status.State < TaskState.Assigned || after?.Status.State < TaskState.Assigned)
+            keys.Add(new WaitingTaskKey(task.Id));
+        if (ChangesCapacity(state, task, before, after))
+            keys.Add(Capacity);
+        if (before is not { NetworksAttachments.Count: > 0 })
+            return;
+        if (!before.IsGone && after is not { IsGone: false, NetworksAttachments.Count: > 0 })
+            keys.Add(Addresses);
+        if (state.LeavingNetworks.Count > 0 && after is not { NetworksAttachments.Count: > 0 })
+            keys.Add(WorkKey.Networks);
+    }
+
+    /// <summary>A task that reserves nothing changes the order of the nodes, but not whether another task fits.</summary>
+    private static bool ChangesCapacity(ClusterState state, ServiceTask task, ServiceTask? before, ServiceTask? after)
+    {
+        if (task.Spec.ContainerSpec?.Mounts.Count > 0 && LocalVolumes.Names(task.Spec).Any())
+            return true;
+        if ((before?.RunningSince is null) != (after?.RunningSince is null) && KeepsConflictingNetwork(state, task))
+            return true;
+        var (old, now) = (default(NodeUsage).Add(before, 1), default(NodeUsage).Add(after, 1));
+        return old != now && (old with { LiveTasks = 0 } != default || now with { LiveTasks = 0 } != default
+            || state.Tasks.IndexFor(task.ServiceId).Templates.Any(static t => t.Template.Placement?.MaxReplicas > 0));
+    }
+
+    /// <summary>A host keeps a network that overlaps its own ranges only while a task that has run is on it.</summary>
+    private static bool KeepsConflictingNetwork(ClusterState state, ServiceTask task) =>
+        task.NetworksAttachments.Count > 0 && state.Nodes.GetValueOrDefault(task.NodeId) is { Description.UsedRanges.Count: > 0 } node
+        && task.NetworksAttachments.SelectMany(a => state.Networks.GetValueOrDefault(a.NetworkId)?.Ipam.Config ?? [])
+            .Any(config => Ipv4Subnet.Parse(config.Subnet) is { } subnet && HostRanges.Against(node, subnet) is not null);
+
+    private static void AddService(List<WorkKey> keys, ServiceId id, Service? before, Service? after)
+    {
+        keys.AddRange(new ServiceKey(id), Addresses, Ports);
+        if (before is null || after is null || ConcernsEverySlot(before, after))
+            keys.Add(new SlotRangeKey(id));
+        else if ((SlotPlan.Count(before), SlotPlan.Count(after)) is var (old, now) && old != now)
+            keys.Add(new SlotRangeKey(id, Math.Min(old, now) + 1, Math.Max(old, now)));
+        if (before is not null && after is not null && !ReferenceEquals(before.VolumeLocations, after.VolumeLocations))
+            keys.Add(Capacity);
+    }
+
+    private static bool ConcernsEverySlot(Service before, Service after) =>
+        before.PendingDelete != after.PendingDelete || !ReferenceEquals(before.Spec.TaskTemplate, after.Spec.TaskTemplate)
+        || !(before.Spec.EndpointSpec?.Ports ?? []).SequenceEqual(after.Spec.EndpointSpec?.Ports ?? [])
+        || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
+        || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after);
+
+    /// <summary>The part of the status that slots read. A completed update is the same for them as none.</summary>
+    private static (UpdateState?, DateTimeOffset?) UpdatePhase(Service service) =>
+        service.UpdateStatus is { IsCompleted: false } status ? (status.State, status.StartedAt) : default;
+
+    private static void AddNode(List<WorkKey> keys, ClusterState state, NodeId node)
+    {
+        keys.AddRange(new ResourceKey(Resource.Nodes), Capacity, Addresses);
+        keys.AddRange(state.Tasks.OnNode(node).Select(task => new SlotKey(task.ServiceId, SlotId.For(task))));
+        keys.AddRange(state.ServiceIndex.Global.Keys.Select(service => new SlotKey(service, new(0, node))));
+    }
+
+    private static void AddNetwork(List<WorkKey> keys, ClusterState state, NetworkId network)
+    {
+        keys.AddRange(WorkKey.Networks, Addresses, Capacity);
+        keys.AddRange(state.Services.Values.Where(s => s.Endpoint.VirtualIps.Any(v => v.NetworkId == network))
+            .Select(s => new ServiceKey(s.Id)));
+    }
+
+    /// <summary>
+    /// The services whose conditions may have changed: their own, or a service that they wait for, or that one's tasks or nodes.
+    /// </summary>
+    private static IEnumerable<Service> Dependents(ClusterState before, ClusterState after)
+    {
+        if (before.ServiceIndex.ByDependency.Count == 0 && after.ServiceIndex.ByDependency.Count == 0)
+            return [];
+        var changed = after.Services.ChangesSince(before.Services).ToList();
+        var awaited = changed.Select(change => change.After ?? change.Before)
+            .Concat(after.Tasks.ByService.ChangesSince(before.Tasks.ByService)
+                .Select(change => after.Services.GetValueOrDefault(change.Key)))
+            .Concat(ReferenceEquals(before.Nodes, after.Nodes) ? [] : after.ServiceIndex.Global.Values);
+        return awaited.OfType<Service>().SelectMany(s => after.ServiceIndex.DependentsOf(s.Spec.Name))
+            .Concat(changed.Select(change => change.After).OfType<Service>());
+    }
+
+    private static void AddDependent(List<WorkKey> keys, ClusterState before, ClusterState after, Service service)
+    {
+        keys.Add(new ServiceKey(service.Id));
+        if (!before.Services.TryGetValue(service.Id, out var old))
+            return;
+        var prepared = after.Tasks.IndexFor(service.Id).PreparedSlots;
+        if (DependencyConditions.RestartsSince(before, old) != DependencyConditions.RestartsSince(after, service))
+            keys.Add(new SlotRangeKey(service.Id));
+        else if (prepared.Count > 0 && DependencyConditions.HoldsStart(before, old) != DependencyConditions.HoldsStart(after, service))
+            keys.AddRange(prepared.Keys.Select(slot => new SlotKey(service.Id, slot)));
+    }
+}

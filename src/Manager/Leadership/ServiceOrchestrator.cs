@@ -1,0 +1,112 @@
+using Orchestrator.Manager.Allocation;
+using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.Scheduling;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Leadership;
+
+/// <summary>The first stage of a turn: plans the slots of one service after the other, and then the service as a whole.</summary>
+/// <param name="apply">Adds commands to the turn, which moves the queue to the state after them.</param>
+internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, IdSource ids, Action<IEnumerable<Command>> apply)
+{
+    /// <summary>A service costs this many slots, so that the turn also bounds the services that get ports and virtual addresses.</summary>
+    private const int ServiceCost = TurnLimits.MaxSlots / TurnLimits.MaxTasks;
+
+    private int tasks;
+    private int slots;
+
+    internal bool IsExhausted => tasks >= TurnLimits.MaxTasks || slots >= TurnLimits.MaxSlots;
+
+    /// <summary>Plans until the service needs nothing more or has used its share. In the second case it is still dirty.</summary>
+    internal void Serve(ServiceWork work)
+    {
+        var maxTasks = Math.Min(TurnLimits.MaxTasks, tasks + (TurnLimits.MaxTasks / TurnLimits.Shares));
+        var maxSlots = slots + (TurnLimits.MaxSlots / TurnLimits.Shares);
+        while (work.IsDirty && tasks < maxTasks && slots < maxSlots)
+        {
+            if (!queue.State.Services.TryGetValue(work.Id, out var service))
+            {
+                Invariant.Assert(queue.State.Tasks.IndexFor(work.Id).Counts.All == 0, "a service is deleted after its tasks");
+                work.IsDirty = false;
+            }
+            else if (work.HasSlots)
+            {
+                apply(PlanSlots(new(queue.State, service, now, ids), work, maxTasks, maxSlots));
+            }
+            else
+            {
+                work.IsDirty = false;
+                var commands = PlanService(new(queue.State, service, now, ids), work, maxTasks - tasks);
+                tasks += commands.Sum(c => c is CreateTasks create ? create.Tasks.Count : 1);
+                slots += ServiceCost;
+                apply(commands);
+            }
+        }
+    }
+
+    private IReadOnlyList<Command> PlanSlots(ServiceContext context, ServiceWork work, int maxTasks, int maxSlots)
+    {
+        var decisions = new List<SlotDecision>();
+        foreach (var id in work.TakeSlots(context.State, context.Service))
+        {
+            var slot = new Slot(context, id);
+            var decision = SlotPlan.Plan(slot);
+            if (decision.Count > 0)
+                decisions.Add(decision); // the step brings the slot back
+            else
+                Settle(slot, decision, work);
+            tasks += TurnLimits.Weigh(decision);
+            if (++slots >= maxSlots || tasks >= maxTasks)
+                break;
+        }
+
+        return decisions.Count == 0 ? [] : SlotDecision.ToCommands(decisions, now);
+    }
+
+    /// <summary>Records a slot that needs no step: its part in the service's progress, and what it waits for.</summary>
+    private void Settle(Slot slot, SlotDecision decision, ServiceWork work)
+    {
+        var (progress, progressChanges) = SlotProgress.Compute(slot);
+        work.Update.Record(slot.Id, progress);
+        if (slot.Service.Spec.Mode.ReplicatedJob is not null)
+            work.Job.Record(slot);
+        if (Decision.Earlier(decision.WakeAt, progressChanges) is { } wake)
+            queue.AddAt(wake, new SlotKey(work.Id, slot.Id));
+        if (decision.WaitsForNodes)
+            queue.AddAfter(Resource.Nodes, new SlotKey(work.Id, slot.Id));
+        if (decision.WaitsForTaskLimit)
+            queue.AddAfter(Resource.TaskLimit, new SlotRangeKey(work.Id));
+
+        // After the key of the full pass, this is how the queue learns of tasks that were waiting already.
+        foreach (var task in slot.Live)
+        {
+            if (task.Status.State < TaskState.Assigned)
+                queue.Track(task.Id, task, now);
+        }
+    }
+
+    private IReadOnlyList<Command> PlanService(ServiceContext context, ServiceWork work, int maxTasks)
+    {
+        if (context.Service.PendingDelete)
+            return context.State.Tasks.IndexFor(work.Id).Counts.All == 0 ? [new DeleteServices([work.Id]) { At = now }] : [];
+        if (context.Service.Spec.Mode.ReplicatedJob is not null)
+            return SlotDecision.ToCommands(JobPlan.Plan(context, work.Job, maxTasks), now);
+        var commands = UpdatePlan.Plan(context, work.Update, maxTasks);
+        return commands.Count > 0 || work.Update.Blocked.Count == 0 ? commands : Evict(context, work, maxTasks);
+    }
+
+    /// <summary>The update has nothing else to do, and some of its tasks fit no node.</summary>
+    private IReadOnlyList<Command> Evict(ServiceContext context, ServiceWork work, int maxTasks)
+    {
+        queue.AddAfter(Resource.Capacity, new ServiceKey(work.Id));
+        var blocked = work.Update.Blocked.SelectMany(slot => context.State.Tasks.InSlot(work.Id, slot)).Where(SlotProgress.IsBlockedTask);
+        var evictions = UpdateEvictionPlan.Plan(context.State, blocked, UpdatePlan.IsStalled(context, work.Update), now);
+        return UpdatePlan.Evict(context, [.. evictions.Take(maxTasks)]);
+    }
+}

@@ -1,0 +1,53 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Leadership;
+
+/// <summary>Something that is shared, and that work can wait for.</summary>
+internal enum Resource
+{
+    /// <summary>The set of nodes, and their states and labels.</summary>
+    Nodes,
+
+    /// <summary>Everything that the scheduler's filters read.</summary>
+    Capacity,
+    Addresses,
+    Ports,
+    TaskLimit,
+}
+
+/// <summary>Names a part of the state that has to be planned again.</summary>
+internal abstract record WorkKey
+{
+    internal static WorkKey Everything { get; } = new EverythingKey();
+    internal static WorkKey Networks { get; } = new NetworksKey();
+    internal static WorkKey Attachments { get; } = new AttachmentsKey();
+}
+
+/// <summary>The key of the full pass.</summary>
+internal sealed record EverythingKey : WorkKey;
+
+/// <summary>The key of the networks' subnets and of their deletion.</summary>
+internal sealed record NetworksKey : WorkKey;
+
+/// <summary>The key of the addresses of manually attached containers.</summary>
+internal sealed record AttachmentsKey : WorkKey;
+
+/// <summary>The key of a service as a whole: its update, its job, its ports and virtual addresses, and its deletion.</summary>
+internal sealed record ServiceKey(ServiceId Service) : WorkKey;
+
+/// <summary>The key of one slot. It implies the key of its service.</summary>
+internal sealed record SlotKey(ServiceId Service, SlotId Slot) : WorkKey;
+
+/// <summary>The key of the slots that a service has or should have in a range of numbers. It implies the key of the service.</summary>
+internal sealed record SlotRangeKey(ServiceId Service, int First = 0, int Last = int.MaxValue) : WorkKey;
+
+/// <summary>The key of a task that waits or waited for its addresses or for a node.</summary>
+internal sealed record WaitingTaskKey(TaskId Task) : WorkKey;
+
+/// <summary>The key of all work that waits for a resource.</summary>
+internal sealed record ResourceKey(Resource Resource) : WorkKey;

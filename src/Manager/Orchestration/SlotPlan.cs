@@ -1,0 +1,101 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Orchestration;
+
+/// <summary>
+/// Plans the next step of one slot. A step changes the slot's tasks, so the slot is planned again, until it needs nothing more.
+/// </summary>
+internal static class SlotPlan
+{
+    /// <summary>
+    /// Slots up to this number are filled even at the <see cref="TaskLimit"/>, so that large services do not block small ones.
+    /// </summary>
+    private const int UnlimitedSlots = 100;
+
+    internal static SlotDecision Plan(Slot slot) => Empty(slot)
+        .OrElse(ReplacementPlan.Plan, slot)
+        .OrElse(StartPlan.Plan, slot)
+        .OrElse(Fill, slot)
+        .OrElse(ReapPlan.Plan, slot);
+
+    /// <summary>The slots that the service has or should have, from this one on, in their order.</summary>
+    internal static IEnumerable<SlotId> List(ClusterState state, Service service, SlotId first)
+    {
+        var existing = state.Tasks.IndexFor(service.Id).Slots.From(first).Select(slot => slot.Key);
+        if (service.PendingDelete)
+            return existing;
+        if (service.Spec.Mode.IsGlobal)
+            return first.Number > 0 ? [] : Merge(state.Nodes.From(first.Node).Select(n => new SlotId(0, n.Key)), existing);
+        var (from, count) = (Math.Max(1, first.Number), Count(service));
+        return Merge(Enumerable.Range(from, Math.Max(0, count - from + 1)).Select(n => new SlotId(n)), existing);
+    }
+
+    /// <summary>The number of slots of a replicated service or job; 0 for a global one.</summary>
+    internal static int Count(Service service) => service.Spec.Mode.IsGlobal ? 0
+        : (int)(service.Spec.Mode.ReplicatedJob is { } job
+            ? job.TotalCompletions ?? job.MaxConcurrent ?? 1
+            : service.Spec.Mode.Replicated?.Replicas ?? 1);
+
+    /// <summary>The cluster has as many tasks that have not ended as its managers' memory allows.</summary>
+    internal static bool IsAtTaskLimit(ClusterState state) =>
+        state.Tasks.ByState.TakeWhile(count => count.Key <= (int)TaskState.Running).Sum(count => (long)count.Value) >= TaskLimit.For(state);
+
+    /// <summary>Removes the tasks of a job's earlier runs, and all tasks of a slot that the service does not have.</summary>
+    private static SlotDecision Empty(Slot slot)
+    {
+        var isUnwanted = slot.Service.PendingDelete || (slot.Service.Spec.Mode.IsGlobal
+            ? slot.Context.State.Nodes.TryGetValue(slot.Id.Node, out var node) && !MayRunOn(slot.Service, node)
+            : slot.Id.Number > Count(slot.Service));
+        return isUnwanted ? SlotDecision.Desire(TaskState.Remove, [.. slot.Former, .. slot.Tasks])
+            : slot.Former.IsEmpty ? SlotDecision.Nothing
+            : SlotDecision.Desire(TaskState.Remove, slot.Former);
+    }
+
+    /// <summary>
+    /// Creates the task of an empty slot. A paused node keeps its global tasks and gets no new ones. <see cref="JobPlan"/> fills the slots
+    /// of a replicated job, because only some may run at a time.
+    /// </summary>
+    private static SlotDecision Fill(Slot slot)
+    {
+        var (context, service) = (slot.Context, slot.Service);
+        if (slot.IsFilled || service.PendingDelete || service.Spec.Mode.ReplicatedJob is not null)
+            return SlotDecision.Nothing;
+        var isWanted = service.Spec.Mode.IsGlobal
+            ? context.State.Nodes.GetValueOrDefault(slot.Id.Node) is
+                { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active } node && MayRunOn(service, node)
+            : slot.Id.Number <= Count(service);
+        if (!isWanted)
+            return SlotDecision.Nothing;
+        if (slot.Id.Number > UnlimitedSlots && context.IsAtTaskLimit)
+            return new() { WaitsForTaskLimit = true };
+        var mustWait = slot.Tasks.Any(t => !t.IsGone && slot.IsExclusive(t));
+        return new() { Create = slot.CreateTask(mustWait ? TaskState.Ready : context.FirstDesiredState) };
+    }
+
+    private static bool MayRunOn(Service service, Node node) => PlacementConstraint.AllHold(service.Spec.TaskTemplate.Placement, node);
+
+    /// <summary>The union of two ascending sequences.</summary>
+    private static IEnumerable<SlotId> Merge(IEnumerable<SlotId> first, IEnumerable<SlotId> second)
+    {
+        using var other = second.GetEnumerator();
+        var hasOther = other.MoveNext();
+        foreach (var id in first)
+        {
+            for (; hasOther && other.Current.CompareTo(id) <= 0; hasOther = other.MoveNext())
+            {
+                if (other.Current != id)
+                    yield return other.Current;
+            }
+
+            yield return id;
+        }
+
+        for (; hasOther; hasOther = other.MoveNext())
+            yield return other.Current;
+    }
+}

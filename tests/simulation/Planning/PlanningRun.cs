@@ -1,0 +1,116 @@
+using System.Buffers.Binary;
+using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Tests.Simulation.Planning;
+
+/// <summary>
+/// The control loop against random commands, without Raft and agents, so that a seed takes milliseconds. Other entries get between a turn's
+/// plan and its commit, turns are lost, and leaders change.
+/// </summary>
+internal sealed class PlanningRun
+{
+    private const int Events = 80;
+    private const int MaxTurns = 50;
+
+    private readonly SeededRandom random;
+    private readonly IdSource ids;
+    private readonly RandomEvents events;
+    private WorkQueue queue = new();
+    private ClusterState state = ClusterState.Empty;
+    private DateTimeOffset now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private DateTimeOffset? wakeAt;
+
+    internal PlanningRun(ulong seed)
+    {
+        random = new(seed);
+        ids = new(bytes =>
+        {
+            bytes.Clear();
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, random.Next());
+        });
+        events = new(random, ids);
+    }
+
+    internal void Run()
+    {
+        Apply(new InitSwarm(new() { Id = "swarm" }, RandomEvents.NewNode(0)) { At = now });
+        Apply(new JoinNode(RandomEvents.NewNode(1)) { At = now });
+        Apply(events.ForNetwork(state, now));
+        Apply(events.ForNetwork(state, now));
+        for (var i = 0; i < Events; i++)
+        {
+            Apply(events.Next(state, now));
+            if (random.Chance(2))
+                queue = new();
+            if (random.Chance(85))
+                Settle();
+            if (random.Chance(25))
+                Wait(TimeSpan.FromSeconds(random.Chance(75) ? random.Below(6) : random.Below(400)));
+        }
+
+        Settle();
+    }
+
+    /// <summary>Runs the loop only at the times that it asks for, so the check afterwards finds a time that it has missed.</summary>
+    private void Wait(TimeSpan length)
+    {
+        var end = now + length;
+        for (Settle(); wakeAt <= end; Settle())
+            now = wakeAt > now ? wakeAt.Value : now;
+        now = end > now ? end : now;
+        if (!(wakeAt <= now))
+            ReferenceChecks.NoWorkIsMissed(state, now, wakeAt);
+    }
+
+    private void Settle()
+    {
+        for (var turns = 0; turns < MaxTurns; turns++)
+        {
+            var decision = ControlTurn.Plan(queue, state, now, ids);
+            if (decision.Commands.Count == 0 && !queue.HasWork)
+            {
+                wakeAt = decision.WakeAt;
+                ReferenceChecks.NoWorkIsMissed(state, now, wakeAt);
+                ReferenceChecks.IndexesAreRight(state);
+                CheckState();
+                return;
+            }
+
+            var turn = new Turn(decision.Commands) { At = now };
+            if (random.Chance(10))
+                Apply(events.Next(state, now));
+            if (turn.Steps.Count > 0 && random.Chance(95))
+                Apply(turn);
+        }
+
+        var next = ReferenceChecks.Describe(ControlTurn.Plan(queue, state, now, ids).Commands.Take(8));
+        throw new InvalidOperationException($"the control loop does not rest after entry {state.Index}: {next}");
+    }
+
+    private void Apply(Command command)
+    {
+        var applied = CommandApplier.Run(state, state.Index + 1, command with { Rules = ApplyRules.Newest });
+        state = applied.Fault is { } fault ? throw fault : applied.State;
+        now += TimeSpan.FromMilliseconds(1);
+    }
+
+    /// <summary>The promises of a loop at rest, stated without the plans.</summary>
+    private void CheckState()
+    {
+        foreach (var node in state.Nodes.Values)
+            Assert.InRange(state.Tasks.IndexFor(node.Id).Usage.MemoryBytes, 0, node.Description!.Resources.MemoryBytes);
+        Assert.All(state.Tasks.ByNetwork.Values.SelectMany(network => network.Held.Values), holders => Assert.Equal(1, holders));
+        foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
+        {
+            var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);
+            if (service.Spec.Mode.Replicated?.Replicas is { } replicas)
+                Assert.Equal(Enumerable.Range(1, (int)replicas), slots.Select(slot => slot.Key.Number));
+        }
+    }
+}
