@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Sockets;
 
 namespace Orchestrator.Shared.Model.Formats;
 
@@ -18,36 +17,51 @@ public readonly record struct Ipv4Subnet(uint Address, int PrefixLength)
 
     public bool Overlaps(Ipv4Subnet other) => Address <= other.Last && other.Address <= Last;
 
+    /// <summary>The subnet of this prefix length that contains the address.</summary>
+    public static Ipv4Subnet Around(uint address, int prefixLength) =>
+        new((uint)(address & ~((1UL << (32 - prefixLength)) - 1)), prefixLength);
+
     /// <summary>Reads <c>10.0.1.0/24</c>; null for anything else, host bits set included.</summary>
-    public static Ipv4Subnet? Parse(string? text)
-    {
-        var slash = text?.IndexOf('/', StringComparison.Ordinal) ?? -1;
-        if (slash < 0 || ParseAddress(text![..slash]) is not { } address
-            || !int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var prefix) || prefix > 32)
-            return null;
-        var subnet = new Ipv4Subnet(address, prefix);
-        return (address & (uint)(subnet.Size - 1)) == 0 ? subnet : null;
-    }
+    public static Ipv4Subnet? Parse(string? text) =>
+        ParseCidr(text) is var (address, prefix) && Around(address, prefix) is var subnet && subnet.Address == address ? subnet : null;
 
     /// <summary>The subnet of a host's address in CIDR form (<c>10.0.1.7/24</c>); null for anything else.</summary>
-    public static Ipv4Subnet? FromHostAddress(string? text) =>
-        text?.Split('/') is [var host, var length] && ParseAddress(host) is { } address
-            && int.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out var prefix) && prefix <= 32
-            ? new Ipv4Subnet((uint)(address & ~((1UL << (32 - prefix)) - 1)), prefix)
-            : null;
+    public static Ipv4Subnet? FromHostAddress(string? text) => ParseCidr(text) is var (address, prefix) ? Around(address, prefix) : null;
 
     /// <summary>Reads a dotted quad; null for anything else.</summary>
-    public static uint? ParseAddress(string? text)
-    {
-        if (text is null || text.Count(c => c == '.') != 3 || !AddressText.TryRead(text, out var address)
-            || address.AddressFamily != AddressFamily.InterNetwork)
-            return null;
-        var bytes = address.GetAddressBytes();
-        return System.Buffers.Binary.BinaryPrimitives.ReadUInt32BigEndian(bytes);
-    }
+    public static uint? ParseAddress(string? text) => ParseQuad(text);
+
+    /// <summary>Reads the dotted quad before the slash of <c>10.0.1.7/24</c>, or one without a slash; null for anything else.</summary>
+    public static uint? ParseHostAddress(string? text) =>
+        ParseQuad(text.AsSpan().IndexOf('/') is var slash and >= 0 ? text.AsSpan(0, slash) : text);
 
     public static string Format(uint address) =>
         string.Create(CultureInfo.InvariantCulture, $"{address >> 24}.{(address >> 16) & 255}.{(address >> 8) & 255}.{address & 255}");
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Format(Address)}/{PrefixLength}");
+
+    private static (uint Address, int PrefixLength)? ParseCidr(ReadOnlySpan<char> text) =>
+        text.IndexOf('/') is var slash and >= 0 && ParseQuad(text[..slash]) is { } address
+            && int.TryParse(text[(slash + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var prefix) && prefix <= 32
+            ? (address, prefix)
+            : null;
+
+    /// <summary>Takes the IPv4 forms that <see cref="AddressText"/> takes: four decimal numbers without leading zeros.</summary>
+    private static uint? ParseQuad(ReadOnlySpan<char> text)
+    {
+        var (address, at) = (0u, 0);
+        for (var part = 0; part < 4; part++)
+        {
+            if (part > 0 && (at == text.Length || text[at++] != '.'))
+                return null;
+            var (start, number) = (at, 0u);
+            for (; at < text.Length && at - start < 3 && char.IsAsciiDigit(text[at]); at++)
+                number = (number * 10) + text[at] - '0';
+            if (at == start || number > 255 || (text[start] == '0' && at - start > 1))
+                return null;
+            address = (address << 8) | number;
+        }
+
+        return at == text.Length ? address : null;
+    }
 }
