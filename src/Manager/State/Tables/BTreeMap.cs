@@ -69,6 +69,14 @@ public sealed class BTreeMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue> w
             yield return new(cursor.Key, cursor.Value);
     }
 
+    /// <summary>Finds the first entry whose key is not below this one.</summary>
+    internal bool TryGetCeiling(TKey key, out KeyValuePair<TKey, TValue> entry)
+    {
+        var cursor = new BTreeCursor<TKey, TValue>(root).Seek(key);
+        entry = cursor.Descend() ? new(cursor.Key, cursor.Value) : default;
+        return !cursor.IsAtEnd;
+    }
+
     /// <summary>False if the map is empty.</summary>
     internal bool TryGetLastKey([MaybeNullWhen(false)] out TKey key)
     {

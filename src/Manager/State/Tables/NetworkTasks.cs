@@ -8,9 +8,9 @@ namespace Orchestrator.Manager.State.Tables;
 /// <param name="Count">All of them, including those that are gone.</param>
 /// <param name="Held">The addresses of those that are not gone.</param>
 /// <param name="ByAge">The addresses of all of them, after the creation time of their task.</param>
-internal sealed record NetworkTasks(int Count, BTreeMap<uint, int> Held, BTreeMap<(long Ticks, uint Address), int> ByAge)
+internal sealed record NetworkTasks(int Count, NumberSet Held, BTreeMap<(long Ticks, uint Address), int> ByAge)
 {
-    internal static NetworkTasks Empty { get; } = new(0, BTreeMap<uint, int>.Empty, BTreeMap<(long, uint), int>.Empty);
+    internal static NetworkTasks Empty { get; } = new(0, NumberSet.Empty, BTreeMap<(long, uint), int>.Empty);
 
     /// <summary>The address that was given to a task last. Tasks of the same time got theirs in ascending order.</summary>
     internal uint? Latest => ByAge.TryGetLastKey(out var last) ? last.Address : null;
@@ -20,11 +20,11 @@ internal sealed record NetworkTasks(int Count, BTreeMap<uint, int> Held, BTreeMa
     internal NetworkTasks? With(ServiceTask task, NetworkAttachment attachment, int sign, EditBatch batch)
     {
         var (held, byAge) = (Held, ByAge);
-        foreach (var cidr in attachment.Addresses)
+        for (var i = 0; i < attachment.Addresses.Count; i++)
         {
-            if (Ipv4Subnet.ParseAddress(cidr.Split('/')[0]) is not { } address)
+            if (Ipv4Subnet.ParseHostAddress(attachment.Addresses[i]) is not { } address)
                 continue;
-            held = task.IsGone ? held : held.AddCount(address, sign, batch);
+            held = task.IsGone ? held : held.With(address, sign, batch);
             byAge = byAge.AddCount((task.CreatedAt.UtcTicks, address), sign, batch);
         }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Tables;
@@ -22,10 +23,18 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     /// <summary>The number of nodes in each state, by the number of the <see cref="NodeState"/>.</summary>
     internal BTreeMap<int, int> ByState { get; private init; } = BTreeMap<int, int>.Empty;
 
+    /// <summary>The hosts' own addresses, each as a subnet, and the ranges that the hosts use themselves.</summary>
+    internal SubnetSet UsedRanges { get; private init; } = SubnetSet.Empty;
+
+    /// <summary>The ranges around the hosts' addresses that have the usual size of a cloud's network.</summary>
+    internal SubnetSet Neighbourhoods { get; private init; } = SubnetSet.Empty;
+
     internal NodeIndex With(EntryChange<NodeId, Node> change)
     {
         var (id, before, node) = change;
         var byState = before is null ? ByState : ByState.AddCount((int)before.Status.State, -1, null);
+        var hasSameRanges = ReferenceEquals(before?.Description?.UsedRanges, node?.Description?.UsedRanges)
+            && before?.Status.Addr == node?.Status.Addr && before?.DataPathAddr == node?.DataPathAddr;
         return new(
             Managers.SetOrRemove(id, node is not null && ClusterCapability.CountsAsManager(node) ? node : null),
             Outdated.SetOrRemove(id, node is not null && ClusterCapability.GetRelease(node) < ThisRelease ? node : null),
@@ -34,6 +43,14 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
             Down = Down.SetOrRemove(id, node?.Status.State == NodeState.Down ? node : null),
             WithConditions = WithConditions.SetOrRemove(id, node?.Status.Conditions.Count > 0 ? node : null),
             ByState = node is null ? byState : byState.AddCount((int)node.Status.State, 1, null),
+            UsedRanges = hasSameRanges ? UsedRanges : UsedRanges.With(Used(before), -1).With(Used(node), 1),
+            Neighbourhoods = hasSameRanges ? Neighbourhoods : Neighbourhoods.With(Around(before, 16), -1).With(Around(node, 16), 1),
         };
     }
+
+    private static IEnumerable<Ipv4Subnet> Used(Node? node) =>
+        (node?.Description?.UsedRanges ?? []).Select(r => Ipv4Subnet.Parse(r?.Subnet)).OfType<Ipv4Subnet>().Concat(Around(node, 32));
+
+    private static IEnumerable<Ipv4Subnet> Around(Node? node, int prefixLength) => new[] { node?.Status.Addr, node?.DataPathAddr }
+        .Select(Ipv4Subnet.ParseAddress).OfType<uint>().Select(address => Ipv4Subnet.Around(address, prefixLength));
 }

@@ -22,10 +22,21 @@ internal sealed record NodeTasks(BTreeMap<TaskId, ServiceTask> Tasks, NodeUsage 
 {
     internal static NodeTasks Empty { get; } = new(BTreeMap<TaskId, ServiceTask>.Empty, default);
 
+    /// <summary>The part of <see cref="Usage"/> that is left when the tasks that have to stop have ended.</summary>
+    internal NodeUsage LiveUsage { get; private init; }
+
+    /// <summary>The tasks that occupy the node and publish ports in host mode.</summary>
+    internal BTreeMap<TaskId, ServiceTask> WithHostPorts { get; private init; } = BTreeMap<TaskId, ServiceTask>.Empty;
+
     /// <summary>Returns the index with one task added, changed or removed; null if no task is left.</summary>
     internal NodeTasks? With(ServiceTask? before, ServiceTask? after, EditBatch batch)
     {
-        var next = new NodeTasks(Tasks.SetOrRemove((after ?? before)!.Id, after, batch), Usage.Add(before, -1).Add(after, 1));
+        var id = (after ?? before)!.Id;
+        var next = new NodeTasks(Tasks.SetOrRemove(id, after, batch), Usage.Add(before, -1).Add(after, 1))
+        {
+            LiveUsage = LiveUsage.Add(before is { IsLive: true } ? before : null, -1).Add(after is { IsLive: true } ? after : null, 1),
+            WithHostPorts = WithHostPorts.SetOrRemove(id, after is { OccupiesNode: true, HostPorts.Count: > 0 } ? after : null, batch),
+        };
         Invariant.Assert(next.Usage.LiveTasks >= 0 && next.Usage.LiveTasks <= next.Tasks.Count, "a node's live tasks are among its tasks");
         Invariant.Assert(next.Tasks.Count > 0 || next.Usage == default, "a node without tasks has no usage");
         return next.Tasks.Count == 0 ? null : next;

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tables;
 
-/// <summary>The indexes of the services. A service that is being removed is only in <see cref="Removing"/>.</summary>
+/// <summary>The indexes of the services. A service that is being removed is in <see cref="Removing"/>, and keeps its addresses.</summary>
 internal sealed record ServiceIndex
 {
     internal static ServiceIndex Empty { get; } = new();
@@ -31,6 +31,8 @@ internal sealed record ServiceIndex
 
     internal IEnumerable<Service> WithNamePrefix(string prefix) => ByName.From(new(prefix, default))
         .TakeWhile(entry => entry.Key.Name.StartsWith(prefix, StringComparison.Ordinal)).Select(entry => entry.Value);
+
+    internal ServiceEndpoints Endpoints { get; private init; } = ServiceEndpoints.Empty;
 
     internal Service? Named(string name) => Under(ByName, name).FirstOrDefault();
 
@@ -61,6 +63,7 @@ internal sealed record ServiceIndex
             ByName = byName,
             ByDependency = byDependency,
             References = References.With(change),
+            Endpoints = Endpoints.With(change),
             Removing = Removing.SetOrRemove(id, after is { PendingDelete: true } ? after : null),
             Slots = slots,
         };

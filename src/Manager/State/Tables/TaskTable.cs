@@ -62,6 +62,8 @@ public sealed record TaskTable
     /// <summary>In the order of the ids. A task of a global service is on its node from its creation, others from their placement.</summary>
     internal IEnumerable<ServiceTask> OnNode(NodeId node) => Counted(IndexFor(node).Tasks.Values);
 
+    internal IEnumerable<ServiceTask> WithHostPortsOn(NodeId node) => Counted(IndexFor(node).WithHostPorts.Values);
+
     internal ServiceTasks IndexFor(ServiceId service) => ByService.GetValueOrDefault(service) ?? ServiceTasks.Empty;
 
     internal NodeTasks IndexFor(NodeId node) => ByNode.GetValueOrDefault(node) ?? NodeTasks.Empty;

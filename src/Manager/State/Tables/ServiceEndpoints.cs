@@ -1,0 +1,68 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Manager.State.Tables;
+
+/// <summary>The index of the services' virtual addresses and published ports.</summary>
+internal sealed record ServiceEndpoints
+{
+    /// <summary>Swarm's range for the ports that the cluster chooses.</summary>
+    internal const int FirstDynamicPort = 30000, LastDynamicPort = 32767;
+
+    internal static ServiceEndpoints Empty { get; } = new();
+
+    /// <summary>Includes those of services that are being removed.</summary>
+    internal BTreeMap<NetworkId, NumberSet> VirtualAddresses { get; private init; } = BTreeMap<NetworkId, NumberSet>.Empty;
+
+    /// <summary>By protocol: the ports of the dynamic range that services have or ask for, unless they are being removed.</summary>
+    internal BTreeMap<string, NumberSet> DynamicPorts { get; private init; } = BTreeMap<string, NumberSet>.Empty;
+
+    /// <summary>The services whose published ports are not those of their spec yet, unless they are being removed.</summary>
+    internal BTreeMap<ServiceId, bool> AwaitingPorts { get; private init; } = BTreeMap<ServiceId, bool>.Empty;
+
+    internal ServiceEndpoints With(EntryChange<ServiceId, Service> change)
+    {
+        var (id, before, after) = change;
+        if (ReferenceEquals(before?.Endpoint, after?.Endpoint) && ReferenceEquals(before?.Spec.EndpointSpec, after?.Spec.EndpointSpec)
+            && before?.PendingDelete == after?.PendingDelete)
+            return this;
+        var awaiting = after is { PendingDelete: false } && !HasAllPorts(after)
+            ? AwaitingPorts.SetItem(id, true)
+            : AwaitingPorts.Remove(id);
+        return Count(before, -1).Count(after, 1) with { AwaitingPorts = awaiting };
+    }
+
+    private static bool HasAllPorts(Service service)
+    {
+        var spec = service.Spec.EndpointSpec ?? new();
+        return service.Endpoint.Spec.Mode == spec.Mode && service.Endpoint.Spec.Ports.SequenceEqual(spec.Ports)
+            && service.Endpoint.Ports.Count == spec.Ports.Count && service.Endpoint.Ports.All(p => p.PublishedPort != 0);
+    }
+
+    private static BTreeMap<TKey, NumberSet> Count<TKey>(BTreeMap<TKey, NumberSet> sets, TKey key, uint number, int sign)
+        where TKey : IComparable<TKey>
+    {
+        var set = (sets.GetValueOrDefault(key) ?? NumberSet.Empty).With(number, sign);
+        return sets.SetOrRemove(key, set.IsEmpty ? null : set);
+    }
+
+    private ServiceEndpoints Count(Service? service, int sign)
+    {
+        if (service is null)
+            return this;
+        var (addresses, ports) = (VirtualAddresses, DynamicPorts);
+        foreach (var given in service.Endpoint.VirtualIps)
+        {
+            if (Ipv4Subnet.ParseHostAddress(given.Addr) is { } address)
+                addresses = Count(addresses, given.NetworkId, address, sign);
+        }
+
+        foreach (var port in service.PendingDelete ? [] : service.Endpoint.Ports.Concat(service.Spec.EndpointSpec?.Ports ?? []))
+        {
+            if (port.PublishedPort is >= FirstDynamicPort and <= LastDynamicPort)
+                ports = Count(ports, port.Protocol, (uint)port.PublishedPort, sign);
+        }
+
+        return this with { VirtualAddresses = addresses, DynamicPorts = ports };
+    }
+}
