@@ -19,11 +19,12 @@ internal static class AddressPlan
         if (waiting.Count == 0)
             return Decision.Nothing;
         var pools = new AddressPools(state, now);
+        var ingress = new Lazy<Network?>(() => state.Networks.Values.FirstOrDefault(n => n.Ingress), LazyThreadSafetyMode.None);
         var attached = new List<TaskAttachments>();
         var explained = new List<TaskExplanation>();
         foreach (var task in waiting.OrderBy(t => t.Id))
         {
-            var (attachments, problem) = Attach(state, task, pools);
+            var (attachments, problem) = Attach(state, task, pools, ingress);
             if (problem is null)
                 attached.Add(new(task.Id, attachments));
             else if (task.Status.Err != problem)
@@ -39,14 +40,14 @@ internal static class AddressPlan
     }
 
     private static (IReadOnlyList<NetworkAttachment> Attachments, string? Problem) Attach(
-        ClusterState state, ServiceTask task, AddressPools pools)
+        ClusterState state, ServiceTask task, AddressPools pools, Lazy<Network?> ingress)
     {
         IEnumerable<NetworkAttachmentConfig> wanted = task.Spec.Networks;
         if (MeshAddress.IsNeeded(state, task))
         {
-            if (state.Networks.Values.FirstOrDefault(n => n.Ingress) is not { } ingress)
+            if (ingress.Value is null)
                 return ([], "the cluster has no ingress network for the published ports: create one with \"network create --driver overlay --ingress\"");
-            wanted = [new() { Target = ingress.Id.Value }];
+            wanted = [new() { Target = ingress.Value.Id.Value }];
         }
 
         var attachments = new List<NetworkAttachment>();

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -13,6 +13,10 @@ namespace Orchestrator.Manager.Allocation;
 internal sealed class AddressPool
 {
     private readonly List<Ipv4Subnet> subnets = [];
+    private readonly NumberSet ofTasks;
+    private readonly NumberSet ofServices;
+
+    /// <summary>The other addresses that are not free: reserved ones, those of manually attached containers, and this plan's.</summary>
     private readonly HashSet<uint> taken;
 
     /// <summary>The ranges to allocate from, each with the prefix length of its subnet.</summary>
@@ -21,28 +25,29 @@ internal sealed class AddressPool
     /// <summary>The parts of the ranges that are still to be searched, in their order.</summary>
     private List<Ipv4Range> ahead = [];
 
-    private AddressPool(HashSet<uint> taken) => this.taken = taken;
+    private AddressPool(NetworkId network, ClusterState state)
+    {
+        ofTasks = state.Tasks.IndexFor(network).Held;
+        ofServices = state.ServiceIndex.Endpoints.VirtualAddresses.GetValueOrDefault(network) ?? NumberSet.Empty;
+        taken =
+        [
+            .. state.Attachments.Values.Where(a => a.Container.NetworkId == network)
+                .Select(a => Ipv4Subnet.ParseHostAddress(a.Given.Address)).OfType<uint>(),
+        ];
+    }
 
     /// <summary>The subnets that the addresses are in. Empty if the network has none yet.</summary>
     internal IEnumerable<Ipv4Subnet> Subnets => subnets;
 
     internal static AddressPool Build(Network network, ClusterState state)
     {
-        var pool = new AddressPool([.. Held(network.Id, state)]);
+        var pool = new AddressPool(network.Id, state);
         foreach (var config in network.Ipam.Config)
             pool.Widen(config);
-        if (Latest(network.Id, state) is { } latest && Ipv4Range.Next(pool.ahead, latest) is { } next)
+        if (state.Tasks.IndexFor(network.Id).Latest is { } latest && Ipv4Range.Next(pool.ahead, latest) is { } next)
             pool.ahead = [.. Ipv4Range.Rotate(pool.ahead, next)];
         return pool;
     }
-
-    /// <summary>The network's addresses that tasks, services and manually attached containers have.</summary>
-    internal static IEnumerable<uint> Held(NetworkId network, ClusterState state) =>
-        state.Tasks.Scan().Where(HoldsAddresses).SelectMany(t => t.NetworksAttachments).Where(a => a.NetworkId == network)
-            .SelectMany(a => a.Addresses)
-            .Concat(state.Services.Values.SelectMany(s => s.Endpoint.VirtualIps).Where(v => v.NetworkId == network).Select(v => v.Addr))
-            .Concat(state.Attachments.Values.Where(a => a.Container.NetworkId == network).Select(a => a.Given.Address))
-            .Select(address => Ipv4Subnet.ParseAddress(address.Split('/')[0])).OfType<uint>();
 
     internal void Widen(IpamConfig config)
     {
@@ -64,7 +69,7 @@ internal sealed class AddressPool
     {
         for (; ahead.Count > 0; ahead.RemoveAt(0))
         {
-            if (ahead[0].FindFree(taken) is not { } free)
+            if (FindFree(ahead[0]) is not { } free)
                 continue;
             ahead[0] = ahead[0] with { First = free };
             var prefixLength = ranges.First(r => r.Range.Contains(free)).PrefixLength;
@@ -78,29 +83,18 @@ internal sealed class AddressPool
     internal void Take() => taken.Add(ahead[0].First);
 
     /// <summary>Takes a certain address. False if it is taken already.</summary>
-    internal bool TryTake(uint address) => taken.Add(address);
+    internal bool TryTake(uint address) => !ofTasks.Contains(address) && !ofServices.Contains(address) && taken.Add(address);
 
-    /// <summary>
-    /// A task keeps its addresses until its container is gone. One that was never placed, and is not to run any more, keeps none.
-    /// </summary>
-    internal static bool HoldsAddresses(ServiceTask task) => !task.IsGone;
-
-    /// <summary>
-    /// The address that was given to a task last. Tasks of the same time got theirs in ascending order. Null if the state has none.
-    /// </summary>
-    private static uint? Latest(NetworkId network, ClusterState state)
+    private uint? FindFree(Ipv4Range range)
     {
-        (DateTimeOffset Created, uint Address)? latest = null;
-        foreach (var task in state.Tasks.Scan())
+        for (long at = range.First; at <= range.Last;)
         {
-            foreach (var attachment in task.NetworksAttachments.Where(a => a.NetworkId == network && a.Addresses.Count > 0))
-            {
-                if (Ipv4Subnet.ParseAddress(attachment.Addresses[0].Split('/')[0]) is { } address
-                    && (latest is not { } before || (task.CreatedAt, address).CompareTo(before) > 0))
-                    latest = (task.CreatedAt, address);
-            }
+            var next = ofServices.NextFree(ofTasks.NextFree(at));
+            if (next == at && !taken.Contains((uint)at))
+                return (uint)at;
+            at = Math.Max(next, at + 1);
         }
 
-        return latest?.Address;
+        return null;
     }
 }

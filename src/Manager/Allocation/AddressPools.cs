@@ -15,7 +15,9 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
 {
     private readonly Dictionary<NetworkId, AddressPool> pools = [];
     private readonly Dictionary<NetworkId, Command> changed = [];
-    private FreeRanges? free;
+    private readonly Dictionary<NetworkId, string> full = [];
+
+    private FreeRanges Free => field ??= new(state);
 
     /// <summary>Commands that have to come before any that uses an address from here.</summary>
     internal IEnumerable<Command> Changed => changed.Values;
@@ -33,7 +35,9 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
         var pool = For(network);
         if (pool.Peek() is { } address)
             return (address, null);
-        return Widen(network, pool) is { } problem ? (null, $"network {network.Name} {problem}") : (pool.Peek(), null);
+        if (full.TryGetValue(network.Id, out var known))
+            return (null, known);
+        return Widen(network, pool) is { } problem ? (null, full[network.Id] = $"network {network.Name} {problem}") : (pool.Peek(), null);
     }
 
     /// <summary>
@@ -42,11 +46,10 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
     /// </summary>
     private Network Movable(Network network)
     {
-        var have = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>().ToList();
-        if (have.Count == 0 || !ChosenRanges.Are(state.Swarm!, network) || !have.Exists((free ??= FreeRanges.Build(state)).IsUsed)
-            || state.Tasks.Scan().Any(
-                t => AddressPool.HoldsAddresses(t) && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Count > 0))
-            || state.Attachments.Values.Any(a => a.Container.NetworkId == network.Id) || free.TakeUnused() is not { } other)
+        var have = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>();
+        if (!state.Tasks.IndexFor(network.Id).Held.IsEmpty || have.All(subnet => state.NodeIndex.UsedRanges.FindOverlap(subnet) is null)
+            || !ChosenRanges.Are(state.Swarm!, network) || state.Attachments.Values.Any(a => a.Container.NetworkId == network.Id)
+            || Free.TakeUnused() is not { } other)
             return network;
         var moved = new AllocateNetwork(network.Id, [NetworkPlan.WithGateway(new(), other)]) { At = now };
         changed[network.Id] = moved;
@@ -61,9 +64,9 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
         if (!ChosenRanges.Are(state.Swarm!, network))
             return $"has no free address: its subnet {have[0]} is full";
         var ranges = ClusterCapabilities.MultipleRanges;
-        if (ranges.ListOutdated(state.Nodes.Values) is { } outdated)
+        if (ranges.ListOutdated(state.NodeIndex.Outdated.Values) is { } outdated)
             return $"has no free address: it gets more when every node runs orch {ranges.Release} or later; upgrade {outdated}";
-        if ((free ??= FreeRanges.Build(state)).TakeAfter(have) is not { } more)
+        if (Free.TakeAfter(have) is not { } more)
             return "has no free address, and the default address pools are used up";
         var config = NetworkPlan.WithGateway(new(), more);
         pool.Widen(config);

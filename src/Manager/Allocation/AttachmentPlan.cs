@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
@@ -47,22 +48,27 @@ internal static class AttachmentPlan
             return Refused($"address {address} is not in {string.Join(" or ", pool.Subnets)}, the subnet of network {network.Name}");
         return pool.TryTake(number)
             ? new() { Address = address }
-            : Refused($"address {address} of network {network.Name} is in use by {Holder(state, network, address)}");
+            : Refused($"address {address} of network {network.Name} is in use by {Holder(state, network, number)}");
     }
 
     private static AttachedAddress Refused(string problem) => new() { Problem = problem };
 
-    private static string Holder(ClusterState state, Network network, string address)
+    private static string Holder(ClusterState state, Network network, uint address)
     {
         if (state.Attachments.Values.FirstOrDefault(
-            a => a.Container.NetworkId == network.Id && a.Given.Address == address) is { } attachment)
+            a => a.Container.NetworkId == network.Id && IsIt(a.Given.Address)) is { } attachment)
             return attachment.Describe(state.Nodes);
-        var task = state.Tasks.Scan().FirstOrDefault(t => AddressPool.HoldsAddresses(t)
-            && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Any(cidr => cidr.Split('/')[0] == address)));
-        if (task is not null)
-            return $"task {task.Name ?? task.Id.Value}";
-        var service = state.Services.Values.FirstOrDefault(
-            s => s.Endpoint.VirtualIps.Any(v => v.NetworkId == network.Id && v.Addr.Split('/')[0] == address));
-        return service is not null ? $"service {service.Spec.Name}" : "the network itself";
+        var service = state.Services.Values.FirstOrDefault(s => s.Endpoint.VirtualIps.Any(v => v.NetworkId == network.Id && IsIt(v.Addr)));
+        if (service is not null)
+            return $"service {service.Spec.Name}";
+        if (!state.Tasks.IndexFor(network.Id).Held.Contains(address))
+            return "the network itself";
+
+        // No index leads from an address to its task: only this message needs that, and a container is refused once.
+        var task = state.Tasks.ByService.Where(s => s.Value.ByNetwork.ContainsKey(network.Id)).SelectMany(s => state.Tasks.OfService(s.Key))
+            .First(t => !t.IsGone && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Any(IsIt)));
+        return $"task {task.Name ?? task.Id.Value}";
+
+        bool IsIt(string text) => Ipv4Subnet.ParseHostAddress(text) == address;
     }
 }

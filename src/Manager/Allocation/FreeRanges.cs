@@ -1,54 +1,38 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Shared.Model;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Allocation;
 
 /// <summary>The ranges of the default address pools that no network has yet. Used for one plan.</summary>
-/// <param name="swarm">Defines the pools and the size of a subnet.</param>
-/// <param name="taken">Subnets of networks.</param>
-/// <param name="used">Ranges that hosts use themselves: a network there would not work on every host.</param>
-/// <param name="near">Ranges around the hosts' addresses. The next host, or another machine of the same network, is probably there, also if
-/// no host has a route to all of it.</param>
-internal sealed class FreeRanges(Swarm swarm, IEnumerable<Ipv4Subnet> taken, IEnumerable<Ipv4Subnet> used, IEnumerable<Ipv4Subnet> near)
+/// <remarks>
+/// A network in a range that a host uses itself would not work on every host. The ranges around the hosts' addresses are avoided too, if
+/// possible: the next host, or another machine of the same network, is probably there, also if no host has a route to all of it.
+/// </remarks>
+internal sealed class FreeRanges(ClusterState state)
 {
-    /// <summary>The usual size of a cloud's network.</summary>
-    private const string Neighbourhood = "/16";
+    private readonly int subnetSize = (int)state.Swarm!.SubnetSize;
 
-    private readonly List<Ipv4Subnet> taken = [.. taken];
-    private readonly List<Ipv4Subnet> used = [.. used.Distinct()];
-    private readonly List<Ipv4Subnet> near = [.. near.Distinct()];
-
-    internal static FreeRanges Build(ClusterState state)
-    {
-        var hosts = state.Nodes.Values.SelectMany(n => new[] { n.Status.Addr, n.DataPathAddr })
-            .Where(a => Ipv4Subnet.ParseAddress(a) is not null).Distinct(StringComparer.Ordinal).ToList();
-        return new(
-            state.Swarm!,
-            state.Networks.Values.Concat(state.LeavingNetworks.Values).SelectMany(n => n.Ipam.Config)
-                .Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>(),
-            state.Nodes.Values.SelectMany(n => n.Description?.UsedRanges ?? []).Select(r => Ipv4Subnet.Parse(r.Subnet))
-                .Concat(hosts.Select(a => Ipv4Subnet.Parse(a + "/32"))).OfType<Ipv4Subnet>(),
-            hosts.Select(a => Ipv4Subnet.FromHostAddress(a + Neighbourhood)).OfType<Ipv4Subnet>());
-    }
-
-    internal bool IsUsed(Ipv4Subnet subnet) => used.Exists(u => u.Overlaps(subnet));
+    private SubnetSet taken = SubnetSet.Empty.With(
+        state.Networks.Values.Concat(state.LeavingNetworks.Values).SelectMany(n => n.Ipam.Config).Select(c => Ipv4Subnet.Parse(c.Subnet))
+            .OfType<Ipv4Subnet>(),
+        1);
 
     /// <summary>
     /// Takes a range of the size that a network starts with. If hosts use a part of every free range, the network will work only on the
     /// other hosts.
     /// </summary>
-    internal Ipv4Subnet? Take() => TakeUnused() ?? Take((int)swarm.SubnetSize, taken);
+    internal Ipv4Subnet? Take() => TakeUnused() ?? Take(subnetSize, []);
 
     /// <summary>As <see cref="Take()"/>, but only a range that every host can have.</summary>
-    internal Ipv4Subnet? TakeUnused() => TakeUnused((int)swarm.SubnetSize);
+    internal Ipv4Subnet? TakeUnused() => TakeUnused(subnetSize);
 
     /// <summary>Takes a further range for a network: twice the size of its largest one, or the largest that is free.</summary>
     internal Ipv4Subnet? TakeAfter(IEnumerable<Ipv4Subnet> have)
     {
         var widest = have.Min(s => s.PrefixLength);
-        for (var length = Math.Max(widest - 1, 8); length <= (int)swarm.SubnetSize; length++)
+        for (var length = Math.Max(widest - 1, 8); length <= subnetSize; length++)
         {
             if (TakeUnused(length) is { } found)
                 return found;
@@ -57,24 +41,24 @@ internal sealed class FreeRanges(Swarm swarm, IEnumerable<Ipv4Subnet> taken, IEn
         return null;
     }
 
-    private Ipv4Subnet? TakeUnused(int length) => Take(length, [.. taken, .. used, .. near]) ?? Take(length, [.. taken, .. used]);
+    private Ipv4Subnet? TakeUnused(int length) =>
+        Take(length, [state.NodeIndex.Neighbourhoods, state.NodeIndex.UsedRanges]) ?? Take(length, [state.NodeIndex.UsedRanges]);
 
-    private Ipv4Subnet? Take(int length, List<Ipv4Subnet> avoid)
+    private Ipv4Subnet? Take(int length, SubnetSet[] avoid)
     {
         var step = 1UL << (32 - length);
-        foreach (var pool in ChosenRanges.Pools(swarm).Where(p => p.PrefixLength <= length))
+        foreach (var pool in ChosenRanges.Pools(state.Swarm!).Where(p => p.PrefixLength <= length))
         {
             for (ulong at = pool.Address; at <= pool.Last;)
             {
                 var candidate = new Ipv4Subnet((uint)at, length);
-                var met = avoid.FindIndex(t => t.Overlaps(candidate));
-                if (met < 0)
+                if (avoid.Append(taken).Select(set => set.FindOverlap(candidate)).FirstOrDefault(found => found is not null) is not { } met)
                 {
-                    taken.Add(candidate);
+                    taken = taken.With([candidate], 1);
                     return candidate;
                 }
 
-                at = Math.Max(at, avoid[met].Last / step * step) + step;
+                at = Math.Max(at, met.Last / step * step) + step;
             }
         }
 

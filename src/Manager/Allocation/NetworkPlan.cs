@@ -30,7 +30,7 @@ internal static class NetworkPlan
             ];
             if (settled.Count == 0)
             {
-                if ((ranges ??= FreeRanges.Build(state)).Take() is not { } chosen)
+                if ((ranges ??= new(state)).Take() is not { } chosen)
                     continue; // the pools are used up, which AddressPlan reports for every task that waits
                 settled = [WithGateway(given is [var only, ..] ? only : new(), chosen)];
             }
@@ -40,14 +40,9 @@ internal static class NetworkPlan
             commands.Add(new AllocateNetwork(network.Id, settled, tunnel.Value) { At = now });
         }
 
-        if (state.LeavingNetworks.Count > 0)
-        {
-            var inUse = state.Tasks.Scan().SelectMany(t => t.NetworksAttachments).Select(a => a.NetworkId).ToHashSet();
-            var gone = state.LeavingNetworks.Keys.Where(id => !inUse.Contains(id)).ToList();
-            if (gone.Count > 0)
-                commands.Add(new DeleteNetworks(gone) { At = now });
-        }
-
+        var gone = state.LeavingNetworks.Keys.Where(id => state.Tasks.IndexFor(id).Count == 0).ToList();
+        if (gone.Count > 0)
+            commands.Add(new DeleteNetworks(gone) { At = now });
         return new(commands);
     }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Allocation;
@@ -9,8 +10,8 @@ namespace Orchestrator.Manager.Allocation;
 /// </summary>
 internal static class PortPlan
 {
-    private const int First = 30000;
-    private const int Last = 32767;
+    private const int First = ServiceEndpoints.FirstDynamicPort;
+    private const int Last = ServiceEndpoints.LastDynamicPort;
 
     /// <param name="services">Services that are not being removed, in any order.</param>
     internal static Decision Plan(ClusterState state, IReadOnlyList<Service> services, DateTimeOffset now)
@@ -18,27 +19,22 @@ internal static class PortPlan
         var open = services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id).ToList();
         if (open.Count == 0)
             return Decision.Nothing;
-        var taken = state.Services.Values.Where(s => !s.PendingDelete)
-            .SelectMany(s => (s.Spec.EndpointSpec?.Ports ?? []).Concat(s.Endpoint.Ports))
-            .Where(p => p.PublishedPort != 0).Select(p => (p.Protocol, p.PublishedPort)).ToHashSet();
+        var taken = new HashSet<(string Protocol, int Port)>();
         if (state.Registry?.Spec is { } registry)
             taken.Add(("tcp", registry.Port));
         return new(
         [
-            .. open.Select(s => new SetServicePorts(s.Id, s.Spec.EndpointSpec ?? new(), Settle(s, taken)) { At = now })
+            .. open.Select(s => new SetServicePorts(s.Id, s.Spec.EndpointSpec ?? new(), Settle(state, s, taken)) { At = now })
                 .Where(c => c.Ports.All(p => p.PublishedPort != 0)), // while the range is used up, the service waits
         ]);
     }
 
     /// <summary>Whether the service has all its ports, so that it does not wait for one to become free.</summary>
-    internal static bool IsSettled(ClusterState state, Service service)
-    {
-        var spec = service.Spec.EndpointSpec ?? new();
-        return service.Endpoint.Spec.Mode == spec.Mode && service.Endpoint.Spec.Ports.SequenceEqual(spec.Ports)
-            && service.Endpoint.Ports.Count == spec.Ports.Count && service.Endpoint.Ports.All(p => p.PublishedPort != 0);
-    }
+    internal static bool IsSettled(ClusterState state, Service service) =>
+        !state.ServiceIndex.Endpoints.AwaitingPorts.ContainsKey(service.Id);
 
-    private static List<PortConfig> Settle(Service service, HashSet<(string Protocol, int Port)> taken)
+    /// <param name="taken">The ports that are not free although no service of the state has them.</param>
+    private static List<PortConfig> Settle(ClusterState state, Service service, HashSet<(string Protocol, int Port)> taken)
     {
         var chosenBefore = service.Endpoint.Ports.Where(p => p.PublishedPort is >= First and <= Last)
             .GroupBy(p => (p.Protocol, p.TargetPort, p.PublishMode), p => p.PublishedPort)
@@ -70,9 +66,10 @@ internal static class PortPlan
 
         int Free(string protocol)
         {
-            var number = next.GetValueOrDefault(protocol, First);
+            var held = state.ServiceIndex.Endpoints.DynamicPorts.GetValueOrDefault(protocol) ?? NumberSet.Empty;
+            var number = (int)held.NextFree(next.GetValueOrDefault(protocol, First));
             while (number <= Last && taken.Contains((protocol, number)))
-                number++;
+                number = (int)held.NextFree(number + 1);
             next[protocol] = number;
             return number <= Last ? number : 0;
         }

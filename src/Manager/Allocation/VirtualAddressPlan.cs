@@ -46,7 +46,7 @@ internal static class VirtualAddressPlan
 
     private static bool NeedsAddresses(Service service) => service.Spec.EndpointSpec?.Mode != "dnsrr";
 
-    /// <summary>The service's networks on which it has none of these addresses. The hosts' own networks have no virtual addresses.</summary>
+    /// <summary>The service's networks on which it has none of these addresses. The hosts' own networks need none.</summary>
     private static IEnumerable<Network> Lacking(ClusterState state, Service service, IReadOnlyList<VirtualIp> addresses) =>
         (NeedsAddresses(service) ? service.Spec.TaskTemplate.Networks : []).Select(n => state.Networks.GetValueOrDefault(new(n.Target)))
             .OfType<Network>().Where(network => !network.Ingress && !addresses.Any(v => v.NetworkId == network.Id));
@@ -60,6 +60,6 @@ internal static class VirtualAddressPlan
 
     /// <summary>Whether the network still has the range of the address.</summary>
     private static bool IsOn(ClusterState state, VirtualIp address) => !state.Networks.TryGetValue(address.NetworkId, out var network)
-        || Ipv4Subnet.ParseAddress(address.Addr.Split('/')[0]) is not { } number
+        || Ipv4Subnet.ParseHostAddress(address.Addr) is not { } number
         || network.Ipam.Config.Any(c => Ipv4Subnet.Parse(c.Subnet)?.Contains(number) == true);
 }

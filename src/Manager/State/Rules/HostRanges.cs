@@ -12,6 +12,10 @@ internal static class HostRanges
     internal static UsedRange? Against(Node node, Ipv4Subnet subnet) =>
         node.Description?.UsedRanges.FirstOrDefault(used => Ipv4Subnet.Parse(used.Subnet)?.Overlaps(subnet) == true);
 
+    /// <summary>Whether the task has run on the network, which shows that its host has the network.</summary>
+    internal static bool HasRunOn(ServiceTask task, NetworkId network) =>
+        task.RunningSince is not null && task.NetworksAttachments.Any(a => a.NetworkId == network);
+
     /// <summary>
     /// For the operator of a node: which of the cluster's networks its host cannot have, and what to do; null: it can have all.
     /// </summary>
@@ -20,10 +24,7 @@ internal static class HostRanges
         var conflicts = state.Networks.Values.OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
             .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
                 .Select(subnet => Against(node, subnet)).FirstOrDefault(used => used is not null)))
-            .Where(found => found.Used is not null
-                && !state.Tasks.Scan().Any(
-                    t => t.NodeId == node.Id && t.RunningSince is not null
-                        && t.NetworksAttachments.Any(a => a.NetworkId == found.Network.Id)))
+            .Where(found => found.Used is not null && !state.Tasks.OnNode(node.Id).Any(task => HasRunOn(task, found.Network.Id)))
             .Select(found => $"network {found.Network.Name} ({string.Join(", ", found.Network.Ipam.Config.Select(c => c.Subnet))}) cannot be used on this node, because it overlaps {found.Used!.By}: "
                 + (ChosenRanges.Are(state.Swarm!, found.Network)
                     ? "scale its services to 0 and back, and it gets another subnet"

@@ -13,7 +13,7 @@ internal static class MeshAddress
     /// <summary>While a manager could not replace a task that lacks an address, every task without a network gets one.</summary>
     internal static bool IsNeeded(ClusterState state, ServiceTask task) => task.Spec.Networks.Count == 0
         && ((state.Services.TryGetValue(task.ServiceId, out var service) && IsPublished(service))
-            || !ClusterCapabilities.IngressOnDemand.IsAvailable(state.Nodes.Values));
+            || !ClusterCapabilities.IngressOnDemand.IsAvailable(state.NodeIndex.Managers.Values));
 
     /// <summary>
     /// The service had no published port when the task was attached, and has one now. A task cannot get an address later, so it has to be
