@@ -1,60 +1,59 @@
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
 
-/// <summary>A candidate node for the scheduler: its free resources, and the tasks that run there.</summary>
-internal sealed class Candidate(Node node, NetworkFit networks)
+/// <summary>A candidate node for the scheduler: its free resources and host ports, after the placements of the current plan.</summary>
+/// <param name="number">Counts the candidates of the set from 0, as an index into arrays.</param>
+/// <param name="usage">The sums over the tasks that occupy the node in the state.</param>
+internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsage usage)
 {
-    private readonly Dictionary<ServiceId, int> byService = [];
-    private readonly PortSet hostPorts = new();
+    private long reservedNanoCpus = usage.NanoCpus;
+    private long reservedMemory = usage.MemoryBytes;
+    private bool usesHostPorts = usage.HostPorts > 0;
 
+    internal int Number { get; } = number;
     internal Node Node { get; } = node;
-    internal long FreeNanoCpus { get; private set; } = node.Description?.Resources.NanoCpus ?? 0;
-    internal long FreeMemory { get; private set; } = node.Description?.Resources.MemoryBytes ?? 0;
+    internal bool IsAvailable { get; } = node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
+    internal long FreeNanoCpus => (Node.Description?.Resources.NanoCpus ?? 0) - reservedNanoCpus;
+    internal long FreeMemory => (Node.Description?.Resources.MemoryBytes ?? 0) - reservedMemory;
 
-    /// <summary>The node's release lacks a capability that some service may need.</summary>
-    internal bool IsOlder { get; } = !ServiceCapabilities.AreSupportedBy(node);
+    /// <summary>Tasks meant to run here. One that has to stop keeps its resources until it has ended, but is not counted.</summary>
+    internal int Tasks { get; private set; } = usage.LiveTasks;
 
-    /// <summary>Tasks meant to run here.</summary>
-    internal int Tasks { get; private set; }
+    private PortSet HostPorts => field ??= set.ReadHostPorts(Node.Id);
 
-    /// <summary>The host can have the network, because it does not use any of its addresses itself.</summary>
-    internal bool CanHave(NetworkId network) => networks.Has(Node, network);
+    internal bool HasAnyHostPort(IReadOnlyList<PortConfig> ports) => usesHostPorts && ports.Any(HostPorts.ConflictsWith);
 
-    internal bool Knows(NetworkId network) => networks.Knows(Node, network);
+    internal bool Passes(ServiceTask task) => set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is null;
 
-    internal bool CanEncrypt(NetworkId network) => networks.CanEncrypt(Node, network);
-
-    internal int TasksOf(ServiceId service) => byService.GetValueOrDefault(service);
-
-    internal bool HasHostPort(PortConfig port) => hostPorts.ConflictsWith(port);
-
-    /// <summary>Counts a task. One that has to stop keeps its resources until it has ended, but no longer counts for the spread.</summary>
+    /// <summary>Counts a task that is meant to run here.</summary>
     internal void Add(ServiceTask task)
     {
-        var reserved = task.Spec.Resources?.Reservations ?? new();
-        FreeNanoCpus -= reserved.NanoCpus;
-        FreeMemory -= reserved.MemoryBytes;
-        foreach (var port in task.HostPorts)
-            hostPorts.Add(port);
-        if (task.DesiredState > TaskState.Running)
-            return;
-        Tasks++;
-        byService[task.ServiceId] = TasksOf(task.ServiceId) + 1;
+        Count(task, 1);
+        for (var i = 0; i < task.HostPorts.Count; i++)
+            HostPorts.Add(task.HostPorts[i]);
+        usesHostPorts |= task.HostPorts.Count > 0;
     }
 
-    /// <summary>The opposite of <see cref="Add"/>, for a task that is meant to run.</summary>
+    /// <summary>The opposite of <see cref="Add"/>. It also takes a live task that occupies the node in the state.</summary>
     internal void Remove(ServiceTask task)
     {
-        var reserved = task.Spec.Resources?.Reservations ?? new();
-        FreeNanoCpus += reserved.NanoCpus;
-        FreeMemory += reserved.MemoryBytes;
+        Count(task, -1);
         foreach (var port in task.HostPorts)
-            hostPorts.Remove(port);
-        Tasks--;
-        byService[task.ServiceId] = TasksOf(task.ServiceId) - 1;
+            HostPorts.Remove(port);
     }
 
-    internal bool Passes(ServiceTask task) => Filter.All.All(f => f.Passes(task, this));
+    private void Count(ServiceTask task, int sign)
+    {
+        Invariant.Assert(task.IsLive, "the scheduler moves only tasks that are meant to run");
+        var reserved = task.Spec.Resources?.Reservations;
+        reservedNanoCpus += sign * (reserved?.NanoCpus ?? 0);
+        reservedMemory += sign * (reserved?.MemoryBytes ?? 0);
+        Tasks += sign;
+        set.CountsOf(task.ServiceId).Add(this, sign);
+    }
 }

@@ -1,40 +1,104 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
 
-/// <summary>The candidates of one state, each made when it is first asked for. Used for one plan.</summary>
+/// <summary>
+/// The candidates of one state. Each is made from the indexes when it is first asked for, so a task with a fixed node costs the same in
+/// every cluster. Used for one plan.
+/// </summary>
 internal sealed class CandidateSet
 {
-    private readonly ClusterState state;
-    private readonly Func<ServiceTask, bool> counts;
-    private readonly NetworkFit networks;
-    private readonly Dictionary<NodeId, Candidate> made = [];
+    private readonly bool countsStopping;
+    private readonly Dictionary<NodeId, Candidate> found = [];
+    private readonly Dictionary<ServiceId, ServiceCounts> services = [];
+    private Candidate[]? all;
+    private NodeFilter? lastFilter;
 
-    private CandidateSet(ClusterState state, Func<ServiceTask, bool> counts) =>
-        (this.state, this.counts, networks) = (state, counts, new(state, counts));
+    private CandidateSet(ClusterState state, bool countsStopping)
+    {
+        (State, this.countsStopping) = (state, countsStopping);
+        Networks = new(state, IsCounted);
+    }
+
+    internal ClusterState State { get; }
+    internal NetworkFit Networks { get; }
+    internal NodeFacts Facts { get; } = new();
 
     /// <summary>In the order of the ids.</summary>
-    internal IReadOnlyList<Candidate> All => field ??= [.. state.Nodes.Keys.Select(id => Find(id)!)];
+    internal Candidate[] All => all ??= BuildAll();
 
-    internal static CandidateSet Build(ClusterState state) => new(state, _ => true);
+    internal static CandidateSet Build(ClusterState state) => new(state, countsStopping: true);
 
     /// <summary>The candidates as they will be when the tasks that have to stop have ended.</summary>
-    internal static CandidateSet WithoutStopping(ClusterState state) => new(state, task => task.IsLive);
+    internal static CandidateSet WithoutStopping(ClusterState state) => new(state, countsStopping: false);
 
     /// <summary>Null if the cluster has no such node.</summary>
     internal Candidate? Find(NodeId id)
     {
-        if (made.TryGetValue(id, out var candidate) || !state.Nodes.TryGetValue(id, out var node))
+        if (found.TryGetValue(id, out var candidate) || !State.Nodes.TryGetValue(id, out var node))
             return candidate;
-        made[id] = candidate = new(node, networks);
-        foreach (var task in state.Tasks.OnNode(id).Where(t => t.OccupiesNode && counts(t)))
-            candidate.Add(task);
-        return candidate;
+        return found[id] = all is null ? Create(found.Count, node, State.Tasks.IndexFor(id)) : all[Seek(id, 0)];
     }
 
     /// <summary>The nodes to which the filters are applied.</summary>
     internal IReadOnlyList<Candidate> Allowed(ServiceTask task, VolumePin? pin) =>
         (pin?.Node.Id ?? task.NodeId) is not { Value.Length: > 0 } only ? All : Find(only) is { } candidate ? [candidate] : [];
+
+    internal NodeFilter FilterFor(ServiceTask task) =>
+        lastFilter is { } last && PlacementGroup.HaveSameNeeds(last.Task, task) ? last : lastFilter = new(task, this);
+
+    internal ServiceCounts CountsOf(ServiceId service) =>
+        services.TryGetValue(service, out var counts) ? counts : services[service] = new(State.Tasks.IndexFor(service).LiveByNode);
+
+    /// <summary>The ports that the state's tasks publish on the node in host mode.</summary>
+    internal PortSet ReadHostPorts(NodeId node)
+    {
+        var ports = new PortSet();
+        foreach (var port in State.Tasks.WithHostPortsOn(node).Where(IsCounted).SelectMany(task => task.HostPorts))
+            ports.Add(port);
+        return ports;
+    }
+
+    /// <summary>
+    /// The last position in <see cref="All"/> whose id is not above this one, or <paramref name="from"/> if no later one is. The search
+    /// gallops, so a pass over ascending ids is cheap whether they are few or many.
+    /// </summary>
+    internal int Seek(NodeId id, int from)
+    {
+        var nodes = All;
+        for (var step = 1; step > 0;)
+        {
+            var order = from + step < nodes.Length ? nodes[from + step].Node.Id.CompareTo(id) : 1;
+            (from, step) = order > 0 ? (from, step / 2) : (from + step, order == 0 ? 0 : step * 2);
+        }
+
+        return from;
+    }
+
+    private bool IsCounted(ServiceTask task) => countsStopping || task.IsLive;
+
+    private Candidate Create(int number, Node node, NodeTasks tasks) =>
+        new(this, number, node, countsStopping ? tasks.Usage : tasks.LiveUsage);
+
+    /// <summary>The nodes and the index of their tasks have the same order, so one pass over both needs no search.</summary>
+    private Candidate[] BuildAll()
+    {
+        var candidates = new Candidate[State.Nodes.Count];
+        var (position, number) = (0, found.Count);
+        using var index = State.Tasks.ByNode.GetEnumerator();
+        var hasMore = index.MoveNext();
+        foreach (var (id, node) in State.Nodes)
+        {
+            var tasks = NodeTasks.Empty;
+            for (; hasMore && index.Current.Key.CompareTo(id) is var order and <= 0; hasMore = index.MoveNext())
+                tasks = order == 0 ? index.Current.Value : tasks;
+            candidates[position++] = found.TryGetValue(id, out var known) ? known : Create(number++, node, tasks);
+        }
+
+        return candidates;
+    }
 }

@@ -1,42 +1,55 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
 
+/// <summary>Whether a node can take one more task, in one respect.</summary>
+/// <param name="tasksOfService">The number of live tasks of the task's service that the node has.</param>
+internal delegate bool NodeTest(Candidate node, int tasksOfService);
+
 /// <summary>
 /// A scheduler filter: one reason why a node can't take a task, and its message: in Swarm's words, which users know, followed by the
 /// details.
 /// </summary>
-/// <param name="Passes">Whether the node passes this filter.</param>
+/// <param name="Prepare">The tests that a node must pass for the task; none if the task needs nothing of this kind.</param>
 /// <param name="Explain">The message for the number of nodes that did not pass.</param>
-internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<ServiceTask, int, string> Explain)
+internal sealed record Filter(Func<ServiceTask, CandidateSet, IEnumerable<NodeTest>> Prepare, Func<ServiceTask, int, string> Explain)
 {
     /// <summary>In the order of checking: a node is counted at the first filter that refuses it.</summary>
     internal static ImmutableArray<Filter> All { get; } =
     [
-        new(IsReady, (_, n) => n == 1 ? "1 node not available for new tasks" : $"{n} nodes not available for new tasks"),
+        new((_, _) => [(node, _) => node.IsAvailable],
+            (_, n) => n == 1 ? "1 node not available for new tasks" : $"{n} nodes not available for new tasks"),
         new(KnowsFeatures, (_, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs"),
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task)}"),
-        new((task, node) => PlacementConstraint.AllHold(task.Spec.Placement, node.Node),
+        new(MeetsConstraints,
             (task, n) =>
                 $"scheduling constraints not satisfied on {Nodes(n)}: {string.Join(", ", task.Spec.Placement?.Constraints ?? [])}"),
-        new((task, node) => VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Node.Description, plugin)),
-            (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
-        new((task, node) => HasPlatform(task, node.Node), (_, n) => $"unsupported platform on {Nodes(n)}"),
-        new((task, node) => !task.HostPorts.Any(node.HasHostPort), (task, n) => $"host-mode port already in use on {Nodes(n)}: {string.Join(", ", task.HostPorts.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.PublishedPort}/{p.Protocol}")))}"),
-        new((task, node) => task.NetworksAttachments.All(a => node.Knows(a.NetworkId)),
-            (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
-        new((task, node) => task.NetworksAttachments.All(a => node.CanEncrypt(a.NetworkId)),
-            (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
-        new((task, node) => task.NetworksAttachments.All(a => node.CanHave(a.NetworkId)),
-            (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
+        new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
+        new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}"),
+        new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}"),
+        new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
+        new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
+        new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
     ];
 
+    internal static bool HasPlatform(IReadOnlyList<Platform> platforms, Node node)
+    {
+        var own = node.Description?.Platform ?? new();
+        return platforms.Count == 0 || platforms.Any(p =>
+            (p.Os.Length == 0 || Same(p.Os, own.Os)) && (p.Architecture.Length == 0
+                || Same(HostPlatform.ImageArchitecture(p.Architecture), HostPlatform.ImageArchitecture(own.Architecture))));
+    }
+
     private static string Nodes(int count) => count == 1 ? "1 node" : $"{count} nodes";
+
+    private static string Ports(ServiceTask task) =>
+        string.Join(", ", task.HostPorts.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.PublishedPort}/{p.Protocol}")));
 
     private static string Subnets(ServiceTask task) =>
         string.Join(
@@ -52,34 +65,75 @@ internal sealed record Filter(Func<ServiceTask, Candidate, bool> Passes, Func<Se
         return $": {string.Join(" and ", new[] { cpus, memory }.Where(w => w is not null))} wanted by each task";
     }
 
-    private static bool IsReady(ServiceTask task, Candidate node) =>
-        node.Node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
-
     /// <summary>
     /// A service that needs a newer release is refused while there is an older node. An older node that joins later gets none of its tasks.
     /// </summary>
-    private static bool KnowsFeatures(ServiceTask task, Candidate node) =>
-        !node.IsOlder || ServiceCapabilities.AreSupportedBy(
-            node.Node, new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } });
+    private static IEnumerable<NodeTest> KnowsFeatures(ServiceTask task, CandidateSet set) => set.State.NodeIndex.Outdated.Count == 0
+        ? []
+        : ServiceCapabilities.UsedBy(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } })
+            .Select(capability => Supports(capability, set));
 
-    private static bool HasResources(ServiceTask task, Candidate node)
+    private static IEnumerable<NodeTest> HasResources(ServiceTask task, CandidateSet set)
     {
-        var reserved = task.Spec.Resources?.Reservations ?? new();
-        return (reserved.NanoCpus == 0 || reserved.NanoCpus <= node.FreeNanoCpus)
-            && (reserved.MemoryBytes == 0 || reserved.MemoryBytes <= node.FreeMemory);
+        if (task.Spec.Resources?.Reservations is { NanoCpus: not 0 and var cpus })
+            yield return (node, _) => cpus <= node.FreeNanoCpus;
+        if (task.Spec.Resources?.Reservations is { MemoryBytes: not 0 and var memory })
+            yield return (node, _) => memory <= node.FreeMemory;
     }
 
-    internal static bool HasPlatform(ServiceTask task, Node node)
+    /// <summary>No node satisfies a constraint that cannot be parsed.</summary>
+    private static IEnumerable<NodeTest> MeetsConstraints(ServiceTask task, CandidateSet set) =>
+        from text in task.Spec.Placement?.Constraints ?? []
+        let constraint = PlacementConstraint.Parse(text, out _)
+        let values = constraint is null ? null : set.Facts.Attribute(constraint.Key)
+        select Cached(set, "constraint", text, node => constraint?.HoldsFor(values![node]) ?? false);
+
+    private static IEnumerable<NodeTest> HasPlugins(ServiceTask task, CandidateSet set) =>
+        from plugin in VolumeDrivers.PluginsOf(task.Spec)
+        select Cached(set, "plugin", plugin, node => VolumeDrivers.Has(node.Node.Description, plugin));
+
+    private static IEnumerable<NodeTest> HasPlatform(ServiceTask task, CandidateSet set)
     {
-        var platforms = task.Spec.Placement?.Platforms ?? [];
-        var own = node.Description?.Platform ?? new();
-        return platforms.Count == 0 || platforms.Any(p =>
-            (p.Os.Length == 0 || Same(p.Os, own.Os)) && (p.Architecture.Length == 0
-                || Same(HostPlatform.ImageArchitecture(p.Architecture), HostPlatform.ImageArchitecture(own.Architecture))));
+        if (task.Spec.Placement?.Platforms is not { Count: > 0 } platforms)
+            return [];
+        var names = NodeFacts.Join(platforms.SelectMany(p => (string[])[p.Os, p.Architecture]));
+        return [Cached(set, "platforms", names, node => HasPlatform(platforms, node.Node))];
     }
 
-    private static bool IsBelowMaxReplicas(ServiceTask task, Candidate node) =>
-        task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)node.TasksOf(task.ServiceId) < max;
+    private static IEnumerable<NodeTest> HasFreePorts(ServiceTask task, CandidateSet set) =>
+        task.HostPorts.Count == 0 ? [] : [(node, _) => !node.HasAnyHostPort(task.HostPorts)];
+
+    private static IEnumerable<NodeTest> KnowsNetworks(ServiceTask task, CandidateSet set) =>
+        set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(network => network.Ipam.Config.Count > 1)
+            ? [Supports(ClusterCapabilities.MultipleRanges, set)]
+            : [];
+
+    private static IEnumerable<NodeTest> CanEncrypt(ServiceTask task, CandidateSet set) =>
+        from network in Networks(task, set)
+        where NetworkEncryption.IsOn(network.Options)
+        select Cached(set, "encryption", network.Id.Value, node => EncryptedNetworks.CanHave(set.State, node.Node, network));
+
+    private static IEnumerable<NodeTest> CanHaveNetworks(ServiceTask task, CandidateSet set) =>
+        from network in Networks(task, set)
+        let contested = set.Networks.FindContested(network)
+        where contested.Count > 0
+        select Cached(set, "addresses", network.Id.Value, node => set.Networks.CanHave(node.Node, network.Id, contested));
+
+    private static IEnumerable<NodeTest> IsBelowMaxReplicas(ServiceTask task, CandidateSet set) =>
+        task.Spec.Placement?.MaxReplicas is { } max and > 0 ? [(_, tasksOfService) => (ulong)tasksOfService < max] : [];
+
+    /// <summary>The task's networks, without the hosts' own ones.</summary>
+    private static IEnumerable<Network> Networks(ServiceTask task, CandidateSet set) =>
+        task.NetworksAttachments.Select(a => set.State.Networks.GetValueOrDefault(a.NetworkId)).OfType<Network>();
+
+    private static NodeTest Supports(ClusterCapability capability, CandidateSet set) =>
+        Cached(set, "capability", capability.Name, node => capability.IsSupportedBy(node.Node));
+
+    private static NodeTest Cached(CandidateSet set, string kind, string subject, Func<Candidate, bool> holds)
+    {
+        var results = set.Facts.Condition(kind, subject, holds);
+        return (node, _) => results[node];
+    }
 
     private static bool Same(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 }

@@ -2,40 +2,25 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
 
-/// <summary>Decides which hosts can have which of the cluster's networks. Used for one plan.</summary>
-internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> counts)
+/// <summary>Decides which hosts can have a network whose addresses some of them use themselves. Used for one plan.</summary>
+/// <param name="isCounted">Selects the tasks that keep a network on their host.</param>
+internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> isCounted)
 {
-    private readonly Dictionary<(NodeId, NetworkId), bool> judged = [];
-    private HashSet<(NodeId, NetworkId)>? inUse;
+    private HashSet<(NodeId, NetworkId)> Attached =>
+        field ??= [.. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId))];
 
-    internal bool Has(Node node, NetworkId network) =>
-        judged.TryGetValue((node.Id, network), out var known) ? known : judged[(node.Id, network)] = Judge(node, network);
-
-    /// <summary>Whether the host's release supports the network: older ones do not know networks with several ranges.</summary>
-    internal bool Knows(Node node, NetworkId network) =>
-        state.Networks.GetValueOrDefault(network)?.Ipam.Config.Count is not > 1 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node);
-
-    internal bool CanEncrypt(Node node, NetworkId network) =>
-        !state.Networks.TryGetValue(network, out var known) || EncryptedNetworks.CanHave(state, node, known);
+    /// <summary>The network's subnets that overlap a range of any host. Usually there is none.</summary>
+    internal List<Ipv4Subnet> FindContested(Network network) =>
+    [
+        .. network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
+            .Where(subnet => state.NodeIndex.UsedRanges.FindOverlap(subnet) is not null),
+    ];
 
     /// <summary>A network that a host already has stays there, even if the host gets a route that overlaps it.</summary>
-    private bool Judge(Node node, NetworkId id)
-    {
-        if (!state.Networks.TryGetValue(id, out var network))
-            return true; // one of the host's own networks
-        var isFree = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
-            .All(subnet => HostRanges.Against(node, subnet) is null);
-        return isFree || (inUse ??= NetworksInUse()).Contains((node.Id, id));
-    }
-
-    private HashSet<(NodeId, NetworkId)> NetworksInUse() =>
-    [
-        .. state.Tasks.Scan().Where(t => t.RunningSince is not null && counts(t))
-            .SelectMany(t => t.NetworksAttachments, (t, a) => (t.NodeId, a.NetworkId)),
-        .. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId)),
-    ];
+    internal bool CanHave(Node node, NetworkId network, List<Ipv4Subnet> contested) =>
+        contested.TrueForAll(subnet => HostRanges.Against(node, subnet) is null) || Attached.Contains((node.Id, network))
+        || state.Tasks.OnNode(node.Id).Any(task => isCounted(task) && HostRanges.HasRunOn(task, network));
 }

@@ -11,36 +11,39 @@ namespace Orchestrator.Manager.Scheduling;
 /// </summary>
 internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
 {
-    private readonly ServiceTask task;
+    private PlacementGroup(ServiceTask task, VolumePin? pin) => (Task, Pin) = (task, pin);
 
-    private PlacementGroup(ServiceTask task, VolumePin? pin) => (this.task, Pin) = (task, pin);
+    /// <summary>The task that the value was made for. It stands for all tasks of the group.</summary>
+    internal ServiceTask Task { get; }
 
-    internal ServiceId Service => task.ServiceId;
+    internal ServiceId Service => Task.ServiceId;
 
     internal VolumePin? Pin { get; }
 
     /// <summary>The only node that may take the tasks: that of a global service's task, or of its volume. Null: any node.</summary>
-    internal NodeId? FixedNode => (Pin?.Node.Id ?? task.NodeId) is { Value.Length: > 0 } node ? node : null;
+    internal NodeId? FixedNode => (Pin?.Node.Id ?? Task.NodeId) is { Value.Length: > 0 } node ? node : null;
 
-    /// <summary>The time at which the volume's node, which is down, counts as lost. The tasks belong to another group from then on.</summary>
+    /// <summary>The time at which the volume's node, which is down, counts as lost. The tasks change their group then.</summary>
     internal DateTimeOffset? PinnedUntil => Pin?.Until;
 
     internal static PlacementGroup For(ClusterState state, ServiceTask task, DateTimeOffset now) =>
         new(task, VolumeAffinity.Find(state, task, now));
 
+    /// <summary>Whether the filters treat the two tasks alike.</summary>
+    internal static bool HaveSameNeeds(ServiceTask a, ServiceTask b) => ReferenceEquals(a.Spec, b.Spec)
+        && AreEqual(a.HostPorts, b.HostPorts, static (x, y) => x == y)
+        && AreEqual(a.NetworksAttachments, b.NetworksAttachments, IsSameSubnet);
+
     public static bool operator ==(PlacementGroup a, PlacementGroup b) => a.Equals(b);
 
     public static bool operator !=(PlacementGroup a, PlacementGroup b) => !a.Equals(b);
 
-    public bool Equals(PlacementGroup other) =>
-        ReferenceEquals(task.Spec, other.task.Spec) && Service == other.Service && FixedNode == other.FixedNode
-        && Pin?.Volume == other.Pin?.Volume && PinnedUntil == other.PinnedUntil
-        && AreEqual(task.HostPorts, other.task.HostPorts, static (a, b) => a == b)
-        && AreEqual(task.NetworksAttachments, other.task.NetworksAttachments, IsSameSubnet);
+    public bool Equals(PlacementGroup other) => Service == other.Service && FixedNode == other.FixedNode
+        && Pin?.Volume == other.Pin?.Volume && PinnedUntil == other.PinnedUntil && HaveSameNeeds(Task, other.Task);
 
     public override bool Equals(object? obj) => obj is PlacementGroup other && Equals(other);
 
-    public override int GetHashCode() => HashCode.Combine(RuntimeHelpers.GetHashCode(task.Spec), Service, FixedNode);
+    public override int GetHashCode() => HashCode.Combine(RuntimeHelpers.GetHashCode(Task.Spec), Service, FixedNode);
 
     /// <summary>An explanation names the subnets of the task's addresses, and a network can have several.</summary>
     private static bool IsSameSubnet(NetworkAttachment a, NetworkAttachment b) => a.NetworkId == b.NetworkId

@@ -14,29 +14,23 @@ internal static class SchedulePlan
     /// <param name="waiting">Live pending tasks, in any order.</param>
     internal static Decision Plan(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
     {
-        var ordered = waiting.OrderBy(t => t.CreatedAt).ThenBy(t => t.ServiceId).ThenBy(t => t.Slot).ThenBy(t => t.Id);
-        var candidates = CandidateSet.Build(state);
-        var placed = new List<TaskPlacement>();
+        var groups = Order(state, waiting, now);
+        var tasks = Array.ConvertAll(groups, group => group.Task);
+        var scheduler = new GroupScheduler(state);
+        var placed = new List<TaskPlacement>(tasks.Length);
         var explained = new List<TaskExplanation>();
         DateTimeOffset? wake = null;
-
-        // Pinned tasks come first, so that no other task takes the resources that their predecessors have freed.
-        foreach (var (task, pin) in ordered.Select(t => (Task: t, Pin: VolumeAffinity.Find(state, t, now))).OrderBy(t => t.Pin is null))
+        for (int first = 0, end; first < tasks.Length; first = end)
         {
-            wake = Decision.Earlier(wake, pin?.Until);
-            var refusals = new int[Filter.All.Length];
-            var passing = candidates.Allowed(task, pin).Where(c => Passes(task, c, refusals)).ToList();
-            var best = Spread.Emptiest(task, passing)
-                .OrderBy(c => c.TasksOf(task.ServiceId)).ThenBy(c => c.Tasks).ThenBy(c => c.Node.Id).FirstOrDefault();
-            if (best is not null)
-            {
-                best.Add(task);
-                placed.Add(new(task.Id, best.Node.Id));
-            }
-            else if (Explain(task, refusals, pin) is var reason && task.Status.Err != reason)
-            {
-                explained.Add(new(task.Id, reason));
-            }
+            end = first + 1;
+            while (end < tasks.Length && groups[end] == groups[first])
+                end++;
+            wake = Decision.Earlier(wake, groups[first].PinnedUntil);
+            var before = placed.Count;
+            if (scheduler.Place(groups[first], tasks.AsSpan(first..end), placed) is not { } reason)
+                continue;
+            var left = tasks[(first + placed.Count - before)..end];
+            explained.AddRange(left.Where(task => task.Status.Err != reason).Select(task => new TaskExplanation(task.Id, reason)));
         }
 
         var commands = new List<Command>();
@@ -47,25 +41,18 @@ internal static class SchedulePlan
         return new(commands, wake);
     }
 
-    private static bool Passes(ServiceTask task, Candidate node, int[] refusals)
+    /// <summary>
+    /// Oldest first. But pinned tasks come before all others, so that no other task takes the resources that their predecessors have freed.
+    /// </summary>
+    private static PlacementGroup[] Order(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
     {
-        for (var i = 0; i < refusals.Length; i++)
-        {
-            if (Filter.All[i].Passes(task, node))
-                continue;
-            refusals[i]++;
-            return false;
-        }
-
-        return true;
-    }
-
-    private static string Explain(ServiceTask task, int[] refusals, VolumePin? pin)
-    {
-        var reasons = refusals.Select((count, i) => (count, i)).Where(r => r.count > 0)
-            .OrderByDescending(r => r.count).ThenBy(r => r.i).Select(r => Filter.All[r.i].Explain(task, r.count)).ToList();
-        if (pin is not null)
-            reasons.Add($"the task stays with its volume {pin.Volume} on node {pin.Node.Description?.Hostname}, unless that is drained");
-        return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";
+        var groups = waiting.Select(task => PlacementGroup.For(state, task, now)).ToArray();
+        Array.Sort(groups, static (a, b) =>
+            (a.Pin is null) != (b.Pin is null) ? (a.Pin is null ? 1 : -1)
+            : a.Task.CreatedAt != b.Task.CreatedAt ? a.Task.CreatedAt.CompareTo(b.Task.CreatedAt)
+            : a.Service != b.Service ? a.Service.CompareTo(b.Service)
+            : a.Task.Slot != b.Task.Slot ? a.Task.Slot.CompareTo(b.Task.Slot)
+            : a.Task.Id.CompareTo(b.Task.Id));
+        return groups;
     }
 }

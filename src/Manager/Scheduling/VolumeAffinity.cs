@@ -43,6 +43,7 @@ internal static class VolumeAffinity
         var ofOtherSlots = state.Tasks.IndexFor(task.ServiceId).LiveByNode.GetValueOrDefault(node.Id)
             - slot.Count(t => t.IsLive && t.OccupiesNode && t.NodeId == node.Id);
         return node.Spec.Availability != NodeAvailability.Drain && PlacementConstraint.AllHold(task.Spec.Placement, node)
-            && Filter.HasPlatform(task, node) && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)ofOtherSlots < max);
+            && Filter.HasPlatform(task.Spec.Placement?.Platforms ?? [], node)
+            && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)ofOtherSlots < max);
     }
 }

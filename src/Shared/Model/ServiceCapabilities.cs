@@ -9,13 +9,6 @@ namespace Orchestrator.Shared.Model;
 public static class ServiceCapabilities
 {
     private static readonly ClusterCapability[] All = [.. ClusterCapabilities.All.Where(c => c.IsUsedBy is not null)];
-    private static readonly Version NewestRelease = All.Max(c => c.Release)!;
-
-    /// <summary>Whether the node supports every setting of services.</summary>
-    public static bool AreSupportedBy(Node node) => ClusterCapability.GetRelease(node) >= NewestRelease;
-
-    /// <summary>Whether the node supports every setting that this service uses.</summary>
-    public static bool AreSupportedBy(Node node, ServiceSpec spec) => UsedBy(spec).All(c => c.IsSupportedBy(node));
 
     /// <summary>Returns one problem for each setting of the service that is not available in the cluster.</summary>
     public static IEnumerable<Problem> Check(ServiceSpec spec, IEnumerable<Node> nodes) => UsedBy(spec).SelectMany(c => c.Check(nodes));
@@ -35,5 +28,6 @@ public static class ServiceCapabilities
         return spec;
     }
 
-    private static IEnumerable<ClusterCapability> UsedBy(ServiceSpec spec) => All.Where(c => c.IsUsedBy!(spec));
+    /// <summary>The capabilities that the settings of this service need.</summary>
+    public static IEnumerable<ClusterCapability> UsedBy(ServiceSpec spec) => All.Where(c => c.IsUsedBy!(spec));
 }

@@ -294,10 +294,6 @@ public sealed record SpreadOver
     public string? Warning() => NodeAttributes.Find(SpreadDescriptor) is null
         ? $"placement preference 'spread={SpreadDescriptor}' has no effect: tasks spread over {NodeAttributes.AllNames}"
         : null;
-
-    /// <summary>The node's group. Nodes without the label share the empty one.</summary>
-    public static string Value(string descriptor, Node node) =>
-        NodeAttributes.Find(descriptor) is { } key ? NodeAttributes.GetValue(node, key) ?? "" : "";
 }
 
 /// <summary>A driver's name and options: a task's log driver, and also the driver of a volume or a secret.</summary>

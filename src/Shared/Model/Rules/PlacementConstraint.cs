@@ -6,6 +6,8 @@ namespace Orchestrator.Shared.Model.Rules;
 /// <summary>A placement constraint: <c>key==value</c> or <c>key!=value</c>. As in Swarm, letter case does not matter in values.</summary>
 public sealed record PlacementConstraint(string Key, bool Equal, string Value)
 {
+    private readonly IPNetwork? addresses = Key == NodeAttributes.Address ? Range(Value) : null;
+
     /// <summary>Reads a constraint; on failure <paramref name="problem"/> says what is wrong with it.</summary>
     public static PlacementConstraint? Parse(string text, out string problem)
     {
@@ -51,14 +53,17 @@ public sealed record PlacementConstraint(string Key, bool Equal, string Value)
     }
 
     /// <summary>Whether the node satisfies the constraint. A missing label differs from every value.</summary>
-    public bool Holds(Node node) => Matches(NodeAttributes.GetValue(node, Key)) == Equal;
+    public bool Holds(Node node) => HoldsFor(NodeAttributes.GetValue(node, Key));
+
+    /// <summary>Whether a node with this value of the attribute <see cref="Key"/> satisfies the constraint.</summary>
+    public bool HoldsFor(string? value) => Matches(value) == Equal;
 
     /// <summary>Whether the node satisfies every constraint of a placement. No node satisfies one that cannot be parsed.</summary>
     public static bool AllHold(Placement? placement, Node node) =>
         placement is null || placement.Constraints.All(c => Parse(c, out _) is { } constraint && constraint.Holds(node));
 
     private bool Matches(string? value) => Key == NodeAttributes.Address
-        ? AddressText.TryRead(value ?? "", out var address) && Range(Value)?.Contains(address) == true
+        ? AddressText.TryRead(value ?? "", out var address) && addresses?.Contains(address) == true
         : string.Equals(value, Value, StringComparison.OrdinalIgnoreCase);
 
     private static IPNetwork? Range(string text) => AddressText.TryRead(text, out var one)

@@ -159,7 +159,8 @@ public sealed class ScheduleTests
                 Engine = new() { Labels = new Dictionary<string, string> { ["disk"] = "ssd" } },
             },
         };
-        Assert.NotEqual(SpreadOver.Value(descriptor, one), SpreadOver.Value(descriptor, other));
+        var key = NodeAttributes.Find(descriptor)!;
+        Assert.NotEqual(NodeAttributes.GetValue(one, key), NodeAttributes.GetValue(other, key));
     }
 
     [Fact]
