@@ -6,6 +6,7 @@ using Orchestrator.Tests.Bench.Raft;
 using Orchestrator.Tests.Bench.Registries;
 using Orchestrator.Tests.Bench.Rpc;
 using Orchestrator.Tests.Bench.Runtime;
+using Orchestrator.Tests.Bench.Scheduling;
 using Orchestrator.Tests.Bench.Services;
 
 return args switch
@@ -24,6 +25,7 @@ return args switch
     ["soak", .. var rest] => await SoakRun.RunAsync(rest),
     ["ask", .. var urls] => await SoakTraffic.RunAsync(urls),
     ["raft", .. var rest] => await RaftBench.RunAsync(rest),
+    ["placement", .. var rest] => await PlacementBench.RunAsync(rest),
     ["rpc", .. var rest] => await RpcBench.RunAsync(rest),
     ["exec", .. var rest] => await ExecBench.RunAsync(rest),
     ["registry", .. var rest] => await RegistryBench.RunAsync(rest),
@@ -48,6 +50,7 @@ static int Usage()
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
+          placement [ROUNDS]  100,000 tasks onto 1,000 nodes; beside SwarmKit if SWARMKIT_SCHEDULER_TEST names its scheduler's test binary
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
           writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
           lab [ROUNDS]        five hosts: leader cut off, worker cut off, 30 replicas spread; beside recorded figures of Docker Swarm
