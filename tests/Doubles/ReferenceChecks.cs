@@ -1,17 +1,23 @@
-using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Doubles;
 
 /// <summary>Compares what the control plane keeps up to date by differences with what is made from nothing.</summary>
 internal static class ReferenceChecks
 {
+    private static readonly ConcurrentDictionary<Type, Action<object, object>[]> Comparisons = new();
+
+    private static readonly MethodInfo MapComparison =
+        typeof(ReferenceChecks).GetMethod(nameof(CompareField), BindingFlags.Static | BindingFlags.NonPublic)!;
+
     /// <summary>The full pass: plans with every key, as a new leader does, until the first turn that has commands.</summary>
     internal static Decision FullPass(ClusterState state, DateTimeOffset now, IdSource? ids = null)
     {
@@ -40,56 +46,73 @@ internal static class ReferenceChecks
         {
             Nodes = state.Nodes, Services = state.Services, Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan()),
         };
-        var (kept, fresh) = (Entries(state).ToList(), Entries(made).ToList());
-        var at = kept.Zip(fresh).TakeWhile(pair => pair.First.Index == pair.Second.Index && IsSame(pair.First.Entry, pair.Second.Entry))
-            .Count();
-        if (at < Math.Max(kept.Count, fresh.Count))
-        {
-            throw new InvalidOperationException(
-                $"an index is wrong at entry {state.Index}: it has {kept.ElementAtOrDefault(at)}, not {fresh.ElementAtOrDefault(at)}");
-        }
+        var (kept, fresh) = (state.Tasks, made.Tasks);
+        Compare("tasks by service", kept.ByService, fresh.ByService, CompareServices);
+        Compare("tasks by node", kept.ByNode, fresh.ByNode, (a, b) => a.Usage == b.Usage && CompareMaps(a, b));
+        Compare("tasks by network", kept.ByNetwork, fresh.ByNetwork, (a, b) => a.Count == b.Count && CompareMaps(a, b));
+        Compare("tasks by state", kept.ByState, fresh.ByState, (a, b) => a == b);
+        CompareMaps(state.NodeIndex, made.NodeIndex);
+        CompareMaps(state.ServiceIndex, made.ServiceIndex);
     }
 
     internal static string Describe(IEnumerable<Command> commands) =>
         string.Join(" ", commands.Select(c => JsonSerializer.Serialize(c, StateJson.Command)));
 
-    private static bool IsSame(object a, object b) => a is ValueType ? a.Equals(b) : ReferenceEquals(a, b);
+    private static bool CompareServices(ServiceTasks a, ServiceTasks b) => a.Counts == b.Counts && CompareMaps(a, b)
+        && a.Templates.Length == b.Templates.Length
+        && a.Templates.All(t => b.Templates.Any(other => ReferenceEquals(t.Template, other.Template) && t == other));
 
-    private static IEnumerable<(string Index, object Entry)> Entries(ClusterState state) =>
-    [
-        .. state.Tasks.ByService.SelectMany(service => Entries(service.Value).Prepend(("services", service.Key))),
-        .. state.Tasks.ByNode.SelectMany(node =>
-            List("tasks by node", node.Value.Tasks.Values).Prepend(("usage", (node.Key, node.Value.Usage)))),
-        .. state.Tasks.ByNetwork.SelectMany(network => List("held addresses", network.Value.Held)
-            .Concat(List("addresses by age", network.Value.ByAge)).Prepend(("networks", (network.Key, network.Value.Count)))),
-        .. List("tasks by state", state.Tasks.ByState),
-        .. Maps(state.NodeIndex),
-        .. Maps(state.ServiceIndex),
-    ];
-
-    private static IEnumerable<(string, object)> Entries(ServiceTasks tasks) =>
-    [
-        .. List("slots", tasks.Slots.Keys),
-        .. List("tasks by slot", tasks.Slots.Values.SelectMany(slot => slot)),
-        ("counts", tasks.Counts),
-        .. List("templates", tasks.Templates.Select(t => (Id: RuntimeHelpers.GetHashCode(t.Template), t))
-            .OrderBy(t => t.Id).ThenBy(t => t.t.JobIteration)),
-        .. Maps(tasks).Where(entry => entry.Item1 != nameof(ServiceTasks.Slots)),
-    ];
-
-    /// <summary>The entries of every map of an index, so that a map that is added to it is checked without a line here.</summary>
-    private static IEnumerable<(string, object)> Maps<T>(T index) =>
-        MapsOf<T>.Properties.SelectMany(map => List(map.Name, ((IEnumerable)map.GetValue(index)!).Cast<object>()));
-
-    private static IEnumerable<(string, object)> List<T>(string index, IEnumerable<T> entries) where T : notnull =>
-        entries.Select(entry => (index, (object)entry));
-
-    private static class MapsOf<T>
+    /// <summary>
+    /// Compares every number and map of an index, also in nested ones, so that a new member is checked without a line here.
+    /// </summary>
+    private static bool CompareMaps(object a, object b)
     {
-        internal static readonly PropertyInfo[] Properties =
-        [
-            .. typeof(T).GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-                .Where(p => p.PropertyType.IsGenericType && p.PropertyType.GetGenericTypeDefinition() == typeof(BTreeMap<,>)),
-        ];
+        foreach (var compare in Comparisons.GetOrAdd(a.GetType(), FindComparisons))
+            compare(a, b);
+        return true;
+    }
+
+    private static Action<object, object>[] FindComparisons(Type index) =>
+    [
+        .. index.GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Select(field => field.FieldType switch
+        {
+            { IsGenericType: true } map when map.GetGenericTypeDefinition() == typeof(BTreeMap<,>) =>
+                (Action<object, object>)MapComparison.MakeGenericMethod(map.GetGenericArguments()).Invoke(null, [field])!,
+            var nested when IsIndex(nested) => (a, b) =>
+                CompareMaps(field.GetValue(a)!, field.GetValue(b)!),
+            { IsPrimitive: true } => (a, b) => Require(field.Name, Equals(field.GetValue(a), field.GetValue(b))),
+            _ => null,
+        }).OfType<Action<object, object>>(),
+    ];
+
+    private static Action<object, object> CompareField<TKey, TValue>(FieldInfo field) where TKey : IComparable<TKey>
+    {
+        var isIndex = IsIndex(typeof(TValue));
+        Func<TValue, TValue, bool> areEqual = (x, y) => (x, y) switch
+        {
+            (ImmutableArray<ServiceTask> slot, ImmutableArray<ServiceTask> other) => slot.SequenceEqual(other),
+            _ => isIndex ? CompareMaps(x!, y!) : EqualityComparer<TValue>.Default.Equals(x, y),
+        };
+        return (a, b) =>
+            Compare(field.Name, (BTreeMap<TKey, TValue>)field.GetValue(a)!, (BTreeMap<TKey, TValue>)field.GetValue(b)!, areEqual);
+    }
+
+    private static bool IsIndex(Type type) => type.IsClass && type.Namespace == typeof(TaskTable).Namespace;
+
+    private static void Compare<TKey, TValue>(
+        string index, BTreeMap<TKey, TValue> kept, BTreeMap<TKey, TValue> fresh, Func<TValue, TValue, bool> areEqual)
+        where TKey : IComparable<TKey>
+    {
+        Require(index, kept.Count == fresh.Count);
+        if (kept.Count == 0)
+            return;
+        foreach (var (key, value) in kept)
+            Require(index, fresh.TryGetValue(key, out var other) && areEqual(value, other));
+    }
+
+    private static void Require(string index, bool isEqual)
+    {
+        if (!isEqual)
+            throw new InvalidOperationException($"the index {index} differs from one that is made from nothing");
     }
 }

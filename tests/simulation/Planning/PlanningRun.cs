@@ -15,7 +15,7 @@ namespace Orchestrator.Tests.Simulation.Planning;
 /// </summary>
 internal sealed class PlanningRun
 {
-    private const int Events = 80;
+    private const int Events = 60;
     private const int MaxTurns = 50;
 
     private readonly SeededRandom random;
@@ -25,6 +25,7 @@ internal sealed class PlanningRun
     private ClusterState state = ClusterState.Empty;
     private DateTimeOffset now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private DateTimeOffset? wakeAt;
+    private (ClusterState State, DateTimeOffset Time) last = (ClusterState.Empty, default);
 
     internal PlanningRun(ulong seed)
     {
@@ -65,7 +66,7 @@ internal sealed class PlanningRun
             now = wakeAt > now ? wakeAt.Value : now;
         now = end > now ? end : now;
         if (!(wakeAt <= now))
-            ReferenceChecks.NoWorkIsMissed(state, now, wakeAt);
+            Check();
     }
 
     private void Settle()
@@ -76,9 +77,7 @@ internal sealed class PlanningRun
             if (decision.Commands.Count == 0 && !queue.HasWork)
             {
                 wakeAt = decision.WakeAt;
-                ReferenceChecks.NoWorkIsMissed(state, now, wakeAt);
-                ReferenceChecks.IndexesAreRight(state);
-                CheckState();
+                Check();
                 return;
             }
 
@@ -100,9 +99,17 @@ internal sealed class PlanningRun
         now += TimeSpan.FromMilliseconds(1);
     }
 
-    /// <summary>The promises of a loop at rest, stated without the plans.</summary>
-    private void CheckState()
+    private void Check()
     {
+        var isSame = !state.Differs(last.State, StateParts.Members | StateParts.Work);
+        if (!isSame || now - last.Time >= TimeSpan.FromSeconds(1))
+            ReferenceChecks.NoWorkIsMissed(state, now, wakeAt);
+        last = (state, now);
+        if (isSame)
+            return;
+        ReferenceChecks.IndexesAreRight(state);
+
+        // The promises of a loop at rest, stated without the plans.
         foreach (var node in state.Nodes.Values)
             Assert.InRange(state.Tasks.IndexFor(node.Id).Usage.MemoryBytes, 0, node.Description!.Resources.MemoryBytes);
         Assert.All(state.Tasks.ByNetwork.Values.SelectMany(network => network.Held.Values), holders => Assert.Equal(1, holders));

@@ -115,7 +115,7 @@ public sealed class LayeringTests
     [InlineData("Scheduling")]
     [InlineData("State/Apply")]
     public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
-        Directory.GetFiles(Path.Combine(Checkout.Root, "src/Manager", folder)),
+        Directory.GetFiles(Checkout.At($"src/Manager/{folder}")),
         file => File.ReadAllText(file).Contains($".{nameof(TaskTable.Scan)}(", StringComparison.Ordinal));
 
     [Fact]
