@@ -112,7 +112,7 @@ internal sealed class PlanningRun
         // The promises of a loop at rest, stated without the plans.
         foreach (var node in state.Nodes.Values)
             Assert.InRange(state.Tasks.IndexFor(node.Id).Usage.MemoryBytes, 0, node.Description!.Resources.MemoryBytes);
-        Assert.All(state.Tasks.ByNetwork.Values.SelectMany(network => network.Held.Values), holders => Assert.Equal(1, holders));
+        Assert.All(state.Tasks.ByNetwork.Values, network => Assert.Empty(network.Held.Repeats));
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);
