@@ -14,6 +14,12 @@ internal sealed record NumberSet(BTreeMap<uint, uint> Runs, BTreeMap<uint, int> 
 
     internal bool IsEmpty => Runs.Count == 0;
 
+    /// <summary>Equal members give equal runs, whatever the order of the edits was.</summary>
+    public bool Equals(NumberSet? other) =>
+        other is not null && !Runs.ChangesSince(other.Runs).Any() && !Repeats.ChangesSince(other.Repeats).Any();
+
+    public override int GetHashCode() => HashCode.Combine(Runs.Count, Repeats.Count);
+
     internal bool Contains(uint number) => FindRun(number) is not null;
 
     /// <summary>The lowest number from this one on that is not in the set. It may be above the highest <see cref="uint"/>.</summary>

@@ -30,6 +30,15 @@ public sealed class AddressSetTests
     }
 
     [Fact]
+    public void Sets_with_the_same_numbers_are_equal()
+    {
+        var set = NumberSet.Empty.With(1, 1).With(2, 1).With(3, 1);
+        Assert.Equal(set, NumberSet.Empty.With(3, 1).With(1, 1).With(4, 1).With(2, 1).With(4, -1));
+        Assert.NotEqual(set, set.With(1, -1));
+        Assert.NotEqual(set, set.With(1, 1));
+    }
+
+    [Fact]
     public void A_set_of_subnets_finds_an_overlap_exactly_if_there_is_one()
     {
         var (random, set, list) = (new Random(1), SubnetSet.Empty, new List<Ipv4Subnet>());
