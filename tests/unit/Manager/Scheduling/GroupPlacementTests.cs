@@ -84,6 +84,28 @@ public sealed class GroupPlacementTests
         }
     });
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Only_the_task_of_another_slot_takes_a_volumes_node_away_through_max_replicas(int slotOfRunning, bool isPinned)
+    {
+        var scene = new Scene(2);
+        var template = new TaskSpec
+        {
+            ContainerSpec = new() { Image = "db:1", Mounts = [new() { Type = "volume", Source = "data", Target = "/data" }] },
+            Placement = new() { MaxReplicas = 1 },
+        };
+        scene.Create(Scene.Spec("db") with { TaskTemplate = template });
+        scene.Settle();
+        scene.Obey();
+        var first = scene.Tasks.Single();
+        var running = first with { Id = new("running"), Slot = slotOfRunning };
+        var state = scene.State with { Tasks = scene.State.Tasks.SetItems([first with { DesiredState = TaskState.Shutdown }, running]) };
+        var next = first with { Id = new("next"), NodeId = default, Status = new() { State = TaskState.Pending } };
+
+        Assert.Equal(isPinned ? first.NodeId : null, PlacementGroup.For(state, next, Now).FixedNode);
+    }
+
     private static List<ServiceTask> Waiting(ClusterState state) =>
         [.. state.Tasks.Scan().Where(t => t.IsLive && t.Status.State == TaskState.Pending)];
 }
