@@ -84,7 +84,7 @@ internal static class PlacementBench
             var waiting = state.Services.Keys.SelectMany(state.Tasks.OfService).ToList();
             var times = new List<double>();
             var allocated = GC.GetAllocatedBytesForCurrentThread();
-            while (times.Count < Math.Max(10, 1_000 / services))
+            while (times.Count < Math.Max(5, 500 / services))
             {
                 var start = Stopwatch.GetTimestamp();
                 SchedulePlan.Plan(state, waiting, PendingCluster.Now);
@@ -101,7 +101,8 @@ internal static class PlacementBench
     private static async Task<double> RunSwarmKitAsync(string binary, string name)
     {
         string[] arguments = ["-test.run", "^$", "-test.bench", $"^{name}$", "-test.benchtime", "1x"];
-        using var process = Process.Start(new ProcessStartInfo(binary, arguments) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(binary, arguments) { UseShellExecute = false, RedirectStandardOutput = true };
+        using var process = Process.Start(start)!;
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         var words = output.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
