@@ -26,7 +26,7 @@ internal sealed class CandidateSet
 
     internal ClusterState State { get; }
     internal NetworkFit Networks { get; }
-    internal NodeFacts Facts { get; } = new();
+    internal NodeCache Cache { get; } = new();
 
     /// <summary>In the order of the ids.</summary>
     internal Candidate[] All => all ??= BuildAll();

@@ -85,7 +85,7 @@ internal sealed record Filter(Func<ServiceTask, CandidateSet, IEnumerable<NodeTe
     private static IEnumerable<NodeTest> MeetsConstraints(ServiceTask task, CandidateSet set) =>
         from text in task.Spec.Placement?.Constraints ?? []
         let constraint = PlacementConstraint.Parse(text, out _)
-        let values = constraint is null ? null : set.Facts.Attribute(constraint.Key)
+        let values = constraint is null ? null : set.Cache.Attribute(constraint.Key)
         select Cached(set, "constraint", text, node => constraint?.HoldsFor(values![node]) ?? false);
 
     private static IEnumerable<NodeTest> HasPlugins(ServiceTask task, CandidateSet set) =>
@@ -96,7 +96,7 @@ internal sealed record Filter(Func<ServiceTask, CandidateSet, IEnumerable<NodeTe
     {
         if (task.Spec.Placement?.Platforms is not { Count: > 0 } platforms)
             return [];
-        var names = NodeFacts.Join(platforms.SelectMany(p => (string[])[p.Os, p.Architecture]));
+        var names = NodeCache.Join(platforms.SelectMany(p => (string[])[p.Os, p.Architecture]));
         return [Cached(set, "platforms", names, node => HasPlatform(platforms, node.Node))];
     }
 
@@ -131,7 +131,7 @@ internal sealed record Filter(Func<ServiceTask, CandidateSet, IEnumerable<NodeTe
 
     private static NodeTest Cached(CandidateSet set, string kind, string subject, Func<Candidate, bool> holds)
     {
-        var results = set.Facts.Condition(kind, subject, holds);
+        var results = set.Cache.Condition(kind, subject, holds);
         return (node, _) => results[node];
     }
 

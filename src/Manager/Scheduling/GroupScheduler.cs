@@ -82,9 +82,9 @@ internal sealed class GroupScheduler(ClusterState state)
         // An unknown attribute, or one that is repeated, makes no further groups.
         var keys = preferences.Select(p => NodeAttributes.Find(p.Spread?.SpreadDescriptor ?? "")).OfType<string>()
             .Distinct(StringComparer.Ordinal).ToList();
-        var name = NodeFacts.Join(keys);
+        var name = NodeCache.Join(keys);
         if (!heaps.TryGetValue(name, out var heap))
-            heaps[name] = heap = NodeHeap.Build(candidates.All, [.. keys.Select(candidates.Facts.Attribute)]);
+            heaps[name] = heap = NodeHeap.Build(candidates.All, [.. keys.Select(candidates.Cache.Attribute)]);
         return heap;
     }
 

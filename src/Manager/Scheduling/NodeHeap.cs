@@ -36,7 +36,7 @@ internal sealed class NodeHeap
 
     /// <param name="nodes">In the order of the ids.</param>
     /// <param name="preferences">The attributes to spread over.</param>
-    internal static NodeHeap Build(Candidate[] nodes, ReadOnlySpan<NodeFacts.Column<string?>> preferences)
+    internal static NodeHeap Build(Candidate[] nodes, ReadOnlySpan<NodeCache.Column<string?>> preferences)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack(); // the spec decides the depth
         for (; nodes.Length > 1 && !preferences.IsEmpty; preferences = preferences[1..])

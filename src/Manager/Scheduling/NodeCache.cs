@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Scheduling;
 /// Remembers the results that no placement changes, such as a label's value or whether a constraint holds, so that all groups of a plan
 /// compute each of them once for each node.
 /// </summary>
-internal sealed class NodeFacts
+internal sealed class NodeCache
 {
     private readonly Dictionary<string, Column<string?>> attributes = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Kind, string Subject), Column<bool>> conditions = [];
