@@ -48,7 +48,8 @@ internal static class ReferenceChecks
         };
         var (kept, fresh) = (state.Tasks, made.Tasks);
         Compare("tasks by service", kept.ByService, fresh.ByService, CompareServices);
-        Compare("tasks by node", kept.ByNode, fresh.ByNode, (a, b) => a.Usage == b.Usage && CompareMaps(a, b));
+        Compare("tasks by node", kept.ByNode, fresh.ByNode, (a, b) =>
+            (a.Usage, a.LiveUsage) == (b.Usage, b.LiveUsage) && CompareMaps(a, b));
         Compare("tasks by network", kept.ByNetwork, fresh.ByNetwork, (a, b) => a.Count == b.Count && CompareMaps(a, b));
         Compare("tasks by state", kept.ByState, fresh.ByState, (a, b) => a == b);
         CompareMaps(state.NodeIndex, made.NodeIndex);

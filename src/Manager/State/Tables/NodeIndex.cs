@@ -13,7 +13,8 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
 {
     private static readonly Version ThisRelease = Version.Parse(Release.Version);
 
-    internal static NodeIndex Empty { get; } = new(BTreeMap<NodeId, Node>.Empty, BTreeMap<NodeId, Node>.Empty, BTreeMap<NodeId, Node>.Empty);
+    internal static NodeIndex Empty { get; } =
+        new(BTreeMap<NodeId, Node>.Empty, BTreeMap<NodeId, Node>.Empty, BTreeMap<NodeId, Node>.Empty);
 
     internal BTreeMap<NodeId, Node> Down { get; private init; } = BTreeMap<NodeId, Node>.Empty;
 

@@ -59,7 +59,9 @@ public sealed record TaskTable
     /// <summary>By slot, and oldest first within a slot.</summary>
     internal IEnumerable<ServiceTask> OfService(ServiceId service) => Counted(IndexFor(service).Slots.Values.SelectMany(slot => slot));
 
-    /// <summary>In the order of the ids. A task of a global service is on its node from its creation, others from their placement.</summary>
+    /// <summary>
+    /// In the order of the ids. A task of a global service is on its node from its creation, others from their placement.
+    /// </summary>
     internal IEnumerable<ServiceTask> OnNode(NodeId node) => Counted(IndexFor(node).Tasks.Values);
 
     internal IEnumerable<ServiceTask> WithHostPortsOn(NodeId node) => Counted(IndexFor(node).WithHostPorts.Values);
