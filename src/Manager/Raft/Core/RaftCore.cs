@@ -164,6 +164,7 @@ internal sealed partial class RaftCore
             replication.Broadcast();
         broadcastDue = false;
         ForwardReads();
+        AssertInvariants();
         var hardState = new HardState(Term, vote, log.Commit);
         var changed = written.Term != Term || written.Vote != vote;
         // a commit index alone is not worth a write: a restarted node learns it again from its leader
@@ -189,6 +190,18 @@ internal sealed partial class RaftCore
         };
         install = null;
         return ready;
+    }
+
+    /// <summary>Runs before anything is written, sent or applied.</summary>
+    private void AssertInvariants()
+    {
+        log.AssertOrder();
+        RaftInvariant.Assert(Term >= written.Term && log.Commit >= written.Commit, "the term and the commit index never decrease");
+        RaftInvariant.Assert(Term > written.Term || written.Vote.IsNone || vote == written.Vote, "a voter votes once in a term");
+        RaftInvariant.Assert(log.LastTerm <= Term, "no entry is of a later term than the voter");
+        RaftInvariant.Assert(
+            Role != Role.Leader || (Leader == Self && vote == Self && log.LastTerm == Term),
+            "a leader has voted for itself, and its log ends in its own term");
     }
 
     private void Send(Message m) => outbox.Send(m);

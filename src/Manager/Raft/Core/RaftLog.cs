@@ -85,6 +85,7 @@ internal sealed class RaftLog
     {
         if (entry.Index != Last + 1)
             throw new InvalidOperationException($"entry {entry.Index} does not follow {Last}");
+        RaftInvariant.Assert(entry.Term >= LastTerm, "the terms in a log never decrease");
         entries.Add(entry);
         if (entry.Kind == EntryKind.Membership)
             memberships.Add((entry.Index, Membership.Decode(entry.Data.Span)));
@@ -145,6 +146,26 @@ internal sealed class RaftLog
         }
 
         return slice;
+    }
+
+    /// <summary>The lowest index after which the entries through <paramref name="last"/> are within both limits.</summary>
+    internal ulong StartOfTail(ulong last, ulong maxEntries, long maxBytes)
+    {
+        var start = last;
+        for (var bytes = 0L; start > offset.Index && last - start < maxEntries; start--)
+        {
+            if ((bytes += At(start).Data.Length) > maxBytes)
+                break;
+        }
+
+        return start;
+    }
+
+    internal void AssertOrder()
+    {
+        RaftInvariant.Assert(offset.Index <= Snapshot.Index && Snapshot.Index <= Applied, "only applied entries are compacted");
+        RaftInvariant.Assert(Applied <= Commit && Commit <= Last, "applied entries are committed, and committed ones are in the log");
+        RaftInvariant.Assert(Stable < unwritten && unwritten <= Last + 1, "durable entries were handed to the disk, and are in the log");
     }
 
     internal IReadOnlyList<Entry> TakeCommitted()

@@ -22,4 +22,8 @@ internal static partial class NodeLog
 
     [LoggerMessage(6, LogLevel.Warning, "Manager {Self} was made the only member of its cluster: from entry {Index} on it decides alone")]
     public static partial void ForcesNewCluster(this ILogger log, PeerId self, ulong index);
+
+    [LoggerMessage(7, LogLevel.Warning,
+        "Dropped entry {Index} and {Later} later ones, which were never committed: with {Bytes} bytes it cannot be sent to other managers")]
+    public static partial void DropsOversized(this ILogger log, ulong index, int bytes, int later);
 }

@@ -8,6 +8,9 @@ internal abstract record NodeMessage
 {
     internal sealed record Tick : NodeMessage;
 
+    /// <summary>Starts another turn, because committed entries wait to be applied.</summary>
+    internal sealed record ApplyMore : NodeMessage;
+
     internal sealed record FromNetwork(PeerEvent Event) : NodeMessage;
 
     internal sealed record Persisted(ulong Ticket) : NodeMessage;

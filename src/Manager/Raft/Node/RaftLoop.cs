@@ -30,6 +30,7 @@ internal sealed class RaftLoop
     private readonly MemberChanges changes;
     private readonly MemberLinks links;
     private bool ticking;
+    private bool hasTicked;
 
     internal RaftLoop(
         RestoredVoter voter, RaftNodeOptions options, RaftDependencies dependencies, RaftStatus raftStatus, BackgroundWork background)
@@ -55,7 +56,12 @@ internal sealed class RaftLoop
         switch (message)
         {
             case NodeMessage.Tick:
-                core.Tick();
+                // Ticks that piled up during a long turn count once: the peers had no heartbeat to respond to in that time.
+                if (!hasTicked)
+                    core.Tick();
+                hasTicked = true;
+                break;
+            case NodeMessage.ApplyMore:
                 break;
             case NodeMessage.FromNetwork(var e):
                 Take(e);
@@ -99,12 +105,15 @@ internal sealed class RaftLoop
     /// <summary>Does everything that the core asks for, and publishes what has changed.</summary>
     internal void ProcessAllReady()
     {
+        hasTicked = false;
         do
         {
             while (core.HasReady)
                 ProcessReady(core.TakeReady());
         }
         while (changes.Advance());
+        if (machine.HasWork)
+            ApplySome();
         senders.CloseUnused(core.Followers);
         background.ForgetCompleted();
         if (!ticking && !core.Membership.IsAlone(core.Self))
@@ -139,7 +148,8 @@ internal sealed class RaftLoop
         {
             case PeerEvent.Received(var m):
                 // An earlier manager of this host had another number and another journal: this one must not answer its messages.
-                if (m.To == options.Self && IsValid(m))
+                // The leader repeats entries that an overloaded follower drops.
+                if (m.To == options.Self && IsValid(m) && !(m.Entries.Count > 0 && machine.IsOverloaded))
                     core.Step(m);
                 break;
             case PeerEvent.Unreachable(var peer):
@@ -185,8 +195,15 @@ internal sealed class RaftLoop
             SendAfterPersist(core.LastTicket);
         machine.Take(ready.Committed);
         callers.CompleteReads(ready.Reads, machine.Applied);
-        if (ready.Committed.Count > 0 && !machine.IsRestoring)
-            snapshots.TakeIfDue(machine.Applied);
+    }
+
+    private void ApplySome()
+    {
+        machine.ApplySome(options.EntriesPerTurn);
+        callers.CompleteReads([], machine.Applied);
+        snapshots.TakeIfDue(machine.Applied);
+        if (machine.HasWork)
+            background.TryPost(new NodeMessage.ApplyMore()); // a full inbox starts another turn by itself
     }
 
     private void SendAfterPersist(ulong ticket)
@@ -224,8 +241,8 @@ internal sealed class RaftLoop
         links.Publish();
         raftStatus.Log = new(core.Log.Last, core.Log.Commit, machine.Applied);
         var before = raftStatus.Leadership.Current;
-        var status = new LeadershipStatus(
-            core.Term, core.Leader.IsNone ? null : core.Leader, core.HasAppliedOwnTerm && !machine.IsRestoring);
+        var isUpToDate = core.HasAppliedOwnTerm && !machine.IsRestoring && core.Log.TermAt(machine.Applied) == core.Term;
+        var status = new LeadershipStatus(core.Term, core.Leader.IsNone ? null : core.Leader, isUpToDate);
         if (!raftStatus.Leadership.Write(status) || (before.Leader == status.Leader && before.Term == status.Term))
             return;
         if (status.Leader is null)

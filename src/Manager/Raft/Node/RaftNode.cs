@@ -49,7 +49,7 @@ internal sealed class RaftNode(RaftNodeOptions options, RaftDependencies outside
     /// <summary>Opens the journal and restores the machine. Returns the voter that <see cref="RunAsync"/> runs.</summary>
     internal async Task<RestoredVoter> RestoreAsync(CancellationToken stop)
     {
-        var stored = await outside.Journal.OpenAsync(stop);
+        var stored = WithoutOversized(await outside.Journal.OpenAsync(stop));
         if (options.ForceNewCluster)
             stored = await ForceNewClusterAsync(stored);
         var snapshotBytes = stored.Snapshot.Index > 0 ? await EntryApplier.RestoreAsync(outside, stop) : 0;
@@ -104,6 +104,15 @@ internal sealed class RaftNode(RaftNodeOptions options, RaftDependencies outside
             ending.Cancel();
             await loop.EndAsync();
         }
+    }
+
+    /// <summary>The journal keeps the dropped entries until the next entry is written in their place.</summary>
+    private JournalContents WithoutOversized(JournalContents stored)
+    {
+        if (OversizedEntries.FindUncommitted(stored, options.Self, Membership.FromVoters(options.Voters)) is not { } at)
+            return stored;
+        outside.Log.DropsOversized(stored.Entries[at].Index, stored.Entries[at].Data.Length, stored.Entries.Count - at - 1);
+        return stored with { Entries = [.. stored.Entries.Take(at)] };
     }
 
     private static TaskCompletionSource<ulong> Waiter() => new(TaskCreationOptions.RunContinuationsAsynchronously);

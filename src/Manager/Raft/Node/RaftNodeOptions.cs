@@ -44,13 +44,27 @@ internal sealed record RaftNodeOptions
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = 64 << 20;
 
+    /// <summary>A snapshot is taken after this many bytes of entries, however large the last one was. Entries stay in memory until then.</summary>
+    internal long MaxLogBytes { get; init; } = 512 << 20;
+
+    /// <summary>Entries that one turn of the loop applies, unless its time is up before.</summary>
+    internal int EntriesPerTurn
+    {
+        get;
+        init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
+    } = 1024;
+
     /// <summary>
     /// Entries kept before a snapshot, so that a follower that lags a little needs no snapshot. A single voter keeps none.
     /// </summary>
     internal ulong KeepEntries { get; init; } = 5000;
 
+    /// <summary>The bytes that those entries may have.</summary>
+    internal long KeepBytes { get; init; } = 32 << 20;
+
     /// <summary>
-    /// Entries kept after a snapshot that is being sent to a follower, so that it needs no second one. If there are more, it does.
+    /// Entries kept after a snapshot that is being sent to a follower, so that it needs no second one. If there are more, or
+    /// more bytes than <see cref="MaxLogBytes"/>, it does.
     /// </summary>
     internal ulong KeepForTransfer { get; init; } = 200_000;
 }

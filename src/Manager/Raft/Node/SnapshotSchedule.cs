@@ -1,8 +1,10 @@
+using Orchestrator.Manager.Raft.Transport;
+
 namespace Orchestrator.Manager.Raft.Node;
 
 /// <summary>
-/// Decides when the next snapshot is due: after a certain number of entries or bytes, but never before the log has grown by the size of the
-/// last snapshot. So the work for snapshots stays in proportion to what is written.
+/// Decides when the next snapshot is due: after a certain number of entries or bytes, but not before the log has grown by the size of the
+/// last snapshot or to its limit. So the work for snapshots stays in proportion to what is written.
 /// </summary>
 /// <param name="last">The index of the last snapshot.</param>
 /// <param name="bytes">The size of the last snapshot.</param>
@@ -17,13 +19,14 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     private bool underWay;
 
     /// <summary>An entry was applied.</summary>
-    internal void Grew(int entryBytes) => bytesSince += entryBytes;
+    /// <remarks>An entry that fits no message counts as a full log: a follower can get it only as part of a snapshot.</remarks>
+    internal void Grew(int entryBytes) => bytesSince += entryBytes > RaftMethods.MaxMessageBytes ? options.MaxLogBytes : entryBytes;
 
     /// <summary>Returns true when a snapshot is due, which then counts as begun.</summary>
     /// <param name="interval">The entries between snapshots that the state asks for.</param>
     internal bool TryBegin(ulong applied, ulong? interval = null)
     {
-        if (underWay || bytesSince < bytes
+        if (underWay || bytesSince < Math.Min(bytes, options.MaxLogBytes)
             || (applied - last < (options.SnapshotEntries ?? interval ?? UsualEntries) && bytesSince < options.SnapshotBytes))
             return false;
         (underWay, last, bytesSince) = (true, applied, 0);

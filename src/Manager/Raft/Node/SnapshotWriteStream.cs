@@ -29,8 +29,10 @@ internal sealed class SnapshotWriteStream(ISnapshotWriter writer, int chunkBytes
             buffer[..count].CopyTo(chunk.AsMemory(filled));
             buffer = buffer[count..];
             filled += count;
-            if (filled == chunk.Length)
-                await FlushAsync(cancellationToken);
+            if (filled < chunk.Length)
+                continue;
+            await FlushAsync(cancellationToken);
+            await Task.Yield(); // a large snapshot takes many seconds, and the pool may have no other thread for Raft's loop
         }
     }
 

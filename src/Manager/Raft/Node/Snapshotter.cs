@@ -23,10 +23,11 @@ internal sealed class Snapshotter(
     private ulong LastUnneeded(ulong applied)
     {
         var keep = core.Membership.IsAlone(core.Self) ? 0 : options.KeepEntries;
-        var through = applied > keep ? applied - keep : 0;
+        var through = core.Log.StartOfTail(applied, keep, options.KeepBytes);
         foreach (var (peer, follower) in core.Followers)
         {
-            if (follower.Sending is { } sending && !core.Silent.Contains(peer) && core.Log.Last - sending.Index < options.KeepForTransfer)
+            if (follower.Sending is { } sending && !core.Silent.Contains(peer)
+                && sending.Index >= core.Log.StartOfTail(core.Log.Last, options.KeepForTransfer, options.MaxLogBytes))
                 through = Math.Min(through, sending.Index);
         }
 

@@ -12,6 +12,7 @@ internal sealed partial class Journal
 
     private readonly Dictionary<long, Series> series = [];
     private readonly SortedDictionary<uint, ulong> keyUse = [];
+    private readonly DeletionSteps deletion = new();
     private StoredSnapshot? snapshot;
     private ulong forgetBelow;
 
@@ -57,6 +58,7 @@ internal sealed partial class Journal
             keyUse[key] = last;
         foreach (var stored in rows.Series)
             series[stored.Series] = new(stored.From, stored.To, seal!.Keys.Oldest) { IsSuperseded = stored.Series != snapshot?.Series };
+        deletion.Add(rows.Entries);
         highWaterMark!.Write(head.Writes);
         if (rows.TornTail is { } torn)
             options.Log.TornTail(store.Name, torn, head.Last);
@@ -66,7 +68,7 @@ internal sealed partial class Journal
     private void CollectGarbage(JournalBatch batch, uint step)
     {
         if (forgetBelow > batch.Head.First)
-            batch.Forget(Math.Min(forgetBelow, batch.Head.First + step));
+            batch.Forget(Math.Min(Math.Min(forgetBelow, batch.Head.First + step), deletion.EndOfRun(batch.Head.First)));
         if (series.FirstOrDefault(s => s.Value.MayGo) is not { Value: { } old, Key: var which })
             return;
         var to = Math.Min(old.To, old.From + StepChunks);

@@ -143,6 +143,7 @@ internal sealed partial class Journal
             before = (options.Time.GetTimestamp(), rows.Entries.Count, options.Time.GetElapsedTime(start));
             options.Commits.Add(before.Took);
             head = batch.Head;
+            deletion.Add(rows.Entries);
             highWaterMark!.Write(head.Writes);
             if (rows.Entries is [.., var last])
                 keyUse[JournalCipher.KeyNumber(last.Payload)] = last.Index;

@@ -11,6 +11,9 @@ namespace Orchestrator.Manager.Raft.Transport;
 internal sealed class PeerLink(
     PeerId peer, RpcChannelOptions options, RpcCallOptions introduction, Action<PeerEvent> report, LoopServices services) : IAsyncDisposable
 {
+    /// <summary>The window of a stream: with more than this waiting, a new message is delayed until the peer has read the others.</summary>
+    internal const long CongestedBytes = 1 << 20;
+
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
     private readonly TimeProvider time = services.Time;
@@ -23,6 +26,13 @@ internal sealed class PeerLink(
     private readonly RpcChannel channel = new(options);
     private readonly Backoff backoff = new() { First = TimeSpan.FromMilliseconds(50), Max = TimeSpan.FromSeconds(2) };
     private Task running = Task.CompletedTask;
+    private long waitingBytes;
+
+    /// <summary>Identifies the newest append with entries that was queued. Only Raft's loop sends those.</summary>
+    private (ulong Term, ulong After, int Count) lastAppend;
+
+    /// <summary>Many bytes are queued or being written.</summary>
+    internal bool IsCongested => Interlocked.Read(ref waitingBytes) > CongestedBytes;
 
     internal long Dropped => queue.Dropped;
 
@@ -30,10 +40,20 @@ internal sealed class PeerLink(
 
     internal void Send(Message message)
     {
-        if (!queue.TrySend(message))
-            report(message.Kind == MessageKind.Snapshot
-                ? new PeerEvent.SnapshotSent(peer, Arrived: false)
-                : new PeerEvent.Unreachable(peer));
+        if (message.Entries.Count > 0)
+        {
+            // A leader repeats its probe after every heartbeat. A copy of one that is still waiting would only delay the reply.
+            var append = (message.Term, message.LogIndex, message.Entries.Count);
+            if (append == lastAppend && IsCongested)
+                return;
+            lastAppend = append;
+        }
+
+        Interlocked.Add(ref waitingBytes, PayloadBytes(message));
+        if (queue.TrySend(message))
+            return;
+        Interlocked.Add(ref waitingBytes, -PayloadBytes(message));
+        report(message.Kind == MessageKind.Snapshot ? new PeerEvent.SnapshotSent(peer, Arrived: false) : new PeerEvent.Unreachable(peer));
     }
 
     /// <summary>Gives up everything that is queued or being sent.</summary>
@@ -100,6 +120,23 @@ internal sealed class PeerLink(
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, callEnds);
         await foreach (var message in queue.Reader.ReadAllAsync(either.Token))
-            yield return message;
+        {
+            try
+            {
+                yield return message;
+            }
+            finally
+            {
+                Interlocked.Add(ref waitingBytes, -PayloadBytes(message)); // it was written, or is lost with its stream
+            }
+        }
+    }
+
+    private static long PayloadBytes(Message message)
+    {
+        long bytes = message.SnapshotData.Length;
+        for (var i = 0; i < message.Entries.Count; i++)
+            bytes += message.Entries[i].Data.Length;
+        return bytes;
     }
 }

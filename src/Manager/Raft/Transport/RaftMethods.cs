@@ -9,6 +9,9 @@ internal static class RaftMethods
     /// <summary>The header with the sending manager's own address, <c>host:port</c>.</summary>
     internal const string AddressHeader = "orch-address";
 
+    /// <summary>The same in every release: <see cref="Node.OversizedEntries"/> relies on it.</summary>
+    internal const int MaxMessageBytes = 64 << 20;
+
     private const string Service = "orch.raft.v1.Raft";
 
     /// <summary>
@@ -16,5 +19,5 @@ internal static class RaftMethods
     /// direction.
     /// </summary>
     internal static readonly RpcMethod<Message, ReadOnlyMemory<byte>> Messages =
-        new(RpcKind.ClientStreaming, Service, "Messages", MessageCodec.Instance, BytesCodec.Instance) { MaxMessageBytes = 64 << 20 };
+        new(RpcKind.ClientStreaming, Service, "Messages", MessageCodec.Instance, BytesCodec.Instance) { MaxMessageBytes = MaxMessageBytes };
 }

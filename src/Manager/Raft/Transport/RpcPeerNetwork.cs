@@ -7,7 +7,8 @@ namespace Orchestrator.Manager.Raft.Transport;
 
 /// <summary>
 /// Reaches peers over gRPC, with one long stream to each. A link is opened with the first message to a peer and closed when the
-/// peer is no longer a member, or has moved. The channel options contain the certificates.
+/// peer is no longer a member, or has moved. The channel options contain the certificates. While that link is congested,
+/// heartbeats take a second one, so that large entries cause no election.
 /// </summary>
 /// <param name="channelOptions">Returns how to reach a peer now. Null if that is not known: the message is dropped and counted. Called from
 /// the node's loop.</param>
@@ -17,6 +18,7 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
 {
     private readonly Lock guard = new();
     private readonly Dictionary<PeerId, PeerLink> links = [];
+    private readonly Dictionary<PeerId, PeerLink> heartbeatLinks = [];
     private readonly ConcurrentDictionary<PeerLink, Task> leaving = [];
     private Action<PeerEvent>? receive;
     private long droppedBefore;
@@ -37,7 +39,7 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
         get
         {
             lock (guard)
-                return droppedBefore + links.Values.Sum(l => l.Dropped);
+                return droppedBefore + links.Values.Concat(heartbeatLinks.Values).Sum(l => l.Dropped);
         }
     }
 
@@ -45,8 +47,10 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
 
     public void Send(Message message)
     {
-        if (LinkTo(message.To) is { } link)
-            link.Send(message);
+        var link = LinkTo(message.To, links);
+        if (message.Kind == MessageKind.Heartbeat && link is { IsCongested: true })
+            link = LinkTo(message.To, heartbeatLinks);
+        link?.Send(message);
     }
 
     public void Forget(PeerId peer) => TakeDown(peer, gently: true);
@@ -61,7 +65,7 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
     {
         List<PeerId> peers;
         lock (guard)
-            peers = [.. links.Keys];
+            peers = [.. links.Keys.Union(heartbeatLinks.Keys)];
         foreach (var peer in peers)
             TakeDown(peer, gently: false);
     }
@@ -100,11 +104,11 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
         await Task.WhenAll(leaving.Values);
     }
 
-    private PeerLink? LinkTo(PeerId peer)
+    private PeerLink? LinkTo(PeerId peer, Dictionary<PeerId, PeerLink> table)
     {
         lock (guard)
         {
-            if (links.TryGetValue(peer, out var link))
+            if (table.TryGetValue(peer, out var link))
                 return link;
             if (disposed || channelOptions(peer) is not { } options)
             {
@@ -112,8 +116,9 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
                 return null;
             }
 
-            link = new PeerLink(peer, options, Introduction(), e => receive?.Invoke(e), new(time, log) { Jitter = jitter });
-            links[peer] = link;
+            // A lost heartbeat says nothing about the entries that are on their way.
+            Action<PeerEvent> report = table == links ? e => receive?.Invoke(e) : static _ => { };
+            table[peer] = link = new PeerLink(peer, options, Introduction(), report, new(time, log) { Jitter = jitter });
             link.Start();
             return link;
         }
@@ -127,12 +132,15 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
     {
         lock (guard)
         {
-            if (!links.Remove(peer, out var link))
-                return;
-            droppedBefore += link.Dropped;
-            if (!gently)
-                link.Abort();
-            leaving[link] = LeaveAsync(link);
+            foreach (var table in new[] { links, heartbeatLinks })
+            {
+                if (!table.Remove(peer, out var link))
+                    continue;
+                droppedBefore += link.Dropped;
+                if (!gently)
+                    link.Abort();
+                leaving[link] = LeaveAsync(link);
+            }
         }
     }
 
