@@ -16,7 +16,7 @@ public static class ClusterEvents
             failures.Follow(change);
             if (FromChange(change) is { } message)
                 publish(message);
-            if (change is { Lagged: false, Before: Node before, After: Node after })
+            if (change is { Before: Node before, After: Node after })
             {
                 foreach (var condition in ConditionChanges(before, after))
                     publish(condition);
@@ -41,7 +41,7 @@ public static class ClusterEvents
     internal static EventMessage? FromChange(StateChange change)
     {
         if (change.Lagged)
-            return null;
+            return EventMessage.Dropped("swarm", "this manager has skipped log entries: the next events show only their net effect");
         return (change.Kind, change.Before, change.After) switch
         {
             (ChangeKind.Created, _, Service s) => Message("service", "create", s.Id.Value, s.Spec.Name),
@@ -111,9 +111,12 @@ public static class ClusterEvents
         Type = type,
         Action = action,
         Scope = "swarm",
-        Actor = new EventActor
-        {
-            Id = id, Attributes = new Dictionary<string, string>(attributes ?? [], StringComparer.Ordinal) { ["name"] = name },
-        },
+        Actor = new EventActor { Id = id, Attributes = WithName(attributes ?? new(1, StringComparer.Ordinal), name) },
     };
+
+    private static Dictionary<string, string> WithName(Dictionary<string, string> attributes, string name)
+    {
+        attributes["name"] = name;
+        return attributes;
+    }
 }

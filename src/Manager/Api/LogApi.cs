@@ -18,16 +18,16 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         router.Map("GET", "/services/{id}/logs", r =>
         {
             var service = ClusterLookup.Service(access.State, r.Argument("id"));
-            return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, t => t.ServiceId == service.Id);
+            return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, new(service.Id));
         });
         router.Map("GET", "/tasks/{id}/logs", r =>
         {
             var task = ClusterLookup.Task(access.State, r.Argument("id"));
-            return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, t => t.Id == task.Id);
+            return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, new(task.ServiceId, task.Id));
         });
     }
 
-    private async Task RespondAsync(ApiRequest request, bool tty, Func<ServiceTask, bool> wanted)
+    private async Task RespondAsync(ApiRequest request, bool tty, LogScope scope)
     {
         var manager = access.Manager;
         var query = request.LogQuery(time.GetUtcNow());
@@ -35,8 +35,8 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         var frames = await request.LogAsync(tty ? LogFraming.Raw : LogFraming.Multiplexed, request.Flag("timestamps"));
         var missing = new ConcurrentQueue<string>();
         var lines = query.Follow
-            ? new LogFollower(manager.Cluster, manager.Logs, wanted, query, new(time, log)).ReadAsync(request.Stop)
-            : ReadExistingAsync(manager, wanted, query, missing, request.Stop);
+            ? new LogFollower(manager.Cluster, manager.Logs, scope, query, new(time, log)).ReadAsync(request.Stop)
+            : ReadExistingAsync(manager, scope, query, missing, request.Stop);
         await frames.WriteAllAsync(lines, Write, request.Stop);
         if (!missing.IsEmpty)
             await frames.WriteErrorAsync($"Error grabbing logs: {LogText.Incomplete(missing)}", request.Stop);
@@ -58,9 +58,9 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
     ]);
 
     private IAsyncEnumerable<TaskLine> ReadExistingAsync(
-        RunningManager manager, Func<ServiceTask, bool> wanted, LogQuery query, ConcurrentQueue<string> missing, CancellationToken stop) =>
+        RunningManager manager, LogScope scope, LogQuery query, ConcurrentQueue<string> missing, CancellationToken stop) =>
         LogMerge.ByTimeAsync(
-            [.. manager.Cluster.Current.Tasks.Scan().Where(t => LogText.HasLog(t) && wanted(t))
+            [.. scope.Tasks(manager.Cluster.Current).Where(LogText.HasLog)
                 .Select(t => ReadTaskAsync(manager, t, query, missing, stop))], stop);
 
     /// <summary>

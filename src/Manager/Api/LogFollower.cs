@@ -11,7 +11,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>Follows the logs of all current tasks at once, and of tasks that are created later, until the client disconnects.</summary>
-internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<ServiceTask, bool> wanted, LogQuery query, LoopServices services)
+internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope scope, LogQuery query, LoopServices services)
 {
     /// <summary>The delay before a node that did not respond is asked again.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
@@ -44,13 +44,11 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<Service
             // The watch begins before the state is read, so that no task is missed in between.
             await using var changes = cluster.WatchAsync(leaving).GetAsyncEnumerator(leaving);
             var change = changes.MoveNextAsync();
-            Begin(cluster.Current.Tasks.Scan(), query, leaving);
+            Begin(scope.Tasks(cluster.Current), query, leaving);
             var withoutTail = query with { Tail = null }; // of a task that starts during the call, every line is new
             while (await change)
             {
-                if (changes.Current.Lagged)
-                    Begin(cluster.Current.Tasks.Scan(), withoutTail, leaving);
-                else if (changes.Current.After is ServiceTask task)
+                if (changes.Current.After is ServiceTask task && scope.Includes(task))
                     Begin([task], withoutTail, leaving);
                 change = changes.MoveNextAsync();
             }
@@ -75,7 +73,7 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, Func<Service
     {
         foreach (var task in tasks)
         {
-            if (LogText.HasLog(task) && wanted(task) && !readers.ContainsKey(task.Id))
+            if (LogText.HasLog(task) && !readers.ContainsKey(task.Id))
                 readers.Add(task.Id, PumpAsync(task, from, leaving));
         }
     }

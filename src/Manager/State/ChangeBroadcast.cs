@@ -1,41 +1,46 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using System.Threading.Channels;
 using Orchestrator.Manager.State.Apply;
 
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// Sends every change to every watcher. A watcher's buffer is bounded: changes that do not fit are dropped, and the watcher learns that it
-/// lags.
+/// Sends every change to every watcher. A watcher's buffer is bounded. A watcher whose buffer overflows learns that it lags, and then gets
+/// the difference between the last state that it saw and the newest one.
 /// </summary>
 internal sealed class ChangeBroadcast
 {
-    internal const int BufferedChanges = 4096;
+    /// <summary>Each buffered entry keeps its state alive.</summary>
+    internal const int BufferedEntries = 4096;
+
+    /// <summary>A buffer with fewer changes takes another entry, whatever its size.</summary>
+    internal const int BufferedChanges = 65_536;
+
     private readonly Lock guard = new();
-    private readonly List<Watcher> watchers = [];
-    private readonly List<Waiter> waiters = [];
+    private readonly LinkedList<Watcher> watchers = [];
+    private readonly LinkedList<Waiter> waiters = [];
 
     internal void Publish(Applied applied)
     {
         lock (guard)
         {
-            foreach (var watcher in watchers)
+            if (!applied.Changes.IsEmpty)
             {
-                foreach (var change in applied.Changes)
-                    watcher.Enqueue(new(applied.State, change.Kind, change.Before, change.After));
+                foreach (var watcher in watchers)
+                    watcher.Enqueue(applied);
             }
 
             Wake(applied.State);
         }
     }
 
-    /// <summary>The whole state was replaced, so every watcher has to read it again.</summary>
+    /// <summary>The whole state was replaced, so every watcher has missed entries.</summary>
     internal void Restored(ClusterState state)
     {
         lock (guard)
         {
             foreach (var watcher in watchers)
-                watcher.Lag();
+                watcher.Lag(state);
             Wake(state);
         }
     }
@@ -48,16 +53,16 @@ internal sealed class ChangeBroadcast
         while (true)
         {
             stop.ThrowIfCancellationRequested();
-            var waiter = new Waiter(wants);
+            var waiter = new LinkedListNode<Waiter>(new(wants));
             lock (guard)
-                waiters.Add(waiter);
+                waiters.AddLast(waiter);
             try
             {
                 var state = current(); // read after the waiter was added, so that no change is missed in between
                 if (wants(state))
                     return state;
-                using var cancel = stop.UnsafeRegister(static (w, token) => ((Waiter)w!).TrySetCanceled(token), waiter);
-                await waiter.Task;
+                using var cancel = stop.UnsafeRegister(static (w, token) => ((Waiter)w!).TrySetCanceled(token), waiter.Value);
+                await waiter.Value.Task;
             }
             finally
             {
@@ -69,27 +74,38 @@ internal sealed class ChangeBroadcast
     /// <summary>Changes count from this call on, not from the first read.</summary>
     internal IAsyncEnumerable<StateChange> Subscribe(Func<ClusterState> current, CancellationToken stop)
     {
-        var watcher = new Watcher();
         lock (guard)
-            watchers.Add(watcher);
-        return ReadAsync(watcher, current, stop, CancellationToken.None);
+            return ReadAsync(watchers.AddLast(new Watcher(current())), stop, CancellationToken.None);
     }
 
     private async IAsyncEnumerable<StateChange> ReadAsync(
-        Watcher watcher, Func<ClusterState> current, CancellationToken watch, [EnumeratorCancellation] CancellationToken enumerate)
+        LinkedListNode<Watcher> watcher, CancellationToken watch, [EnumeratorCancellation] CancellationToken enumerate)
     {
         using var both = CancellationTokenSource.CreateLinkedTokenSource(watch, enumerate);
+        using var cancel = both.Token.UnsafeRegister(_ => Rouse(watcher.Value), null);
         try
         {
-            while (await watcher.Buffer.Reader.WaitToReadAsync(both.Token))
+            while (true)
             {
-                while (watcher.Buffer.Reader.TryRead(out var change))
+                Delivery? next;
+                Task? arrival;
+                lock (guard)
                 {
-                    if (watcher.TakeLag())
-                        yield return new(current(), ChangeKind.Updated, null, null) { Lagged = true };
-                    else if (!change.Lagged)
-                        yield return change;
+                    both.Token.ThrowIfCancellationRequested();
+                    next = watcher.Value.Take();
+                    arrival = next is null ? watcher.Value.Sleep() : null;
                 }
+
+                if (next is not var (state, changes, missedSince))
+                {
+                    await arrival!;
+                    continue;
+                }
+
+                if (missedSince is not null)
+                    yield return new(state, ChangeKind.Updated, null, null) { Lagged = true };
+                foreach (var change in missedSince is null ? changes : StateDiff.Between(missedSince, state))
+                    yield return new(state, change.Kind, change.Before, change.After);
             }
         }
         finally
@@ -98,71 +114,90 @@ internal sealed class ChangeBroadcast
         }
     }
 
-    private void Forget(Waiter waiter)
+    private void Rouse(Watcher watcher)
     {
         lock (guard)
-            waiters.Remove(waiter);
+            watcher.Wake();
     }
 
-    private void Forget(Watcher watcher)
+    private void Forget<T>(LinkedListNode<T> node)
     {
         lock (guard)
-            watchers.Remove(watcher);
+            node.List?.Remove(node);
     }
 
     private void Wake(ClusterState state)
     {
-        var kept = 0;
-        for (var i = 0; i < waiters.Count; i++)
+        for (var next = waiters.First; next is { } waiter;)
         {
-            if (waiters[i].Wants(state))
-                waiters[i].TrySetResult();
-            else
-                waiters[kept++] = waiters[i];
+            next = waiter.Next;
+            if (!waiter.Value.Wants(state))
+                continue;
+            waiters.Remove(waiter);
+            waiter.Value.TrySetResult();
         }
-
-        waiters.RemoveRange(kept, waiters.Count - kept);
     }
+
+    /// <param name="MissedSince">If set, the changes since this state were not buffered.</param>
+    private readonly record struct Delivery(ClusterState State, ImmutableArray<ObjectChange> Changes, ClusterState? MissedSince = null);
 
     private sealed class Waiter(Func<ClusterState, bool> wants) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         internal Func<ClusterState, bool> Wants { get; } = wants;
     }
 
-    private sealed class Watcher
+    /// <summary>Used under the broadcast's lock.</summary>
+    /// <param name="seen">The state after the last delivery.</param>
+    private sealed class Watcher(ClusterState seen)
     {
-        private bool lagged;
+        private readonly Queue<Delivery> buffer = [];
+        private ClusterState seen = seen;
+        private int changes;
+        private TaskCompletionSource? sleeper;
 
-        internal Channel<StateChange> Buffer { get; } = Channel.CreateBounded<StateChange>(
-            new BoundedChannelOptions(BufferedChanges) { SingleReader = true });
+        /// <summary>The newest state while the watcher lags. Nothing is buffered until it has been delivered.</summary>
+        private ClusterState? newest;
 
-        internal void Enqueue(StateChange change)
+        internal void Enqueue(Applied applied)
         {
-            if (!Buffer.Writer.TryWrite(change))
-                Lag();
-        }
-
-        internal void Lag()
-        {
-            Volatile.Write(ref lagged, true);
-            // Wakes a reader of an empty buffer; in a full one there is something to read anyway.
-            Buffer.Writer.TryWrite(new(ClusterState.Empty, ChangeKind.Updated, null, null) { Lagged = true });
-        }
-
-        /// <summary>
-        /// True once after changes were dropped. Empties the buffer, because the state that the reader takes next is newer.
-        /// </summary>
-        internal bool TakeLag()
-        {
-            if (!Volatile.Read(ref lagged))
-                return false;
-            while (Buffer.Reader.TryRead(out _))
+            if (newest is not null || buffer.Count >= BufferedEntries || changes >= BufferedChanges)
             {
+                Lag(applied.State);
+                return;
             }
 
-            // Reset after the buffer was emptied: a change that is dropped in between is in the state that the reader takes next.
-            Volatile.Write(ref lagged, false);
-            return true;
+            buffer.Enqueue(new(applied.State, applied.Changes));
+            changes += applied.Changes.Length;
+            Wake();
+        }
+
+        internal void Lag(ClusterState state)
+        {
+            newest = state;
+            Wake();
+        }
+
+        /// <summary>The next buffered entry, and after the last one the state that the watcher lags behind; null if there is neither.</summary>
+        internal Delivery? Take()
+        {
+            if (!buffer.TryDequeue(out var next))
+            {
+                if (newest is null)
+                    return null;
+                (next, newest) = (new(newest, [], seen), null);
+            }
+
+            changes -= next.Changes.Length;
+            seen = next.State;
+            return next;
+        }
+
+        internal Task Sleep() => (sleeper = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+        internal void Wake()
+        {
+            sleeper?.SetResult();
+            sleeper = null;
         }
     }
 }

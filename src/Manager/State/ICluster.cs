@@ -22,8 +22,8 @@ public interface ICluster
     Task<ClusterState> FreshAsync(CancellationToken stop);
 
     /// <summary>
-    /// Yields every change after the call, in log order. A reader that falls behind gets <see cref="StateChange.Lagged"/> and reads
-    /// <see cref="Current"/> again.
+    /// Yields every change after the call, in log order. A reader that falls behind gets <see cref="StateChange.Lagged"/>, and
+    /// then one change for each object that differs from the last state that it saw.
     /// </summary>
     IAsyncEnumerable<StateChange> WatchAsync(CancellationToken stop);
 }
@@ -76,6 +76,6 @@ public enum ChangeKind
 /// <summary>One object changed by one log entry; <see cref="State"/> is the state after the whole entry.</summary>
 public sealed record StateChange(ClusterState State, ChangeKind Kind, object? Before, object? After)
 {
-    /// <summary>True if changes were dropped for this reader, which then has to read the state again.</summary>
+    /// <summary>The reader has missed entries. This names no object; their net changes follow.</summary>
     public bool Lagged { get; init; }
 }

@@ -8,10 +8,10 @@ public sealed class TaskFailures
 {
     private readonly ConcurrentDictionary<ServiceId, long> counts = new();
 
-    /// <summary>Takes every change in the order of the log.</summary>
+    /// <summary>Takes every change in the order of the log. After a lag, a task may be new and have failed already.</summary>
     public void Follow(StateChange change)
     {
-        if (change is { Before: ServiceTask before, After: ServiceTask after } && !HasFailed(before) && HasFailed(after))
+        if (change.After is ServiceTask after && HasFailed(after) && !HasFailed(change.Before as ServiceTask))
             counts.AddOrUpdate(after.ServiceId, 1, (_, count) => count + 1);
         else if (change is { Kind: ChangeKind.Removed, Before: Service gone })
             counts.TryRemove(gone.Id, out _);
@@ -19,5 +19,5 @@ public sealed class TaskFailures
 
     internal long CountFor(ServiceId service) => counts.GetValueOrDefault(service);
 
-    private static bool HasFailed(ServiceTask task) => task.Status.State is TaskState.Failed or TaskState.Rejected;
+    private static bool HasFailed(ServiceTask? task) => task?.Status.State is TaskState.Failed or TaskState.Rejected;
 }

@@ -37,7 +37,8 @@ internal sealed class EventApi(EngineDependencies parts)
         {
             await foreach (EventMessage message in events)
             {
-                if (filter.Matches(message))
+                // Dropped events may have matched any filter.
+                if (filter.Matches(message) || message.Action == EventMessage.DroppedAction)
                     await lines.WriteAsync(message, request.Stop);
             }
         }

@@ -11,8 +11,9 @@ public sealed class EngineEvents(TimeProvider time)
     /// <summary>The number of past events that are kept, the same as Docker's.</summary>
     internal const int Kept = 256;
 
-    // A watcher that falls further behind loses its oldest events, so that a slow client cannot fill the engine's memory.
-    private const int WatcherCapacity = 4096;
+    // A watcher that falls further behind loses its oldest events, so that a slow client cannot fill the engine's memory. It gets an event
+    // that says so in their place.
+    internal const int WatcherCapacity = 4096;
 
     private readonly Lock guard = new();
     private readonly Queue<EventMessage> past = new(Kept);
@@ -78,14 +79,16 @@ public sealed class EngineEvents(TimeProvider time)
     }
 
     /// <summary>
-    /// Yields the kept events from <paramref name="since"/> on (none when null), then every new one until cancelled. None is missed or seen
-    /// twice.
+    /// Yields the kept events from <paramref name="since"/> on (none when null), then every new one until cancelled. None is seen twice, and
+    /// none is missed without <see cref="EventMessage.Dropped"/>.
     /// </summary>
     /// <remarks>The watch begins when this is called, not when it is first read.</remarks>
     internal IAsyncEnumerable<EventMessage> Watch(DateTimeOffset? since, CancellationToken stop)
     {
+        var dropped = new StrongBox<long>();
         var watcher = Channel.CreateBounded<EventMessage>(
-            new BoundedChannelOptions(WatcherCapacity) { SingleReader = true, FullMode = BoundedChannelFullMode.DropOldest });
+            new BoundedChannelOptions(WatcherCapacity) { SingleReader = true, FullMode = BoundedChannelFullMode.DropOldest },
+            _ => Interlocked.Increment(ref dropped.Value));
         IReadOnlyList<EventMessage> before;
         lock (guard)
         {
@@ -95,7 +98,7 @@ public sealed class EngineEvents(TimeProvider time)
 
         // Removes the watcher even if nobody ever reads the returned sequence.
         stop.UnsafeRegister(_ => Forget(watcher), null);
-        return ReadAsync(watcher, before, stop);
+        return ReadAsync(watcher, dropped, before, stop);
     }
 
     private void Forget(Channel<EventMessage> watcher)
@@ -105,14 +108,23 @@ public sealed class EngineEvents(TimeProvider time)
     }
 
     private async IAsyncEnumerable<EventMessage> ReadAsync(
-        Channel<EventMessage> watcher, IReadOnlyList<EventMessage> before, [EnumeratorCancellation] CancellationToken stop)
+        Channel<EventMessage> watcher, StrongBox<long> dropped, IReadOnlyList<EventMessage> before,
+        [EnumeratorCancellation] CancellationToken stop)
     {
         try
         {
             foreach (var message in before)
                 yield return message;
             await foreach (var message in watcher.Reader.ReadAllAsync(stop))
+            {
+                if (Interlocked.Exchange(ref dropped.Value, 0) is > 0 and var count)
+                {
+                    var reason = FormattableString.Invariant($"this client reads too slowly: {count} events were dropped");
+                    yield return EventMessage.Dropped("local", reason) with { Time = message.Time, TimeNano = message.TimeNano - 1 };
+                }
+
                 yield return message;
+            }
         }
         finally
         {

@@ -1,7 +1,11 @@
 namespace Orchestrator.Manager.State.Apply;
 
 /// <summary>One object changed by one entry.</summary>
-internal sealed record ObjectChange(ChangeKind Kind, object? Before, object? After);
+internal sealed record ObjectChange(ChangeKind Kind, object? Before, object? After)
+{
+    internal static ObjectChange Between(object? before, object? after) =>
+        new(before is null ? ChangeKind.Created : after is null ? ChangeKind.Removed : ChangeKind.Updated, before, after);
+}
 
 /// <summary>Collects the edits of one entry, in the order in which their objects were first touched.</summary>
 internal sealed class ChangeList
@@ -18,7 +22,5 @@ internal sealed class ChangeList
     internal IEnumerable<ObjectChange> Net() =>
         from change in changes.Values
         where (change.Before ?? change.After) is not null
-        select new ObjectChange(
-            change.Before is null ? ChangeKind.Created : change.After is null ? ChangeKind.Removed : ChangeKind.Updated,
-            change.Before, change.After);
+        select ObjectChange.Between(change.Before, change.After);
 }

@@ -11,6 +11,8 @@ internal abstract class StoredKind
 
     internal abstract bool Differs(ClusterState a, ClusterState b);
 
+    internal abstract IEnumerable<(object? Before, object? After)> Changes(ClusterState earlier, ClusterState now);
+
     internal abstract IEnumerable<SnapshotRecord> ToRecords(ClusterState state);
 
     /// <summary>Returns the state with the record's object; null if the record is of another kind.</summary>
@@ -27,6 +29,9 @@ internal sealed class StoredKind<TKey, TValue> : StoredKind where TKey : ICompar
     internal required Func<SnapshotRecord, TValue?> FromRecord { get; init; }
 
     internal override bool Differs(ClusterState a, ClusterState b) => !ReferenceEquals(Get(a), Get(b));
+
+    internal override IEnumerable<(object? Before, object? After)> Changes(ClusterState earlier, ClusterState now) =>
+        Get(now).ChangesSince(Get(earlier)).Select(change => ((object?)change.Before, (object?)change.After));
 
     internal override IEnumerable<SnapshotRecord> ToRecords(ClusterState state) => Get(state).Values.Select(ToRecord);
 

@@ -238,6 +238,17 @@ public sealed record EventMessage
     [JsonPropertyName("status")] public string? Status { get; init; }
     [JsonPropertyName("id")] public string? LegacyId { get; init; }
     [JsonPropertyName("from")] public string? From { get; init; }
+
+    /// <summary>The action of the event that stands for events that a client does not get. Its type is <c>daemon</c>.</summary>
+    public const string DroppedAction = "events_dropped";
+
+    public static EventMessage Dropped(string scope, string reason) => new()
+    {
+        Type = "daemon",
+        Action = DroppedAction,
+        Scope = scope,
+        Actor = new() { Attributes = new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = reason } },
+    };
 }
 
 /// <summary>The object that an event of <c>GET /events</c> is about, with its attributes.</summary>

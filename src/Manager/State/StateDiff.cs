@@ -1,0 +1,29 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State;
+
+/// <summary>The net changes of the watched objects between two states, for a watcher that has missed the entries between them.</summary>
+internal static class StateDiff
+{
+    internal static IEnumerable<ObjectChange> Between(ClusterState earlier, ClusterState now) =>
+        now.Tasks.ChangesSince(earlier.Tasks).Select(c => ((object?)c.Before, (object?)c.After))
+            .Concat(StoredKinds.All.Where(kind => kind.IsWatched).SelectMany(kind => kind.Changes(earlier, now)))
+            .Append((Before: (object?)earlier.Swarm, After: (object?)now.Swarm))
+            .Where(pair => !Equals(Stamp(pair.Item1), Stamp(pair.Item2)))
+            .Select(pair => ObjectChange.Between(pair.Item1, pair.Item2));
+
+    /// <summary>Changes with every write. References do not suffice: a state from a snapshot shares no object with the one before.</summary>
+    private static (ObjectVersion?, DateTimeOffset?)? Stamp(object? stored) => stored switch
+    {
+        null => null,
+        ServiceTask task => (task.Version, task.UpdatedAt),
+        Service service => (service.Version, service.UpdatedAt),
+        Node node => (node.Version, node.UpdatedAt),
+        Network network => (network.Version, null),
+        StoredPayload payload => (payload.Version, payload.UpdatedAt),
+        Swarm swarm => (swarm.Version, swarm.UpdatedAt),
+        _ => throw new System.Diagnostics.UnreachableException($"no stamp for a {stored.GetType().Name}"),
+    };
+}
