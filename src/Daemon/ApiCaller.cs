@@ -14,9 +14,9 @@ namespace Orchestrator.Daemon;
 /// </summary>
 internal sealed class ApiCaller(ConnectionContext connection) : ICallerFeature
 {
-    /// <summary>Read only when a call changes something.</summary>
-    public string? Name => connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate?.Subject ?? User(
-        connection.Features.Get<IConnectionSocketFeature>()?.Socket);
+    /// <summary>Read only when a call changes something, and once for each connection: it may have to read a file.</summary>
+    public string? Name => field ??= connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate?.Subject
+        ?? User(connection.Features.Get<IConnectionSocketFeature>()?.Socket);
 
     internal static void Use(ListenOptions endpoint) => endpoint.Use(next => connection =>
     {

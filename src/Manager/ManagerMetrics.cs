@@ -1,8 +1,13 @@
+using System.Globalization;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager;
@@ -13,20 +18,21 @@ internal static class ManagerMetrics
     /// <summary>Every manager writes the same numbers.</summary>
     internal static void Cluster(MetricList to, ClusterState state, TaskFailures failures)
     {
-        to.Gauges("swarm_manager_nodes", "The number of nodes", "state", CountBy(state.Nodes.Values, n => n.Status.State));
+        to.Gauges("swarm_manager_nodes", "The number of nodes", "state", ByState<NodeState>(state.NodeIndex.ByState));
         to.Gauges("orch_cluster_node_conditions", "The conditions of the nodes that are not down",
-            NodeHealth.FromNodes(state.Nodes.Values).SelectMany(
+            NodeHealth.FromNodes(NodeLookup.WithConditions(state)).SelectMany(
                 node => node.Conditions.CountBy(c => c.Type, StringComparer.Ordinal),
                 (node, type) => new MetricPoint([("node", node.Hostname), ("node_id", node.NodeId), ("type", type.Key)], type.Value)));
         to.Gauges("swarm_manager_tasks_total", "The number of tasks in the cluster object store", "state",
-            CountBy(state.Tasks.Scan(), t => t.Status.State));
+            ByState<TaskState>(state.Tasks.ByState));
+        to.Gauge("orch_cluster_tasks_asked", "The tasks that all services ask for", TaskAdmission.Asked(state));
+        to.Gauge("orch_cluster_tasks_limit", "The most tasks that all services may ask for", TaskLimit.Wanted(state));
         to.Gauge("swarm_manager_services_total", "The number of services in the cluster object store", state.Services.Count);
         to.Gauge("swarm_manager_networks_total", "The number of networks in the cluster object store", state.Networks.Count);
         to.Gauge("swarm_manager_secrets_total", "The number of secrets in the cluster object store", state.Secrets.Count);
         to.Gauge("swarm_manager_configs_total", "The number of configs in the cluster object store", state.Configs.Count);
-        var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
-        var services = state.Services.Values.Where(s => !s.PendingDelete).OrderBy(s => s.Spec.Name, StringComparer.Ordinal)
-            .Select(s => (s.Spec.Name, s.Id, Status: ServiceApi.Status(state, s, tasks[s.Id]))).ToList();
+        var statuses = new ServiceStatuses(state);
+        var services = state.ServiceIndex.ByName.Values.Select(s => (s.Spec.Name, s.Id, Status: statuses.For(s))).ToList();
         to.Gauges("orch_service_tasks_desired", "The tasks that a service should run", "service",
             services.Select(s => (s.Name, (double)s.Status.DesiredTasks)));
         to.Gauges("orch_service_tasks_running", "The tasks of a service that run", "service",
@@ -65,10 +71,7 @@ internal static class ManagerMetrics
     }
 
     /// <summary>Names every state, also without objects, so that a series does not vanish.</summary>
-    private static IEnumerable<(string, double)> CountBy<T, TState>(
-        IEnumerable<T> objects, Func<T, TState> stateOf) where TState : struct, Enum
-    {
-        var counts = objects.CountBy(stateOf).ToDictionary();
-        return Enum.GetValues<TState>().Select(state => (state.ToString().ToLowerInvariant(), (double)counts.GetValueOrDefault(state)));
-    }
+    private static IEnumerable<(string, double)> ByState<TState>(BTreeMap<int, int> counts) where TState : struct, Enum =>
+        Enum.GetValues<TState>().Select(state =>
+            (state.ToString().ToLowerInvariant(), (double)counts.GetValueOrDefault(Convert.ToInt32(state, CultureInfo.InvariantCulture))));
 }

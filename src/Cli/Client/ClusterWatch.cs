@@ -28,7 +28,7 @@ internal sealed class ClusterWatch(
     /// <summary>Whether to watch all nodes too.</summary>
     internal bool WithNodes { get; init; }
 
-    /// <summary>A daemon that has to be polled knows no conditions, and is then not asked for its nodes.</summary>
+    /// <summary>Nodes without a condition may be left out. A daemon that has to be polled knows none, and is not asked for nodes.</summary>
     internal bool NodesOnlyForConditions { get; init; }
 
     /// <summary>Tasks come without their specs and networks, which are most of their text.</summary>
@@ -83,7 +83,7 @@ internal sealed class ClusterWatch(
         stream = null;
         var path = EngineClient.Query(
             "/orch/watch", ("services", Text(services)), ("tasks", Text(tasks)), ("nodes", WithNodes ? "{}" : null),
-            ("brief", IsBrief ? "1" : null));
+            ("brief", IsBrief ? "1" : null), ("conditions", NodesOnlyForConditions ? "1" : null));
         WatchStream begun;
         try
         {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
+using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -32,7 +33,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
     {
         CheckParts();
         var self = membership.Member?.Identity.Current.NodeId;
-        var others = membership.Manager?.Cluster.Current.Nodes.Values.Where(n => n.Id != self) ?? [];
+        var others = membership.Manager is { } manager ? NodeLookup.WithConditions(manager.Cluster.Current).Where(n => n.Id != self) : [];
         return
         [
             .. conditions.Current.Select(c => $"WARNING: {c.Message}").Union(membership.Warnings(), StringComparer.Ordinal),

@@ -71,7 +71,7 @@ internal sealed class NodeMembership
             return info;
         var state = manager.Cluster.Current;
         var view = manager.Managers.View;
-        var managers = state.Nodes.Values.Where(n => n.ManagerStatus is not null).ToList();
+        var managers = NodeLookup.Managers(state).ToList();
         return info with
         {
             ControlAvailable = true,

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 
@@ -52,8 +53,7 @@ internal sealed class RemoteEngineClient(NodeLinks links)
     internal async Task<NodeId?> FindExecAsync(
         ClusterState state, NodeId self, string exec, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
-        var nodes = state.Tasks.Scan().Where(t => t.Status.ContainerStatus is not null).Select(t => t.NodeId)
-            .Where(n => n != self && state.Nodes.ContainsKey(n)).Distinct().ToList();
+        var nodes = NodeLookup.WithContainers(state).Where(n => n != self).ToList();
         using var late = new CancellationTokenSource(timeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
         var asked = nodes.ConvertAll(node => HasAsync(state, node, exec, both.Token));

@@ -16,7 +16,8 @@ public sealed class HealthApi
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", request =>
     {
-        var health = Build(access.Manager) with { Backups = node.Backups, Nodes = NodeHealth.FromNodes(access.State.Nodes.Values) };
+        var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(access.State));
+        var health = Build(access.Manager) with { Backups = node.Backups, Nodes = nodes };
         return request.ReplyAsync(health, health.Problem.Length == 0 ? 200 : 503);
     });
 
@@ -33,7 +34,7 @@ public sealed class HealthApi
                 : manager.JournalProblem() ?? "",
             Managers =
             [
-                .. manager.Cluster.Current.Nodes.Values.Where(n => n.ManagerStatus is not null)
+                .. NodeLookup.Managers(manager.Cluster.Current)
                     .Select(n =>
                         new ManagerHealth
                         {

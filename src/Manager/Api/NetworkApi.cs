@@ -43,7 +43,7 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     /// <summary>Whether a service, a task or a manually attached container uses the network.</summary>
     internal static bool IsUsed(ClusterState state, NetworkId id) =>
         ClusterLookup.VisibleServices(state).Any(s => s.Spec.TaskTemplate.Networks.Concat(s.Spec.Networks).Any(n => n.Target == id.Value))
-        || state.Tasks.Scan().Any(t => t.Status.State <= TaskState.Running && t.NetworksAttachments.Any(a => a.NetworkId == id))
+        || NetworkServices.Tasks(state, id).Any(t => t.Status.State <= TaskState.Running)
         || state.Attachments.Values.Any(a => a.Container.NetworkId == id);
 
     internal static bool IsBuiltIn(Network network) =>

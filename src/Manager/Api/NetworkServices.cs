@@ -8,9 +8,7 @@ internal static class NetworkServices
 {
     internal static IReadOnlyDictionary<string, NetworkService> On(ClusterState state, NetworkId network)
     {
-        var tasks = state.Tasks.Scan()
-            .Where(t => t.Status.State == TaskState.Running && t.NetworksAttachments.Any(a => a.NetworkId == network))
-            .ToLookup(t => t.ServiceId);
+        var tasks = Tasks(state, network).Where(t => t.Status.State == TaskState.Running).ToLookup(t => t.ServiceId);
         return ClusterLookup.VisibleServices(state)
             .Select(s => (Service: s, Vip: s.Endpoint.VirtualIps.FirstOrDefault(v => v.NetworkId == network)?.Addr))
             .Where(s => s.Vip is not null || tasks.Contains(s.Service.Id))
@@ -25,6 +23,11 @@ internal static class NetworkServices
                 },
                 StringComparer.Ordinal);
     }
+
+    /// <summary>The tasks on the network, of those services that have one there that is not gone.</summary>
+    internal static IEnumerable<ServiceTask> Tasks(ClusterState state, NetworkId network) => state.Tasks.ByService
+        .Where(service => service.Value.ByNetwork.ContainsKey(network)).SelectMany(service => state.Tasks.OfService(service.Key))
+        .Where(t => t.NetworksAttachments.Any(a => a.NetworkId == network));
 
     private static NetworkTask Shown(ClusterState state, ServiceTask task, NetworkId network) => new()
     {

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
@@ -7,18 +8,6 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Computes the restart times of tasks that ended, as <c>service ps</c> shows them.</summary>
 internal sealed class NextAttempts(ClusterState state)
 {
-    /// <summary>The tasks of each slot, for services with a task that ended by itself. No other slot is looked up.</summary>
-    private ILookup<(ServiceId Service, int Slot, NodeId Node), ServiceTask> Slots
-    {
-        get
-        {
-            if (field is not null)
-                return field;
-            var services = state.Tasks.Scan().Where(RestartRule.EndedByItself).Select(t => t.ServiceId).ToHashSet();
-            return field = state.Tasks.Scan().Where(t => services.Contains(t.ServiceId)).ToLookup(SlotKey);
-        }
-    }
-
     /// <summary>Returns the task with the time of the next attempt, or with the reason why there is none.</summary>
     internal ServiceTask Annotate(ServiceTask task)
     {
@@ -29,8 +18,8 @@ internal sealed class NextAttempts(ClusterState state)
             return task.DesiredState == TaskState.Ready && task.NotBefore is { } due ? At(task, due) : task;
         if (!RestartRule.EndedByItself(task) || RestartRule.IsDone(task))
             return task;
-        var slot = Slots[SlotKey(task)].OrderBy(t => t.CreatedAt).ThenBy(t => t.Id).ToList();
-        if (slot[^1].Id != task.Id)
+        var slot = state.Tasks.InSlot(task.ServiceId, SlotId.For(task));
+        if (slot is not [.., var newest] || newest.Id != task.Id)
             return task;
         if (RestartRule.WantsAnother(task, slot, task.UpdatedAt))
             return At(task, task.UpdatedAt + RestartRule.Delay(task));
@@ -43,8 +32,4 @@ internal sealed class NextAttempts(ClusterState state)
 
     private static ServiceTask At(ServiceTask task, DateTimeOffset next) =>
         task with { Status = task.Status with { NextAttempt = task.Status.NextAttempt ?? next } };
-
-    /// <summary>Tasks of a global service have no slot number; their node distinguishes them.</summary>
-    private static (ServiceId, int, NodeId) SlotKey(ServiceTask task) =>
-        (task.ServiceId, task.Slot, task.Slot == 0 ? task.NodeId : default);
 }

@@ -14,24 +14,26 @@ internal sealed class NodeApi(ClusterAccess access)
     internal void Map(ClusterRoutes router)
     {
         router.Map("GET", "/nodes", ListAsync);
-        router.Map("GET", "/nodes/{id}",
-            r => r.ReplyAsync(Shown(WithAdvice(ClusterLookup.Node(access.State, r.Argument("id"))), access.Manager.Managers.View)));
+        router.Map("GET", "/nodes/{id}", InspectAsync);
         router.Map("POST", "/nodes/{id}/update", UpdateAsync);
         router.Map("DELETE", "/nodes/{id}", RemoveAsync);
     }
 
-    internal static IReadOnlyList<Node> Filter(ClusterState state, ApiFilters filters)
+    /// <exception cref="ApiException">A filter has an unknown value.</exception>
+    internal static IEnumerable<Node> Filter(IEnumerable<Node> nodes, ApiFilters filters)
     {
         filters.Check("membership", "accepted", "pending");
         filters.Check("role", "worker", "manager");
-        return [.. state.Nodes.Values.Where(n =>
-            filters.Any("id", id => n.Id.Value.StartsWith(id, StringComparison.Ordinal))
-            && filters.Any("name", name => (n.Description?.Hostname ?? "").StartsWith(name, StringComparison.Ordinal))
-            && filters.Labels("label", n.Description?.Engine.Labels ?? n.Spec.Labels)
-            && filters.Labels("node.label", n.Spec.Labels)
-            && filters.Any("role", role => role == (n.Spec.Role == NodeRole.Manager ? "manager" : "worker"))
-            && filters.Any("membership", membership => membership == "accepted"))]; // nodes join with a token, so none is ever pending
+        return nodes.Where(n => Matches(n, filters));
     }
+
+    internal static bool Matches(Node node, ApiFilters filters) =>
+        filters.Any("id", id => node.Id.Value.StartsWith(id, StringComparison.Ordinal))
+        && filters.Any("name", name => (node.Description?.Hostname ?? "").StartsWith(name, StringComparison.Ordinal))
+        && filters.Labels("label", node.Description?.Engine.Labels ?? node.Spec.Labels)
+        && filters.Labels("node.label", node.Spec.Labels)
+        && filters.Any("role", role => role == (node.Spec.Role == NodeRole.Manager ? "manager" : "worker"))
+        && filters.Any("membership", membership => membership == "accepted"); // nodes join with a token, so none is ever pending
 
     /// <summary>Adds a manager's present condition, which Raft and the managers know and the replicated state does not hold.</summary>
     internal static Node Shown(Node node, ManagersView view) => node.ManagerStatus is not { } status
@@ -57,18 +59,24 @@ internal sealed class NodeApi(ClusterAccess access)
         };
 
     /// <summary>Adds what the node's operator has to do. Docker's clients know no conditions, but they show the message.</summary>
-    private Node WithAdvice(Node node)
+    private static Node WithAdvice(ClusterState state, Node node)
     {
         var message = string.Join(
-            "; ", node.Status.Conditions.Select(c => c.Message).Prepend(HostRanges.DescribeConflicts(access.State, node)).OfType<string>());
+            "; ", node.Status.Conditions.Select(c => c.Message).Prepend(HostRanges.DescribeConflicts(state, node)).OfType<string>());
         return message.Length == 0 ? node : node with { Status = node.Status with { Message = node.Status.Message ?? message } };
     }
 
     private Task ListAsync(ApiRequest request)
     {
-        var view = access.Manager.Managers.View;
-        var found = Filter(access.State, request.Filters(KnownFilters));
-        return request.ReplyAsync<IReadOnlyList<Node>>([.. found.Select(n => Shown(WithAdvice(n), view))]);
+        var (state, view) = (access.State, access.Manager.Managers.View);
+        var found = Filter(state.Nodes.Values, request.Filters(KnownFilters));
+        return request.ReplyListAsync(found.Select(n => Shown(WithAdvice(state, n), view)));
+    }
+
+    private Task InspectAsync(ApiRequest request)
+    {
+        var state = access.State;
+        return request.ReplyAsync(Shown(WithAdvice(state, ClusterLookup.Node(state, request.Argument("id"))), access.Manager.Managers.View));
     }
 
     private async Task UpdateAsync(ApiRequest request)

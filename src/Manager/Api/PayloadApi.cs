@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -12,7 +13,8 @@ internal sealed class PayloadApi(ClusterAccess access)
     {
         Map(router, "secret", new PayloadCalls<Secret, SecretSpec>
         {
-            All = s => s.Secrets.Values,
+            All = s => s.Secrets,
+            Named = (s, name) => s.SecretNamed(name),
             Shown = Masked,
             Create = (id, spec) => new CreateSecret(id, spec) { At = access.Now },
             Update = (id, version, spec) => new UpdateSecret(id, version, spec) { At = access.Now },
@@ -20,7 +22,8 @@ internal sealed class PayloadApi(ClusterAccess access)
         });
         Map(router, "config", new PayloadCalls<Config, ConfigSpec>
         {
-            All = s => s.Configs.Values,
+            All = s => s.Configs,
+            Named = (s, name) => s.ConfigNamed(name),
             Create = (id, spec) => new CreateConfig(id, spec) { At = access.Now },
             Update = (id, version, spec) => new UpdateConfigLabels(id, version, spec) { At = access.Now },
             Remove = id => new RemoveConfig(id) { At = access.Now },
@@ -46,8 +49,8 @@ internal sealed class PayloadApi(ClusterAccess access)
         var path = $"/{noun}s";
         router.Map("GET", path, r =>
         {
-            var all = calls.All(access.State);
-            return r.ReplyAsync<IReadOnlyList<T>>([.. Filter(all, r.Filters("id", "label", "name", "names")).Select(calls.Shown)]);
+            var all = calls.All(access.State).Values;
+            return r.ReplyListAsync(Filter(all, r.Filters("id", "label", "name", "names")).Select(calls.Shown));
         });
         router.Map("GET", path + "/{id}", r => r.ReplyAsync(calls.Shown(Find(r))));
         router.Map("POST", $"{path}/create", async r =>
@@ -73,14 +76,18 @@ internal sealed class PayloadApi(ClusterAccess access)
             await r.ReplyAsync(204);
         });
 
-        T Find(ApiRequest request) =>
-            ObjectLookup.Find(calls.All(access.State), request.Argument("id"), noun, p => p.Id, p => p.Content.Name);
+        T Find(ApiRequest request)
+        {
+            var (state, reference) = (access.State, request.Argument("id"));
+            return ClusterLookup.Payload(calls.All(state), calls.Named(state, reference), reference, noun);
+        }
     }
 
     /// <summary>The operations that differ between secrets and configs.</summary>
     private sealed class PayloadCalls<T, TSpec>
     {
-        internal required Func<ClusterState, IEnumerable<T>> All { get; init; }
+        internal required Func<ClusterState, BTreeMap<string, T>> All { get; init; }
+        internal required Func<ClusterState, string, T?> Named { get; init; }
 
         /// <summary>The object as clients see it.</summary>
         internal Func<T, T> Shown { get; init; } = payload => payload;

@@ -24,17 +24,23 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         router.Map("POST", "/services/{id}/update", UpdateAsync);
     }
 
-    internal static IReadOnlyList<Service> Filter(ClusterState state, ApiFilters filters)
+    /// <exception cref="ApiException">A filter has an unknown value.</exception>
+    internal static IEnumerable<Service> Filter(ClusterState state, ApiFilters filters)
     {
         filters.Check("mode", "replicated", "global", "replicated-job", "global-job");
         filters.Check("runtime", "container", "plugin");
-        return [.. ClusterLookup.VisibleServices(state).Where(s =>
-            filters.Any("id", id => s.Id.Value.StartsWith(id, StringComparison.Ordinal))
-            && filters.Any("name", name => s.Spec.Name.StartsWith(name, StringComparison.Ordinal))
-            && filters.Labels("label", s.Spec.Labels)
-            && filters.Any("mode", mode => mode == ModeName(s.Spec.Mode))
-            && filters.Any("runtime", runtime => runtime == "container"))];
+        var candidates = filters.Has("id") ? filters["id"].SelectMany(id => ClusterLookup.ServicesWithIdPrefix(state, id))
+            : filters.Has("name") ? filters["name"].SelectMany(state.ServiceIndex.WithNamePrefix)
+            : null;
+        return (candidates?.DistinctBy(s => s.Id).OrderBy(s => s.Id) ?? state.Services.Values).Where(s => Matches(s, filters));
     }
+
+    internal static bool Matches(Service service, ApiFilters filters) => !service.PendingDelete
+        && filters.Any("id", id => service.Id.Value.StartsWith(id, StringComparison.Ordinal))
+        && filters.Any("name", name => service.Spec.Name.StartsWith(name, StringComparison.Ordinal))
+        && filters.Labels("label", service.Spec.Labels)
+        && filters.Any("mode", mode => mode == ModeName(service.Spec.Mode))
+        && filters.Any("runtime", runtime => runtime == "container");
 
     internal static string ModeName(ServiceMode mode) => mode switch
     {
@@ -44,57 +50,12 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         _ => "replicated",
     };
 
-    /// <summary>The counts that <c>GET /services?status=true</c> adds.</summary>
-    internal static ServiceStatus Status(ClusterState state, Service service, IEnumerable<ServiceTask> tasks)
-    {
-        ulong running = 0, wanted = 0, completed = 0;
-        tasks = [.. tasks.Where(t => t.JobIteration == service.JobStatus?.JobIteration)];
-        foreach (var task in tasks)
-        {
-            if (task.DesiredState <= TaskState.Running && !IsLost(state, task))
-                wanted++;
-            if (task.Status.State == TaskState.Running && !IsLost(state, task))
-                running++;
-            if (task.Status.State == TaskState.Complete)
-                completed++;
-        }
-
-        var mode = service.Spec.Mode;
-        var done = mode.IsJob ? 0 : (ulong)tasks.GroupBy(t => (t.Slot, Node: mode.IsGlobal ? t.NodeId : default)).Count(IsDone);
-        var replicas = mode.Replicated?.Replicas ?? 1;
-        return new ServiceStatus
-        {
-            RunningTasks = running,
-            DesiredTasks = mode switch
-            {
-                { Global: not null } => wanted,
-                { GlobalJob: not null } => (ulong)tasks.Select(t => t.NodeId).Distinct().Count(),
-                { ReplicatedJob: { } job } => job.MaxConcurrent ?? 1,
-                _ => replicas - Math.Min(done, replicas),
-            },
-            CompletedTasks = mode.IsJob ? completed : done,
-        };
-    }
-
-    /// <summary>The slot's last task did its work and is not restarted, so no task is wanted there.</summary>
-    private static bool IsDone(IEnumerable<ServiceTask> slot) =>
-        slot.All(t => t.DesiredState > TaskState.Running) && RestartRule.IsDone(slot.OrderBy(t => t.CreatedAt).ThenBy(t => t.Id).Last());
-
-    /// <summary>Tasks on a node that is down do not count as running, although they may still run.</summary>
-    private static bool IsLost(ClusterState state, ServiceTask task) =>
-        state.Nodes.TryGetValue(task.NodeId, out var node) && node.Status.State == NodeState.Down;
-
     private Task ListAsync(ApiRequest request)
     {
         var state = access.State;
         var found = Filter(state, request.Filters(KnownFilters));
-        if (request.Flag("status"))
-        {
-            var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
-            found = [.. found.Select(s => s with { ServiceStatus = Status(state, s, tasks[s.Id]) })];
-        }
-
-        return request.ReplyAsync(found);
+        var statuses = request.Flag("status") ? new ServiceStatuses(state) : null;
+        return request.ReplyListAsync(statuses is null ? found : found.Select(s => s with { ServiceStatus = statuses.For(s) }));
     }
 
     private Task InspectAsync(ApiRequest request)
@@ -115,11 +76,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     }
 
     /// <summary>For a service that was given no name, as Docker does it.</summary>
-    private static string FreeName(ClusterState state)
-    {
-        var taken = state.Services.Values.Select(s => s.Spec.Name).ToHashSet(StringComparer.Ordinal);
-        return NamePlan.Generate(() => RandomNumberGenerator.GetInt32(int.MaxValue), name => !taken.Contains(name));
-    }
+    private static string FreeName(ClusterState state) =>
+        NamePlan.Generate(() => RandomNumberGenerator.GetInt32(int.MaxValue), name => state.ServiceIndex.Named(name) is null);
 
     private async Task UpdateAsync(ApiRequest request)
     {

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
@@ -13,7 +12,7 @@ public static class ServiceImages
     {
         var services = state.Services.Values.Where(s => !s.PendingDelete)
             .SelectMany(s => new[] { s.Spec.TaskTemplate, s.PreviousSpec?.TaskTemplate });
-        var tasks = state.Tasks.Scan().Where(t => t.DesiredState <= TaskState.Running).Select(t => t.Spec);
+        var tasks = state.Tasks.ByService.Values.SelectMany(s => s.Templates).Where(t => t.Tasks.Live > 0).Select(t => t.Template);
         return [.. services.Concat(tasks).Select(t => t?.ContainerSpec?.Image).OfType<string>().Where(image => image.Length > 0)
             .Distinct(StringComparer.Ordinal)];
     }

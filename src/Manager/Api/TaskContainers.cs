@@ -33,7 +33,7 @@ public static class TaskContainers
         if (state.Tasks.TryGetValue(new TaskId(last), out var task) && HasContainer(task)
             && (last.Length < name.Length ? TaskText.Name(task) == name : naming == TaskNaming.Any))
             return task;
-        return name.Length == 64 ? state.Tasks.Scan().FirstOrDefault(t => t.Status.ContainerStatus?.ContainerId == name) : null;
+        return name.Length == 64 ? WithContainerPrefix(state, name).FirstOrDefault() : null;
     }
 
     /// <summary>
@@ -48,8 +48,9 @@ public static class TaskContainers
         var name = reference.TrimStart('/');
         if (name.Length == 0)
             return null;
-        List<ServiceTask> called = [.. state.Tasks.Scan().Where(
-            t => HasName(t, name) || (naming == TaskNaming.Any && t.Id.Value == name))];
+        List<ServiceTask> called = naming == TaskNaming.Any && state.Tasks.Find(new(name)) is { } task
+            ? [task]
+            : [.. ClusterLookup.TasksNamed(state, name)];
         return called.Count > 0 ? ChooseByName(called, name) : ByPrefix(state, name, naming);
     }
 
@@ -73,9 +74,6 @@ public static class TaskContainers
     public static bool MayName(string reference) =>
         HasTaskNameForm(reference) || (reference.Length == 25 && IsClusterId(reference))
             || (reference.Length >= MinPrefixLength && reference.All(char.IsAsciiHexDigitLower));
-
-    private static bool HasName(ServiceTask task, string name) =>
-        name.StartsWith(task.ServiceName, StringComparison.Ordinal) && (TaskText.ShortName(task) == name || TaskText.Name(task) == name);
 
     private static ServiceTask ChooseByName(List<ServiceTask> called, string name)
     {
@@ -101,9 +99,8 @@ public static class TaskContainers
             return null;
         List<ServiceTask> begun =
         [
-            .. state.Tasks.Scan().Where(t => HasContainer(t)
-                && ((hex && t.Status.ContainerStatus!.ContainerId.StartsWith(name, StringComparison.Ordinal))
-                    || (id && t.Id.Value.StartsWith(name, StringComparison.Ordinal)))),
+            .. (hex ? WithContainerPrefix(state, name) : []).Concat(id ? state.Tasks.WithIdPrefix(name) : []).Where(HasContainer)
+                .DistinctBy(t => t.Id),
         ];
         return begun.Count switch
         {
@@ -113,6 +110,10 @@ public static class TaskContainers
                 $"{name} is ambiguous: the ids of {begun.Count} tasks or their containers begin with it; use more characters of the id"),
         };
     }
+
+    /// <summary>Passes over all tasks: an index of container ids would take memory for each task, and only an operator's commands ask.</summary>
+    private static IEnumerable<ServiceTask> WithContainerPrefix(ClusterState state, string prefix) =>
+        state.Tasks.Scan().Where(t => t.Status.ContainerStatus?.ContainerId.StartsWith(prefix, StringComparison.Ordinal) == true);
 
     private static bool HasContainer(ServiceTask task) =>
         task.NodeId.Value is { Length: > 0 } && task.Status.ContainerStatus is { ContainerId.Length: > 0 };

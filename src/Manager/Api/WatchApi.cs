@@ -8,10 +8,14 @@ namespace Orchestrator.Manager.Api;
 /// <summary>
 /// <c>GET /orch/watch?services=FILTERS&amp;tasks=FILTERS&amp;nodes=FILTERS</c>: the objects that match, and then every change to them, in
 /// one response of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
-/// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks.
+/// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks. With <c>conditions=1</c>, only nodes that have
+/// a condition match.
 /// </summary>
 internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
 {
+    /// <summary>A line with more objects is sent while it is written.</summary>
+    private const int MaxBufferedObjects = 256;
+
     /// <summary>The minimum time between two lines of a response. Changes that come faster are sent together.</summary>
     private static readonly TimeSpan MinSendInterval = TimeSpan.FromMilliseconds(20);
 
@@ -24,8 +28,8 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
     {
         var manager = access.Manager;
         var filters = new WatchFilters(
-            Filters(request, "services", ServiceApi.KnownFilters), Filters(request, "tasks", TaskApi.KnownFilters), Filters(
-                request, "nodes", NodeApi.KnownFilters), request.Flag("brief"));
+            Filters(request, "services", ServiceApi.KnownFilters), Filters(request, "tasks", TaskFilter.Known), Filters(
+                request, "nodes", NodeApi.KnownFilters), request.Flag("brief")) { NeedsConditions = request.Flag("conditions") };
         if (filters is { Services: null, Tasks: null, Nodes: null })
             throw new ApiException(400, "name what to watch: at least one of the query parameters 'services', 'tasks' and 'nodes' is required, each with filters or {}");
 
@@ -53,10 +57,15 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         {
             if (next.IsCompleted)
                 next = changes.NextAsync(stop); // begins before the state is read, so no change falls between the two
-            var state = WatchPlan.Select(manager.Cluster.Current, filters, manager.Self, manager.Managers.View);
+            var state = new WatchedState(manager.Cluster.Current, filters, manager.Self, manager.Managers.View);
+            var update = known is null ? WatchPlan.First(state) : WatchPlan.Between(known, state);
             lines ??= await request.LinesAsync();
-            if (WatchPlan.Between(known, state) is { } update)
-                await lines.WriteAsync(update, stop);
+            if (update is not null)
+            {
+                var isLong = update.Services.Count + update.Tasks.Count + update.Nodes.Count > MaxBufferedObjects;
+                await (isLong ? lines.StreamAsync(update, stop) : lines.WriteAsync(update, stop));
+            }
+
             known = state;
             await Task.Delay(MinSendInterval, time, stop);
             await Task.WhenAny(next, Task.Delay(RolePollInterval, time, stop));

@@ -6,88 +6,140 @@ namespace Orchestrator.Manager.Api;
 
 /// <summary>The filters of a <c>GET /orch/watch</c> request; null: objects of this kind are not watched.</summary>
 /// <param name="Brief">Tasks come without their specs and networks, which are most of their text.</param>
-internal sealed record WatchFilters(ApiFilters? Services, ApiFilters? Tasks, ApiFilters? Nodes, bool Brief = false);
-
-/// <summary>
-/// An object as the client sees it, and what it was made from. Objects of the state are immutable: one that did not change is the same
-/// object.
-/// </summary>
-/// <param name="Show">Makes what the client sees, which is only needed of objects that changed.</param>
-/// <param name="Beside">
-/// What the client sees of it that is stored elsewhere: how many tasks of a service run, when a task is tried again, whether the others
-/// reach a manager. The object is also sent again when this changes.
-/// </param>
-internal readonly record struct WatchedObject(Func<object> Show, object Stored, object? Beside = null)
+internal sealed record WatchFilters(ApiFilters? Services, ApiFilters? Tasks, ApiFilters? Nodes, bool Brief = false)
 {
-    internal bool IsSame(WatchedObject other) => ReferenceEquals(Stored, other.Stored) && Equals(Beside, other.Beside);
+    /// <summary>Only nodes that have a condition match.</summary>
+    internal bool NeedsConditions { get; init; }
 }
 
-/// <summary>The objects of one state that match a client's filters, by id.</summary>
-internal sealed record WatchedState(ulong Index, IReadOnlyDictionary<string, WatchedObject> Objects);
+/// <summary>A state as a watching client sees it. Nothing is kept for each object: what the client knows follows from the state.</summary>
+internal sealed class WatchedState(ClusterState state, WatchFilters filters, NodeId self, ManagersView view)
+{
+    private readonly NextAttempts attempts = new(state);
+    private ServiceStatuses? statuses;
 
-/// <summary>Computes the changes to send to a watching client after the state has changed.</summary>
+    internal ClusterState State => state;
+    internal WatchFilters Filters => filters;
+    internal TaskFilter? Tasks { get; } = filters.Tasks is null ? null : new(state, filters.Tasks, self);
+
+    /// <summary>The service with its counts; null if it does not match.</summary>
+    internal (Service Stored, ServiceStatus Status)? Find(ServiceId id) =>
+        state.Services.GetValueOrDefault(id) is { } service && ServiceApi.Matches(service, filters.Services!)
+            ? (service, (statuses ??= new(state)).For(service))
+            : null;
+
+    /// <summary>The node with what Raft and gossip know of it; null if it does not match.</summary>
+    internal (Node Stored, Node Shown)? Find(NodeId id) =>
+        state.Nodes.GetValueOrDefault(id) is { } node && NodeApi.Matches(node, filters.Nodes!)
+            && (!filters.NeedsConditions || node.Status.Conditions.Count > 0)
+            ? (node, NodeApi.Shown(node, view))
+            : null;
+
+    internal ServiceTask Annotate(ServiceTask task) => attempts.Annotate(task);
+}
+
+/// <summary>Computes the lines of a watch. After the first one, the cost follows the difference between two states.</summary>
 internal static class WatchPlan
 {
     private static readonly TaskSpec Nothing = new();
 
+    /// <summary>The first line: everything that matches.</summary>
     /// <exception cref="ApiException">A filter has an unknown value.</exception>
-    internal static WatchedState Select(ClusterState state, WatchFilters filters, NodeId self, ManagersView view)
+    internal static WatchedChanges First(WatchedState now)
     {
-        var objects = new Dictionary<string, WatchedObject>(StringComparer.Ordinal);
-        if (filters.Services is not null)
+        var (state, filters) = (now.State, now.Filters);
+        var nodes = filters.NeedsConditions ? state.NodeIndex.WithConditions : state.Nodes;
+        return new()
         {
-            var tasks = state.Tasks.Scan().ToLookup(t => t.ServiceId);
-            foreach (var service in ServiceApi.Filter(state, filters.Services))
-            {
-                var counts = ServiceApi.Status(state, service, tasks[service.Id]);
-                objects[service.Id.Value] = new(() => service with { ServiceStatus = counts }, service, counts);
-            }
-        }
-
-        if (filters.Tasks is not null)
-        {
-            var attempts = new NextAttempts(state);
-            foreach (var task in TaskApi.Filter(state, filters.Tasks, self))
-            {
-                var timed = attempts.Annotate(task);
-                objects[task.Id.Value] = new(
-                    () => Shown(state, timed, filters.Brief), task, ReferenceEquals(timed, task) ? null : timed.Status);
-            }
-        }
-
-        if (filters.Nodes is not null)
-        {
-            foreach (var node in NodeApi.Filter(state, filters.Nodes))
-            {
-                var shown = NodeApi.Shown(node, view);
-                objects[node.Id.Value] = new(() => shown, node, shown.ManagerStatus);
-            }
-        }
-
-        return new(state.Index, objects);
+            Index = state.Index,
+            Services = filters.Services is null ? [] : [.. ServiceApi.Filter(state, filters.Services).Select(s => Shown(now.Find(s.Id)!.Value))],
+            Tasks = Shown(now, [.. now.Tasks?.Tasks() ?? []]),
+            Nodes = filters.Nodes is null ? [] : [.. NodeApi.Filter(nodes.Values, filters.Nodes).Select(n => now.Find(n.Id)!.Value.Shown)],
+        };
     }
 
-    /// <param name="before">What the client knows; null: nothing yet.</param>
-    /// <param name="now">The newest state.</param>
-    /// <returns>Null if there is nothing new for a client that already knows something.</returns>
-    internal static WatchedChanges? Between(WatchedState? before, WatchedState now)
+    /// <summary>The line for a client that knows <paramref name="before"/>; null if there is nothing new for it.</summary>
+    internal static WatchedChanges? Between(WatchedState before, WatchedState now)
     {
-        var known = before?.Objects ?? new Dictionary<string, WatchedObject>();
-        var changed = now.Objects.Where(o => !known.TryGetValue(o.Key, out var old) || !old.IsSame(o.Value)).Select(o => o.Value.Show())
-            .ToList();
-        var gone = known.Keys.Where(id => !now.Objects.ContainsKey(id)).ToList();
-        return before is not null && changed.Count + gone.Count == 0
+        List<string> gone = [];
+        var services = now.Filters.Services is null ? [] : Services(before, now, gone);
+        var tasks = now.Filters.Tasks is null ? [] : Tasks(before, now, gone);
+        var nodes = now.Filters.Nodes is null ? [] : Nodes(before, now, gone);
+        return services.Count + tasks.Count + nodes.Count + gone.Count == 0
             ? null
-            : new()
-            {
-                Index = now.Index,
-                Services = [.. changed.OfType<Service>()],
-                Tasks = [.. changed.OfType<ServiceTask>()],
-                Nodes = [.. changed.OfType<Node>()],
-                Gone = gone,
-            };
+            : new() { Index = now.State.Index, Services = services, Tasks = Shown(now, tasks), Nodes = nodes, Gone = gone };
     }
 
-    private static ServiceTask Shown(ClusterState state, ServiceTask task, bool brief) =>
-        TaskApi.Shown(state, brief ? task with { Spec = Nothing, NetworksAttachments = [] } : task);
+    private static List<Service> Services(WatchedState before, WatchedState now, List<string> gone)
+    {
+        // Tasks on a node that is down do not count.
+        var recounted = now.State.NodeIndex.Down.ChangesSince(before.State.NodeIndex.Down).Where(c => c.Before is null || c.After is null)
+            .SelectMany(c => now.State.Tasks.OnNode(c.Key)).Select(t => t.ServiceId);
+        List<Service> changed = [];
+        foreach (var id in ChangedServices(before.State, now.State).Union(recounted))
+        {
+            var old = before.Find(id);
+            if (now.Find(id) is not { } found)
+                gone.AddRange(old is null ? [] : [id.Value]);
+            else if (!ReferenceEquals(old?.Stored, found.Stored) || old?.Status != found.Status)
+                changed.Add(Shown(found));
+        }
+
+        return changed;
+    }
+
+    private static List<Node> Nodes(WatchedState before, WatchedState now, List<string> gone)
+    {
+        List<Node> changed = [];
+        foreach (var id in now.State.Nodes.ChangesSince(before.State.Nodes).Select(c => c.Key).Union(now.State.NodeIndex.Managers.Keys))
+        {
+            var old = before.Find(id);
+            if (now.Find(id) is not { } found)
+                gone.AddRange(old is null ? [] : [id.Value]);
+            else if (!ReferenceEquals(old?.Stored, found.Stored) || old?.Shown.ManagerStatus != found.Shown.ManagerStatus)
+                changed.Add(found.Shown);
+        }
+
+        return changed;
+    }
+
+    /// <summary>Whole slots are compared, because a task's next attempt depends on the other tasks of its slot.</summary>
+    private static List<ServiceTask> Tasks(WatchedState before, WatchedState now, List<string> gone)
+    {
+        var (oldFilter, filter) = (before.Tasks!, now.Tasks!);
+
+        // A name in a filter can come to mean another service or node.
+        var isSameFilter = filter.Services.SetEquals(oldFilter.Services) && filter.Nodes.SetEquals(oldFilter.Nodes);
+        var services = ChangedServices(before.State, now.State).Union(isSameFilter ? [] : now.State.Tasks.ByService.Keys);
+        List<ServiceTask> changed = [];
+        foreach (var service in services.Where(id => oldFilter.MayMatch(id) || filter.MayMatch(id)))
+        {
+            var (old, slots) = (before.State.Tasks.IndexFor(service).Slots, now.State.Tasks.IndexFor(service).Slots);
+            var isSameService = IsSameForTasks(before.State.Services.GetValueOrDefault(service), now.State.Services.GetValueOrDefault(service));
+            foreach (var slot in isSameFilter && isSameService ? slots.ChangesSince(old).Select(c => c.Key) : slots.Keys.Union(old.Keys))
+            {
+                var known = before.State.Tasks.InSlot(service, slot).Where(oldFilter.Matches).ToDictionary(t => t.Id);
+                changed.AddRange(now.State.Tasks.InSlot(service, slot).Where(filter.Matches).Where(task =>
+                    !known.Remove(task.Id, out var sent) || !ReferenceEquals(sent, task)
+                    || before.Annotate(sent).Status != now.Annotate(task).Status));
+                gone.AddRange(known.Keys.Select(id => id.Value));
+            }
+        }
+
+        return changed;
+    }
+
+    /// <summary>The services that have changed, or whose tasks have.</summary>
+    private static IEnumerable<ServiceId> ChangedServices(ClusterState before, ClusterState now) =>
+        now.Services.ChangesSince(before.Services).Select(c => c.Key)
+            .Union(now.Tasks.ByService.ChangesSince(before.Tasks.ByService).Select(c => c.Key));
+
+    /// <summary>Compares the members of a service that filters and next attempts read.</summary>
+    private static bool IsSameForTasks(Service? a, Service? b) =>
+        ReferenceEquals(a?.Spec, b?.Spec) && a?.PendingDelete == b?.PendingDelete && a?.JobStatus == b?.JobStatus;
+
+    private static Service Shown((Service Stored, ServiceStatus Status) service) => service.Stored with { ServiceStatus = service.Status };
+
+    private static ProjectedList<ServiceTask, ServiceTask> Shown(WatchedState now, List<ServiceTask> tasks) => new(tasks, task =>
+        TaskApi.Shown(now.State, now.Filters.Brief ? now.Annotate(task) with { Spec = Nothing, NetworksAttachments = [] } : now.Annotate(task)));
 }

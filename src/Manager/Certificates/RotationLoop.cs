@@ -11,21 +11,23 @@ internal sealed class RotationLoop(Cluster cluster, RandomFill random, TimeProvi
     internal async Task RunAsync(CancellationToken stop)
     {
         var reported = -1;
+        RotationPlan? plan = null;
         while (true)
         {
             var state = cluster.Current;
             try
             {
-                if (RotationPlan.Build(state) is { } plan)
+                plan = RotationPlan.Build(state, plan);
+                if (plan is not null)
                 {
                     if (plan.Waiting.IsEmpty)
                     {
                         await FinishAsync(state.Security!, stop);
                         reported = -1;
                     }
-                    else if (plan.Waiting.Length != reported)
+                    else if (plan.Waiting.Count != reported)
                     {
-                        reported = plan.Waiting.Length;
+                        reported = plan.Waiting.Count;
                         log.RotationWaits(reported, state.Nodes.Count, string.Join(", ", plan.Waiting.Take(10)));
                     }
                 }

@@ -7,15 +7,20 @@ namespace Orchestrator.Manager.Certificates;
 
 /// <summary>The progress of a CA rotation.</summary>
 /// <param name="Waiting">Nodes that have not confirmed a certificate from the next root, including nodes that are down.</param>
-internal sealed record RotationPlan(ImmutableArray<NodeId> Waiting)
+/// <param name="Source">The state that it describes.</param>
+internal sealed record RotationPlan(ImmutableSortedSet<NodeId> Waiting, ClusterState Source)
 {
     /// <summary>Null when no rotation is under way.</summary>
-    internal static RotationPlan? Build(ClusterState state)
+    /// <param name="earlier">The plan of an earlier state. With it, only the nodes that have changed since are read.</param>
+    internal static RotationPlan? Build(ClusterState state, RotationPlan? earlier = null)
     {
         if (state.Security is not { Rotation: not null } security)
             return null;
+        var (waiting, source) = ReferenceEquals(earlier?.Source.Security, security) ? earlier! : new([], ClusterState.Empty);
         var desired = security.Desired();
-        return new([.. state.Nodes.Values.Where(n => !Has(n, desired)).Select(n => n.Id)]);
+        foreach (var (id, _, node) in state.Nodes.ChangesSince(source.Nodes))
+            waiting = node is null || Has(node, desired) ? waiting.Remove(id) : waiting.Add(id);
+        return new(waiting, state);
     }
 
     /// <summary>Makes the next root the only trusted one, with new join tokens: the old ones contain the digest of the old root.</summary>

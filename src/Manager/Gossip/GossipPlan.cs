@@ -19,7 +19,7 @@ internal static class GossipPlan
 {
     /// <summary>The managers according to the replicated state.</summary>
     internal static ImmutableArray<NodeId> Managers(ClusterState state) =>
-        [.. state.Nodes.Values.Where(n => n.ManagerStatus is not null).Select(n => n.Id)];
+        [.. state.NodeIndex.Managers.Values.Where(n => n.ManagerStatus is not null).Select(n => n.Id)];
 
     /// <param name="confirmed">
     /// The leader that was in the same gossip cluster when it was asked. The incarnations alone do not prove that: the gossip cluster may

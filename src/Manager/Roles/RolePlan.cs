@@ -23,7 +23,7 @@ internal static class RolePlan
         var commands = ImmutableArray.CreateBuilder<Command>();
         var waits = ImmutableArray.CreateBuilder<string>();
         ManagerMember? remove = null;
-        foreach (var node in state.Nodes.Values)
+        foreach (var node in state.NodeIndex.Managers.Values)
         {
             var member = view.Find(node.Id);
             if (node.Spec.Role == NodeRole.Manager)

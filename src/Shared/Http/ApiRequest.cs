@@ -136,6 +136,9 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             await Http.Response.Body.WriteAsync(body, Stop);
     }
 
+    /// <summary>Responds with a JSON array of any length. The items are read while the response is sent.</summary>
+    public Task ReplyListAsync<T>(IEnumerable<T> items) => JsonList.WriteAsync(Http, items, ResponseJson.For<T>(Version));
+
     /// <summary>Responds with no body.</summary>
     public Task ReplyAsync(int status)
     {

@@ -93,7 +93,7 @@ public sealed class RenewalTests
         var spec = lab.Current.Swarm!.Spec;
         var asked = spec with { CaConfig = spec.CaConfig with { ForceRotate = 1 } };
         lab.Do(SecurityPlan.Plan(lab.Security, spec, new(asked), lab.World.Time.GetUtcNow(), n => new byte[n])!);
-        Assert.Equal(5, RotationPlan.Build(lab.Current)!.Waiting.Length);
+        Assert.Equal(5, RotationPlan.Build(lab.Current)!.Waiting.Count);
         Assert.NotNull(lab.Security.Admits(formerToken)); // hosts may join meanwhile
 
         for (var i = 0; i < 5; i++)
@@ -101,7 +101,7 @@ public sealed class RenewalTests
             lab.Members[i].Renewal.SetRoots(lab.Security.TrustedRootsPem);
             lab.World.RunUntil(() => false, TimeSpan.FromMinutes(1));
             lab.EveryoneMustTrustEveryone();
-            Assert.Equal(4 - i, RotationPlan.Build(lab.Current)!.Waiting.Length);
+            Assert.Equal(4 - i, RotationPlan.Build(lab.Current)!.Waiting.Count);
         }
 
         lab.Do(RotationPlan.Finish(lab.Security, Enumerable.Range(50, 34).Select(i => (byte)i).ToArray(), lab.World.Time.GetUtcNow()));

@@ -25,6 +25,14 @@ public sealed class JsonLines
 
     public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, ResponseJson.For<T>(version), stop);
 
+    /// <summary>Sends a line in many writes, so that it is never in memory as a whole. Only for clients that look for the line's end.</summary>
+    public async Task StreamAsync<T>(T value, CancellationToken stop)
+    {
+        await JsonSerializer.SerializeAsync(http.Response.Body, value, ResponseJson.For<T>(version), stop);
+        await http.Response.Body.WriteAsync("\r\n"u8.ToArray(), stop);
+        await http.Response.Body.FlushAsync(stop);
+    }
+
     /// <summary>Sends value and line end in one write: some clients take every chunk of the response for one whole message.</summary>
     public async Task WriteAsync<T>(T value, JsonTypeInfo<T> type, CancellationToken stop)
     {
