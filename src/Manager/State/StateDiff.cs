@@ -8,11 +8,11 @@ namespace Orchestrator.Manager.State;
 internal static class StateDiff
 {
     internal static IEnumerable<ObjectChange> Between(ClusterState earlier, ClusterState now) =>
-        now.Tasks.ChangesSince(earlier.Tasks).Select(c => ((object?)c.Before, (object?)c.After))
+        now.Tasks.ChangesSince(earlier.Tasks).Select(change => (Before: (object?)change.Before, After: (object?)change.After))
             .Concat(StoredKinds.All.Where(kind => kind.IsWatched).SelectMany(kind => kind.Changes(earlier, now)))
-            .Append((Before: (object?)earlier.Swarm, After: (object?)now.Swarm))
-            .Where(pair => !Equals(Stamp(pair.Item1), Stamp(pair.Item2)))
-            .Select(pair => ObjectChange.Between(pair.Item1, pair.Item2));
+            .Append((earlier.Swarm, now.Swarm))
+            .Where(((object? Before, object? After) pair) => Stamp(pair.Before) != Stamp(pair.After))
+            .Select(pair => ObjectChange.Between(pair.Before, pair.After));
 
     /// <summary>Changes with every write. References do not suffice: a state from a snapshot shares no object with the one before.</summary>
     private static (ObjectVersion?, DateTimeOffset?)? Stamp(object? stored) => stored switch

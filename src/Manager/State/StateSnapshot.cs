@@ -81,8 +81,8 @@ internal static class StateSnapshot
             yield return Line(new() { Task = new(task with { Spec = NoSpec }, digest) });
         }
 
-        foreach (var id in state.Requests.Oldest)
-            yield return Line(new() { Request = new(id, state.Requests.Outcomes[id]) });
+        foreach (var request in state.Requests.Oldest)
+            yield return Line(new() { Request = request });
         foreach (var record in state.Audit.Records)
             yield return Line(new() { Audit = record });
     }

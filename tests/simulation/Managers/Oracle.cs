@@ -262,7 +262,7 @@ internal sealed class Oracle(IReadOnlyList<SimulatedManager> managers, Func<long
             ?? Pairs(a.Networks, b.Networks, n => n.Version?.Index ?? 0)
             ?? Pairs(a.LeavingNetworks, b.LeavingNetworks, n => n.Version?.Index ?? 0) ?? Pairs(a.Secrets, b.Secrets, s => s.Version.Index)
             ?? Pairs(a.Configs, b.Configs, c => c.Version.Index)
-            ?? (a.Requests.Outcomes.Count != b.Requests.Outcomes.Count
+            ?? (!a.Requests.Oldest.Select(r => r.Id).SequenceEqual(b.Requests.Oldest.Select(r => r.Id))
                 ? "other request ids"
                 : a.Swarm?.Version.Index != b.Swarm?.Version.Index ? "another swarm" : null)
             ?? (a.Index % 64 == 0 && StateSnapshot.Digest(a) != StateSnapshot.Digest(b) ? "another content" : null);

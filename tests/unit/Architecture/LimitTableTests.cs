@@ -28,6 +28,10 @@ public sealed partial class LimitTableTests
         ["PayloadValidation.MaxSecretBytes"],
         ["PayloadValidation.MaxConfigBytes"],
         ["ServiceSpecValidation.MaxTasks"],
+        ["SpecLimit.MaxBytes"],
+        ["EntryLimits.MaxEntryBytes"],
+        ["EntryLimits.MaxCommandBytes"],
+        ["EntryLimits.MaxUndividedBytes"],
         ["PortSet.MaxPorts"],
         ["TaskTemplate.MaxCharacters"],
         ["SandboxLinks.MaxInterfaces"],
@@ -56,6 +60,7 @@ public sealed partial class LimitTableTests
         [JsonDepth],
         ["TlsEndpoint.Timeout"],
         [HeadersTimeout],
+        ["EngineEvents.WatcherCapacity"],
         ["ContainerFilter.NameTimeout"],
         ["InputFile.MaxBytes"],
         ["ContextTransfer.MaxBytes"],
@@ -68,7 +73,8 @@ public sealed partial class LimitTableTests
     [Fact]
     public void Every_number_of_the_table_is_that_of_its_constant()
     {
-        var table = File.ReadLines(Checkout.At("docs/limits.md")).Where(line => line.StartsWith('|')).Skip(2)
+        var table = File.ReadLines(Checkout.At("docs/limits.md")).SkipWhile(line => !line.StartsWith('|'))
+            .TakeWhile(line => line.StartsWith('|')).Skip(2)
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToList();
         Assert.Equal(Rows.Length, table.Count);
         Assert.All(table.Zip(Rows), row => Assert.Equal(

@@ -25,7 +25,7 @@ internal static class CommandApplier
     /// <param name="step">Applies the command; by default <see cref="Step"/>.</param>
     internal static Applied Run(ClusterState state, ulong index, Command command, ApplyStep? step = null)
     {
-        if (command.RequestId is { Length: > 0 } known && state.Requests.Outcomes.TryGetValue(known, out var earlier))
+        if (command.RequestId is { Length: > 0 } known && state.Requests.Find(known) is { } earlier)
             return new(state with { Index = index }, earlier, []);
         try
         {

@@ -48,7 +48,7 @@ public sealed class LogFollowerTests
         node.BeforeRead = () => node.Current = Cluster.State([service]);
         var logs = new RecordingLogs(node, asked);
         var follower = new LogFollower(
-            node, logs, _ => true, new() { Follow = true, Tail = 1 }, new(new HastyClock(), NullLogger.Instance));
+            node, logs, new(Task1.ServiceId), new() { Follow = true, Tail = 1 }, new(new HastyClock(), NullLogger.Instance));
         await node.Changes.Writer.WriteAsync(new(node.Current, ChangeKind.Created, null, Cluster.Task("new", service, 1)));
         var got = new List<string>();
         await foreach (var line in follower.ReadAsync(CancellationToken.None))
@@ -69,7 +69,7 @@ public sealed class LogFollowerTests
     {
         var node = new FakeNode { Current = Cluster.State(tasks: [Task1]) };
         node.Current = node.Current with { Nodes = node.Current.Nodes.SetItem(new("self"), new() { Id = new("self") }) };
-        var follower = new LogFollower(node, logs, _ => true, new() { Follow = true }, new(new HastyClock(), NullLogger.Instance));
+        var follower = new LogFollower(node, logs, new(Task1.ServiceId), new() { Follow = true }, new(new HastyClock(), NullLogger.Instance));
         using var enough = new CancellationTokenSource();
         var got = new List<string>();
         await foreach (var line in follower.ReadAsync(enough.Token))

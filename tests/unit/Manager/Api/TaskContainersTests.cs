@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -24,10 +23,7 @@ public sealed class TaskContainersTests
         NewTask('i', "web", 3, new string('9', 64), TaskState.Shutdown, TaskState.Failed, 9),
     ];
 
-    private static readonly ClusterState State = ClusterState.Empty with
-    {
-        Tasks = TaskTable.Empty.SetItems(Tasks),
-    };
+    private static readonly ClusterState State = Cluster.State(Tasks.Select(t => Cluster.Service(t.ServiceName, t.ServiceName)), Tasks);
 
     private static string Id(char letter) => new(letter, 25);
 
@@ -35,8 +31,8 @@ public sealed class TaskContainersTests
         char id, string service, int slot, string container, TaskState wanted, TaskState state, int second) =>
         new()
     {
-        Id = new(Id(id)), Spec = new(), ServiceName = service, Slot = slot, NodeId = new("node"), DesiredState = wanted,
-        CreatedAt = DateTimeOffset.UnixEpoch.AddSeconds(second),
+        Id = new(Id(id)), Spec = new(), ServiceId = new(service), ServiceName = service, Slot = slot, NodeId = new("node"),
+        DesiredState = wanted, CreatedAt = DateTimeOffset.UnixEpoch.AddSeconds(second),
         Status = new() { State = state, ContainerStatus = container.Length == 0 ? null : new() { ContainerId = container } },
     };
 

@@ -169,7 +169,7 @@ public sealed class JobTests
     private (ulong Desired, ulong Completed) Counts()
     {
         var service = scene.State.Services.Values.Single();
-        var status = ServiceApi.Status(scene.State, service, scene.Tasks);
+        var status = new ServiceStatuses(scene.State).For(service);
         return (service.Spec.Mode.GlobalJob is null ? status.RunningTasks : status.DesiredTasks, status.CompletedTasks);
     }
 

@@ -104,9 +104,9 @@ public sealed class ServiceCommandTests
     {
         for (var i = 0; i < IdempotencyCache.Capacity + 10; i++)
             scene.Do(new RemoveService(new("nobody")) { At = scene.Now, RequestId = $"r{i}" });
-        Assert.Equal(IdempotencyCache.Capacity, scene.State.Requests.Outcomes.Count);
-        Assert.False(scene.State.Requests.Outcomes.ContainsKey("r9"));
-        Assert.True(scene.State.Requests.Outcomes.ContainsKey("r10"));
+        Assert.Equal(IdempotencyCache.Capacity, scene.State.Requests.Oldest.Count());
+        Assert.Null(scene.State.Requests.Find("r9"));
+        Assert.NotNull(scene.State.Requests.Find("r10"));
     }
 
     [Fact]

@@ -1,6 +1,8 @@
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 
@@ -26,19 +28,58 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public async Task A_watcher_that_falls_behind_is_notified_once_and_then_follows_again()
+    public async Task An_entry_of_any_size_reaches_a_watcher_without_a_lag()
     {
         var broadcast = new ChangeBroadcast();
-        var newest = new ClusterState { Index = 7 };
-        await using var changes = broadcast.Subscribe(() => newest, CancellationToken.None).GetAsyncEnumerator();
-        for (var i = 0; i < ChangeBroadcast.BufferedChanges + 5; i++)
-            broadcast.Publish(Entry("x"));
-        Assert.True(await changes.MoveNextAsync());
-        Assert.True(changes.Current.Lagged);
-        Assert.Same(newest, changes.Current.State);
-        broadcast.Publish(Entry("y"));
-        Assert.True(await changes.MoveNextAsync());
-        Assert.Equal("y", changes.Current.After);
+        var changes = broadcast.Subscribe(() => ClusterState.Empty, CancellationToken.None);
+        broadcast.Publish(Entry([.. Enumerable.Repeat("x", ChangeBroadcast.BufferedChanges), "last"]));
+        var seen = await changes.Take(ChangeBroadcast.BufferedChanges + 1).ToListAsync(TestContext.Current.CancellationToken);
+        Assert.DoesNotContain(seen, change => change.Lagged);
+        Assert.Equal("last", seen[^1].After);
+    }
+
+    [Fact]
+    public async Task A_watcher_that_falls_behind_is_notified_once_gets_the_net_changes_and_then_follows_again()
+    {
+        var (broadcast, scene) = (new ChangeBroadcast(), new Scene());
+        await using var changes = broadcast.Subscribe(() => scene.State, CancellationToken.None).GetAsyncEnumerator();
+        for (var i = 0; i < ChangeBroadcast.BufferedEntries + 2; i++)
+            broadcast.Publish(scene.Do(Config($"c{i}")));
+        broadcast.Publish(scene.Do(new RemoveConfig("c0") { At = scene.Now }));
+        for (var i = 0; i < ChangeBroadcast.BufferedEntries; i++)
+            Assert.Equal($"create c{i}", await NextAsync());
+        Assert.Equal("events_dropped ", await NextAsync());
+        broadcast.Publish(scene.Do(Config("later")));
+        foreach (var expected in new[] { "remove c0", "create c4096", "create c4097", "create later" })
+            Assert.Equal(expected, await NextAsync());
+
+        CreateConfig Config(string name) => new(name, new() { Name = name, Data = [1] }) { At = scene.Now };
+
+        async Task<string> NextAsync()
+        {
+            Assert.True(await changes.MoveNextAsync());
+            var message = ClusterEvents.FromChange(changes.Current)!;
+            return $"{message.Action} {message.Actor.Id}";
+        }
+    }
+
+    [Fact]
+    public async Task After_a_snapshot_only_objects_that_were_written_have_changed_and_failed_tasks_are_counted()
+    {
+        var scene = new Scene();
+        scene.Create(Scene.Spec("old"));
+        scene.Settle();
+        var before = scene.State;
+        var web = scene.Create(Scene.Spec("web"));
+        scene.Settle();
+        scene.Report(scene.Tasks.Single(t => t.ServiceId == web), TaskState.Failed);
+        using var bytes = new MemoryStream([.. StateSnapshot.Lines(scene.State).SelectMany(line => line)]);
+        var restored = await StateSnapshot.ReadAsync(bytes, TestContext.Current.CancellationToken);
+        var changes = StateDiff.Between(before, restored).ToList();
+        Assert.Equal([ChangeKind.Created, ChangeKind.Created], changes.Select(c => c.Kind));
+        var failures = new TaskFailures();
+        changes.ForEach(c => failures.Follow(new(restored, c.Kind, c.Before, c.After)));
+        Assert.Equal(1, failures.CountFor(web));
     }
 
     [Fact]
