@@ -76,7 +76,8 @@ internal sealed class NodeApi(ClusterAccess access)
     private Task InspectAsync(ApiRequest request)
     {
         var state = access.State;
-        return request.ReplyAsync(Shown(WithAdvice(state, ClusterLookup.Node(state, request.Argument("id"))), access.Manager.Managers.View));
+        var node = ClusterLookup.Node(state, request.Argument("id"));
+        return request.ReplyAsync(Shown(WithAdvice(state, node), access.Manager.Managers.View));
     }
 
     private async Task UpdateAsync(ApiRequest request)

@@ -111,7 +111,9 @@ public static class TaskContainers
         };
     }
 
-    /// <summary>Passes over all tasks: an index of container ids would take memory for each task, and only an operator's commands ask.</summary>
+    /// <summary>
+    /// Passes over all tasks: an index of container ids would take memory for each task, and only an operator's commands ask.
+    /// </summary>
     private static IEnumerable<ServiceTask> WithContainerPrefix(ClusterState state, string prefix) =>
         state.Tasks.Scan().Where(t => t.Status.ContainerStatus?.ContainerId.StartsWith(prefix, StringComparison.Ordinal) == true);
 

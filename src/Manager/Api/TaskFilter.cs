@@ -5,7 +5,9 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>The filters of <c>GET /tasks</c>, resolved in one state. The tasks are read through the narrowest index that they allow.</summary>
+/// <summary>
+/// The filters of <c>GET /tasks</c>, resolved in one state. The tasks are read through the narrowest index that they allow.
+/// </summary>
 internal sealed class TaskFilter
 {
     internal static readonly string[] Known = ["_up-to-date", "desired-state", "id", "label", "name", "node", "runtime", "service"];

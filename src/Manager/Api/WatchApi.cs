@@ -8,8 +8,8 @@ namespace Orchestrator.Manager.Api;
 /// <summary>
 /// <c>GET /orch/watch?services=FILTERS&amp;tasks=FILTERS&amp;nodes=FILTERS</c>: the objects that match, and then every change to them, in
 /// one response of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
-/// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks. With <c>conditions=1</c>, only nodes that have
-/// a condition match.
+/// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks. With <c>conditions=1</c>, only nodes that
+/// have a condition match.
 /// </summary>
 internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
 {

@@ -52,7 +52,9 @@ internal static class WatchPlan
         return new()
         {
             Index = state.Index,
-            Services = filters.Services is null ? [] : [.. ServiceApi.Filter(state, filters.Services).Select(s => Shown(now.Find(s.Id)!.Value))],
+            Services = filters.Services is null
+                ? []
+                : [.. ServiceApi.Filter(state, filters.Services).Select(s => Shown(now.Find(s.Id)!.Value))],
             Tasks = Shown(now, [.. now.Tasks?.Tasks() ?? []]),
             Nodes = filters.Nodes is null ? [] : [.. NodeApi.Filter(nodes.Values, filters.Nodes).Select(n => now.Find(n.Id)!.Value.Shown)],
         };
@@ -115,7 +117,8 @@ internal static class WatchPlan
         foreach (var service in services.Where(id => oldFilter.MayMatch(id) || filter.MayMatch(id)))
         {
             var (old, slots) = (before.State.Tasks.IndexFor(service).Slots, now.State.Tasks.IndexFor(service).Slots);
-            var isSameService = IsSameForTasks(before.State.Services.GetValueOrDefault(service), now.State.Services.GetValueOrDefault(service));
+            var isSameService =
+                IsSameForTasks(before.State.Services.GetValueOrDefault(service), now.State.Services.GetValueOrDefault(service));
             foreach (var slot in isSameFilter && isSameService ? slots.ChangesSince(old).Select(c => c.Key) : slots.Keys.Union(old.Keys))
             {
                 var known = before.State.Tasks.InSlot(service, slot).Where(oldFilter.Matches).ToDictionary(t => t.Id);
@@ -141,5 +144,7 @@ internal static class WatchPlan
     private static Service Shown((Service Stored, ServiceStatus Status) service) => service.Stored with { ServiceStatus = service.Status };
 
     private static ProjectedList<ServiceTask, ServiceTask> Shown(WatchedState now, List<ServiceTask> tasks) => new(tasks, task =>
-        TaskApi.Shown(now.State, now.Filters.Brief ? now.Annotate(task) with { Spec = Nothing, NetworksAttachments = [] } : now.Annotate(task)));
+        TaskApi.Shown(now.State, now.Filters.Brief ? Brief(now.Annotate(task)) : now.Annotate(task)));
+
+    private static ServiceTask Brief(ServiceTask task) => task with { Spec = Nothing, NetworksAttachments = [] };
 }

@@ -177,7 +177,9 @@ internal sealed class ChangeBroadcast
             Wake();
         }
 
-        /// <summary>The next buffered entry, and after the last one the state that the watcher lags behind; null if there is neither.</summary>
+        /// <summary>
+        /// The next buffered entry, and after the last one the state that the watcher lags behind; null if there is neither.
+        /// </summary>
         internal Delivery? Take()
         {
             if (!buffer.TryDequeue(out var next))

@@ -117,13 +117,17 @@ internal sealed class Cluster : ICluster, IStateMachine
         }
     }
 
-    private async Task<Outcome> ProposeHereAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop)
+    private Task<Outcome> ProposeHereAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop)
     {
         var seen = current;
-        if ((Preflight.Check(seen, command) ?? guard?.Invoke(seen, command)) is { } refusal)
-            return new(seen.Index, refusal);
-        if (admission.Reserve(command, out var tasks) is { } excess)
-            return new(seen.Index, excess);
+        var tasks = 0L;
+        if ((Preflight.Check(seen, command) ?? guard?.Invoke(seen, command) ?? admission.Reserve(command, out tasks)) is { } refusal)
+            return Task.FromResult(new Outcome(seen.Index, refusal));
+        return tasks == 0 ? WriteAsync(command, json, stop) : WriteAndReleaseAsync(command, json, tasks, stop);
+    }
+
+    private async Task<Outcome> WriteAndReleaseAsync(Command command, ReadOnlyMemory<byte>? json, long tasks, CancellationToken stop)
+    {
         try
         {
             return await WriteAsync(command, json, stop);

@@ -58,7 +58,7 @@ public sealed record ClusterState
     } = BTreeMap<NetworkId, Network>.Empty;
 
     /// <summary>Follows <see cref="Networks"/>.</summary>
-    internal NameIndex NetworkNames { get; private init; } = NameIndex.Empty;
+    internal IdsByName NetworkNames { get; private init; } = IdsByName.Empty;
 
     /// <summary>Containers that were manually attached to networks, by <see cref="Attachment.Key"/>.</summary>
     public BTreeMap<string, Attachment> Attachments { get; init; } = BTreeMap<string, Attachment>.Empty;
@@ -73,7 +73,7 @@ public sealed record ClusterState
     } = BTreeMap<string, Secret>.Empty;
 
     /// <summary>Follows <see cref="Secrets"/>.</summary>
-    internal NameIndex SecretNames { get; private init; } = NameIndex.Empty;
+    internal IdsByName SecretNames { get; private init; } = IdsByName.Empty;
 
     public BTreeMap<string, Config> Configs
     {
@@ -82,7 +82,7 @@ public sealed record ClusterState
     } = BTreeMap<string, Config>.Empty;
 
     /// <summary>Follows <see cref="Configs"/>.</summary>
-    internal NameIndex ConfigNames { get; private init; } = NameIndex.Empty;
+    internal IdsByName ConfigNames { get; private init; } = IdsByName.Empty;
 
     /// <summary>Registry credentials, by the service that they were sent with.</summary>
     public BTreeMap<ServiceId, RegistryLogin> RegistryLogins { get; init; } = BTreeMap<ServiceId, RegistryLogin>.Empty;

@@ -14,7 +14,9 @@ internal static class StateDiff
             .Where(((object? Before, object? After) pair) => Stamp(pair.Before) != Stamp(pair.After))
             .Select(pair => ObjectChange.Between(pair.Before, pair.After));
 
-    /// <summary>Changes with every write. References do not suffice: a state from a snapshot shares no object with the one before.</summary>
+    /// <summary>
+    /// Changes with every write. References do not suffice: a state from a snapshot shares no object with the one before.
+    /// </summary>
     private static (ObjectVersion?, DateTimeOffset?)? Stamp(object? stored) => stored switch
     {
         null => null,

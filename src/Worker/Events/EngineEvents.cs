@@ -79,8 +79,8 @@ public sealed class EngineEvents(TimeProvider time)
     }
 
     /// <summary>
-    /// Yields the kept events from <paramref name="since"/> on (none when null), then every new one until cancelled. None is seen twice, and
-    /// none is missed without <see cref="EventMessage.Dropped"/>.
+    /// Yields the kept events from <paramref name="since"/> on (none when null), then every new one until cancelled. None is seen twice,
+    /// and none is missed without <see cref="EventMessage.Dropped"/>.
     /// </summary>
     /// <remarks>The watch begins when this is called, not when it is first read.</remarks>
     internal IAsyncEnumerable<EventMessage> Watch(DateTimeOffset? since, CancellationToken stop)

@@ -25,7 +25,8 @@ public sealed class LargeEntryTests : IDisposable
         using var giveUp = new CancellationTokenSource(TestTimeout.Default);
         var (ports, first, second) = (Voter.PortsOf(3), new PeerId(1), new PeerId(2));
         Entry before = new(1, 1, EntryKind.Command, "before"u8.ToArray());
-        await StoreAsync(first, before, new(2, 1, EntryKind.Command, new byte[100_000_000]), new(3, 1, EntryKind.Command, "lost"u8.ToArray()));
+        await StoreAsync(
+            first, before, new(2, 1, EntryKind.Command, new byte[100_000_000]), new(3, 1, EntryKind.Command, "lost"u8.ToArray()));
         await StoreAsync(second, before);
         await using (var a = await Voter.StartAsync(first, ports, root[$"{first}"]))
         await using (var b = await Voter.StartAsync(second, ports, root[$"{second}"]))
@@ -74,11 +75,13 @@ public sealed class LargeEntryTests : IDisposable
             _ => new() { Connect = RpcConnects.Tcp(new IPEndPoint(IPAddress.Loopback, port)) }, TimeProvider.System, NullLogger.Instance,
             () => 0.5);
         foreach (var (after, bytes) in new[] { (0ul, 1), (1ul, 30 << 20), (1ul, 30 << 20), (2ul, 1) })
-            network.Send(new() { Kind = MessageKind.Append, To = peer, LogIndex = after, Entries = [new(after + 1, 1, default, new byte[bytes])] });
+            network.Send(
+                new() { Kind = MessageKind.Append, To = peer, LogIndex = after, Entries = [new(after + 1, 1, default, new byte[bytes])] });
         network.Send(new() { Kind = MessageKind.Heartbeat, To = peer });
         Assert.Equal(MessageKind.Heartbeat, (await arrived.Reader.ReadAsync(giveUp.Token)).Kind);
         mayRead.SetResult();
-        Assert.Equal([0ul, 1, 2], await arrived.Reader.ReadAllAsync(giveUp.Token).Take(3).Select(m => m.LogIndex).ToListAsync(giveUp.Token));
+        Assert.Equal(
+            [0ul, 1, 2], await arrived.Reader.ReadAllAsync(giveUp.Token).Take(3).Select(m => m.LogIndex).ToListAsync(giveUp.Token));
     }
 
     private ISealedJournal Open(PeerId voter) => Journals.Open(new() { Directory = root[$"{voter}"], PersistenceId = "raft" });

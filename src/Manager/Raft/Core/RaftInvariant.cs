@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Orchestrator.Manager.Raft.Core;
 
-/// <summary>Assertions that also run in the product. The core depends on nothing, so it has its own. A broken one stops the voter.</summary>
+/// <summary>
+/// Assertions that also run in the product. The core depends on nothing, so it has its own. A broken one stops the voter.
+/// </summary>
 internal static class RaftInvariant
 {
     /// <param name="claim">The invariant, as a constant sentence.</param>

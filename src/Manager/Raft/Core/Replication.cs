@@ -132,7 +132,8 @@ internal sealed class Replication
     internal void SendAppend(PeerId peer, Progress follower)
     {
         var previous = follower.Next - 1;
-        RaftInvariant.Assert(follower.Match <= previous && previous <= log.Last, "an append starts between the follower's match and the log's end");
+        RaftInvariant.Assert(
+            follower.Match <= previous && previous <= log.Last, "an append starts between the follower's match and the log's end");
         if (log.TermAt(previous) is not { } term)
         {
             follower.BeginSnapshot(log.Snapshot.Index, now);

@@ -44,7 +44,9 @@ internal sealed record RaftNodeOptions
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = 64 << 20;
 
-    /// <summary>A snapshot is taken after this many bytes of entries, however large the last one was. Entries stay in memory until then.</summary>
+    /// <summary>
+    /// A snapshot is taken after this many bytes of entries, however large the last one was. Entries stay in memory until then.
+    /// </summary>
     internal long MaxLogBytes { get; init; } = 512 << 20;
 
     /// <summary>Entries that one turn of the loop applies, unless its time is up before.</summary>

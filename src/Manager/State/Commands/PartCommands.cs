@@ -8,7 +8,9 @@ internal sealed record CommandPart(string CommandId, int Number, byte[] Data)
     public byte[] Data { get; init => field = value ?? []; } = Data ?? [];
 }
 
-/// <summary>Stores the next part. The first part of a command replaces all stored ones, so the state holds those of one command only.</summary>
+/// <summary>
+/// Stores the next part. The first part of a command replaces all stored ones, so the state holds those of one command only.
+/// </summary>
 internal sealed record AddPart(CommandPart Part) : LeaderCommand;
 
 /// <summary>Applies the command that the stored parts make, as if it were this entry, and removes them.</summary>

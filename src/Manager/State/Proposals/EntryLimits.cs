@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Proposals;
@@ -26,9 +25,10 @@ internal static class EntryLimits
     internal static Refusal? CheckUndivided(ClusterState state, int bytes) => bytes <= MaxUndividedBytes ? null : Refuse(
         bytes, MaxUndividedBytes,
         $" until every manager runs orch {ClusterCapabilities.CommandParts.Release}: upgrade "
-        + $"{ClusterCapabilities.CommandParts.ListOutdated(state.NodeIndex.Managers.Values) ?? "the managers"} first, or divide the change");
+        + $"{ClusterCapabilities.CommandParts.ListOutdated(state.NodeIndex.Managers.Values) ?? "the managers"} first");
 
-    private static Refusal Refuse(int bytes, int limit, string advice) => new(
-        RefusalKind.Invalid,
-        [new("", string.Create(CultureInfo.InvariantCulture, $"the change has {bytes:N0} bytes, but the limit is {limit >> 20} MiB{advice}"))]);
+    private static Refusal Refuse(int bytes, int limit, string advice) => new(RefusalKind.Invalid,
+    [
+        new("", FormattableString.Invariant($"the change has {bytes:N0} bytes, but the limit is {limit >> 20} MiB{advice}")),
+    ]);
 }

@@ -18,7 +18,8 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     private long reserved;
 
     /// <summary>The tasks that all services ask for. A global service counts one for each node.</summary>
-    internal static long Asked(ClusterState state) => state.ServiceIndex.Slots + ((long)state.ServiceIndex.Global.Count * state.Nodes.Count);
+    internal static long Asked(ClusterState state) =>
+        state.ServiceIndex.Slots + ((long)state.ServiceIndex.Global.Count * state.Nodes.Count);
 
     /// <summary>The problem of a command that asks for too many tasks; null if it fits, or asks for no more than before.</summary>
     internal static Problem? Check(ClusterState state, Command command) => Check(state, Growth(state, command), 0);
@@ -56,8 +57,6 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     /// <summary>The command was applied, or its proposal has failed.</summary>
     internal void Release(long tasks)
     {
-        if (tasks == 0)
-            return;
         lock (guard)
             reserved -= tasks;
     }
@@ -90,5 +89,6 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
         ? state.ServiceIndex.ByName.Values.Where(s => Apply.StackSteps.InStack(s.Spec.Labels, deploy.Name))
         : deploy.Spec.Services.Select(spec => state.ServiceIndex.Named(spec.Name)).OfType<Service>();
 
-    private static long Tasks(ClusterState state, ServiceSpec spec) => spec.Mode.IsGlobal ? state.Nodes.Count : ServiceIndex.SlotsOf(spec.Mode);
+    private static long Tasks(ClusterState state, ServiceSpec spec) =>
+        spec.Mode.IsGlobal ? state.Nodes.Count : ServiceIndex.SlotsOf(spec.Mode);
 }

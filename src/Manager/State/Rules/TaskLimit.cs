@@ -2,10 +2,14 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Rules;
 
-/// <summary>The number of tasks that a cluster can hold. Every manager keeps all tasks in memory, so the smallest manager decides.</summary>
+/// <summary>
+/// The number of tasks that a cluster can hold. Every manager keeps all tasks in memory, so the smallest manager decides.
+/// </summary>
 internal static class TaskLimit
 {
-    /// <summary>A task takes 1 KB. The rest is for garbage, for the state that a snapshot still holds, and for the leader's tables.</summary>
+    /// <summary>
+    /// A task takes 1 KB. The rest is for garbage, for the state that a snapshot still holds, and for the leader's tables.
+    /// </summary>
     internal const long BytesPerTask = 4096;
 
     /// <summary>The memory that a manager needs for everything else.</summary>
@@ -17,7 +21,9 @@ internal static class TaskLimit
     /// <summary>The most tasks that may be stored, ended ones included. There is no limit until a manager has described itself.</summary>
     internal static long For(ClusterState state) => Smallest(state) is { } manager ? For(manager) : long.MaxValue;
 
-    /// <summary>The most tasks that all services together may ask for. A quarter of the limit is left for replacements and history.</summary>
+    /// <summary>
+    /// The most tasks that all services together may ask for. A quarter of the limit is left for replacements and history.
+    /// </summary>
     internal static long Wanted(ClusterState state) => For(state) / 4 * 3;
 
     /// <summary>The manager with the least memory; null if no manager has reported its memory.</summary>

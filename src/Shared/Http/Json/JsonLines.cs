@@ -25,7 +25,9 @@ public sealed class JsonLines
 
     public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, ResponseJson.For<T>(version), stop);
 
-    /// <summary>Sends a line in many writes, so that it is never in memory as a whole. Only for clients that look for the line's end.</summary>
+    /// <summary>
+    /// Sends a line in many writes, so that it is never in memory as a whole. Only for clients that look for the line's end.
+    /// </summary>
     public async Task StreamAsync<T>(T value, CancellationToken stop)
     {
         await JsonSerializer.SerializeAsync(http.Response.Body, value, ResponseJson.For<T>(version), stop);

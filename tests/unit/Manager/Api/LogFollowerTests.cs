@@ -69,7 +69,8 @@ public sealed class LogFollowerTests
     {
         var node = new FakeNode { Current = Cluster.State(tasks: [Task1]) };
         node.Current = node.Current with { Nodes = node.Current.Nodes.SetItem(new("self"), new() { Id = new("self") }) };
-        var follower = new LogFollower(node, logs, new(Task1.ServiceId), new() { Follow = true }, new(new HastyClock(), NullLogger.Instance));
+        var follower = new LogFollower(
+            node, logs, new(Task1.ServiceId), new() { Follow = true }, new(new HastyClock(), NullLogger.Instance));
         using var enough = new CancellationTokenSource();
         var got = new List<string>();
         await foreach (var line in follower.ReadAsync(enough.Token))

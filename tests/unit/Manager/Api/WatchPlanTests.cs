@@ -136,7 +136,8 @@ public sealed class WatchPlanTests
 
         // A network's details in a task are not watched, and these tasks have none.
         static Dictionary<string, string> Texts(WatchedChanges line) => line.Services.Select(s => (s.Id.Value, ModelJson.Digest(s)))
-            .Concat(line.Tasks.Select(t => (t.Id.Value, ModelJson.Digest(t)))).Concat(line.Nodes.Select(n => (n.Id.Value, ModelJson.Digest(n))))
+            .Concat(line.Tasks.Select(t => (t.Id.Value, ModelJson.Digest(t))))
+            .Concat(line.Nodes.Select(n => (n.Id.Value, ModelJson.Digest(n))))
             .ToDictionary();
     }
 

@@ -52,7 +52,7 @@ public sealed class LogBoundTests
     {
         var (steps, payload) = (new DeletionSteps(), new byte[DeletionSteps.StepBytes / 4]);
         steps.Add([.. Enumerable.Range(1, 10).Select(i => new EntryRow((ulong)i, 1, "", payload))]);
-        Assert.Equal([5, 5, 9, ulong.MaxValue], [steps.EndOfRun(1), steps.EndOfRun(4), steps.EndOfRun(5), steps.EndOfRun(9)]);
+        Assert.Equal((5ul, 5ul, 9ul, ulong.MaxValue), (steps.EndOfRun(1), steps.EndOfRun(4), steps.EndOfRun(5), steps.EndOfRun(9)));
     }
 
     [Fact]
@@ -60,7 +60,8 @@ public sealed class LogBoundTests
     {
         var core = new RaftCore(
             new() { Self = Self, Voters = Three.Voters, HardState = new(0, PeerId.None, 0), Entries = [Command(1, [])] }, new(), () => 0);
-        Assert.Contains("no entry is of a later term", Assert.Throws<InvalidOperationException>(core.TakeReady).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "no entry is of a later term", Assert.Throws<InvalidOperationException>(core.TakeReady).Message, StringComparison.Ordinal);
     }
 
     private static Entry Command(int index, byte[] data) => new((ulong)index, 1, EntryKind.Command, data);

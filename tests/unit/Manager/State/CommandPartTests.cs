@@ -87,10 +87,12 @@ public sealed class CommandPartTests
     [Fact]
     public async Task Beside_an_older_manager_a_stack_is_one_entry_or_is_refused()
     {
-        var log = await RecordingLog.StartAsync(Manager with { Description = Manager.Description! with { Engine = new() { EngineVersion = "0.10.0" } } });
+        var log = await RecordingLog.StartAsync(
+            Manager with { Description = Manager.Description! with { Engine = new() { EngineVersion = "0.10.0" } } });
         Assert.Null((await log.Cluster.ProposeAsync(Stack("small", 3), Stop)).Refusal);
         var refusal = (await log.Cluster.ProposeAsync(Stack("big", 13), Stop)).Refusal;
-        Assert.Contains("the limit is 16 MiB until every manager runs orch 0.11.0: upgrade host-1", refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the limit is 16 MiB until every manager runs orch 0.11.0: upgrade host-1", refusal!.Message, StringComparison.Ordinal);
         Assert.Equal(2, log.Entries.Count);
     }
 
@@ -98,7 +100,8 @@ public sealed class CommandPartTests
     public async Task A_command_above_the_limit_is_refused_before_the_log()
     {
         var log = await RecordingLog.StartAsync(Manager);
-        Assert.Contains("the limit is 40 MiB", (await log.Cluster.ProposeAsync(Stack("big", 32), Stop)).Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the limit is 40 MiB", (await log.Cluster.ProposeAsync(Stack("big", 32), Stop)).Refusal!.Message, StringComparison.Ordinal);
         Assert.Single(log.Entries);
     }
 

@@ -56,7 +56,8 @@ public sealed class TaskLimitTests
     public void A_global_service_counts_the_nodes_and_a_job_its_completions()
     {
         scene.Create(Scene.Spec("a") with { Mode = new() { Global = new() } });
-        var job = scene.Create(Scene.Spec("b") with { Mode = new() { ReplicatedJob = new() { MaxConcurrent = 2, TotalCompletions = 50 } } });
+        var job = scene.Create(
+            Scene.Spec("b") with { Mode = new() { ReplicatedJob = new() { MaxConcurrent = 2, TotalCompletions = 50 } } });
         Assert.Equal(53, TaskAdmission.Asked(scene.State));
         scene.Do(new RemoveService(job) { At = scene.Now });
         Assert.Equal(3, TaskAdmission.Asked(scene.State));
@@ -119,10 +120,12 @@ public sealed class TaskLimitTests
 
     private CreateService Create(ServiceSpec spec) => new(new(spec.Name), spec) { At = scene.Now };
 
-    private UpdateService Update(ServiceId id, ServiceSpec spec) => new(id, scene.State.Services[id].Version.Index, spec) { At = scene.Now };
+    private UpdateService Update(ServiceId id, ServiceSpec spec) =>
+        new(id, scene.State.Services[id].Version.Index, spec) { At = scene.Now };
 
     private void Describe(int node, long memory, long? heap) => scene.Do(new RegisterNode(
-        new($"node-{node}"), Scene.NodeOf(node).Description! with { Resources = new() { MemoryBytes = memory }, HeapLimitBytes = heap }, "", "")
+        new($"node-{node}"),
+        Scene.NodeOf(node).Description! with { Resources = new() { MemoryBytes = memory }, HeapLimitBytes = heap }, "", "")
     {
         At = scene.Now, Rules = ApplyRules.Newest,
     });

@@ -113,7 +113,8 @@ public sealed class WatchTests
         Assert.Equal(3u, (await members).Index);
         Assert.False(work.IsCompleted);
 
-        Apply(current with { Index = 4, Services = current.Services.SetItem(new("s"), new() { Id = new("s"), Spec = new() { Name = "s" } }) });
+        Apply(
+            current with { Index = 4, Services = current.Services.SetItem(new("s"), new() { Id = new("s"), Spec = new() { Name = "s" } }) });
         Assert.Equal(4u, (await work).Index);
 
         void Apply(ClusterState state)

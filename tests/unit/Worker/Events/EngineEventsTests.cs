@@ -29,4 +29,16 @@ public sealed class EngineEventsTests
         Assert.Equal("5", seen[0]);
         Assert.Equal(seen.Count, seen.Distinct().Count());
     }
+
+    [Fact]
+    public async Task A_slow_watcher_learns_how_many_events_it_has_missed()
+    {
+        var events = new EngineEvents(TimeProvider.System);
+        var watch = events.Watch(null, TestContext.Current.CancellationToken);
+        for (var i = 0; i < EngineEvents.WatcherCapacity + 5; i++)
+            events.Publish("container", "start", $"c{i}", new Dictionary<string, string>());
+        var seen = await watch.Take(3).ToListAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(["events_dropped ", "start c5", "start c6"], seen.Select(m => $"{m.Action} {m.Actor.Id}"));
+        Assert.Equal("this client reads too slowly: 5 events were dropped", seen[0].Actor.Attributes["reason"]);
+    }
 }

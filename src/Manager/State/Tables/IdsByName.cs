@@ -1,18 +1,18 @@
 namespace Orchestrator.Manager.State.Tables;
 
 /// <summary>The ids of one kind of object by their names.</summary>
-internal sealed record NameIndex
+internal sealed record IdsByName
 {
     private BTreeMap<Key, bool> Entries { get; init; } = BTreeMap<Key, bool>.Empty;
 
-    internal static NameIndex Empty { get; } = new();
+    internal static IdsByName Empty { get; } = new();
 
     /// <summary>The id of the object with this name; null if there is none.</summary>
     internal string? Find(string name) =>
         Entries.From(new(name, "")).FirstOrDefault().Key is var first && first.Name == name ? first.Id : null;
 
     /// <summary>Returns the index of the table <paramref name="after"/>. This one is that of <paramref name="before"/>.</summary>
-    internal NameIndex Follow<TKey, TValue>(
+    internal IdsByName Follow<TKey, TValue>(
         BTreeMap<TKey, TValue> before, BTreeMap<TKey, TValue> after, Func<TValue, (string Name, string Id)> key)
         where TKey : IComparable<TKey> where TValue : class
     {
