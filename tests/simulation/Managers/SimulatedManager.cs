@@ -108,6 +108,7 @@ internal sealed class SimulatedManager
             Voters = [.. voters],
             SnapshotEntries = (ulong)settings.SnapshotEntries,
             KeepEntries = (ulong)settings.KeepEntries,
+            EntriesPerTurn = 1 + settings.KeepEntries,
             Raft = new() { ChunkBytes = 1000 + (100 * settings.KeepEntries) },
         };
         var host = new ManagerHost(options, journal, peers, voter);
