@@ -14,6 +14,9 @@ public sealed class RegressionTests
         "a manager that was put out and taken in again voted with its old number and an empty disk for one that had missed both",
         "7 3 1 0 2 60 19 14000; 1000 Isolate 2 0; 1100 Add 3 0; 3500 Remove 1 0; 6000 Heal 0 0; 6000 Divide 6 0; 6001 Add 1 0")]
     [InlineData("a learner whose first round was slow was never promoted while nobody wrote", "491 5 2 0 3 12 0 8262")]
+    [InlineData(
+        "a leader without a majority put off its check of the quorum when it was asked to hand over",
+        "29 5 0 3 3 37 0 16752; 5869 SlowDisk 0 272; 6420 Divide 28 0; 11694 Transfer 3 0")]
     public void It_stays_fixed(string wrong, string script)
     {
         Assert.NotEmpty(wrong);

@@ -6,6 +6,9 @@ namespace Orchestrator.Manager.Raft.Core;
 /// </summary>
 internal sealed partial class RaftCore
 {
+    /// <summary>Ticks since a transfer began. It has its own count, because it must not postpone the check of the quorum.</summary>
+    private int transferElapsed;
+
     internal IReadOnlyDictionary<PeerId, Progress> Followers => replication.Followers;
 
     /// <summary>An entry of this term is applied, and so is everything that earlier leaders committed (thesis, section 6.4).</summary>
@@ -58,7 +61,7 @@ internal sealed partial class RaftCore
         if (Role != Role.Leader || !Membership.Voters.Contains(peer) || !Followers.TryGetValue(peer, out var follower))
             return false;
         Transferee = peer;
-        electionElapsed = 0; // one election timeout for the transfer
+        transferElapsed = 0;
         if (follower.Match < log.Last && follower.MaySend)
             replication.SendAppend(peer, follower);
         FinishTransfer(peer, follower);
@@ -81,10 +84,11 @@ internal sealed partial class RaftCore
 
     private void TickLeader()
     {
+        if (!Transferee.IsNone && ++transferElapsed >= options.ElectionTicks)
+            Transferee = PeerId.None; // a transfer that takes longer than an election has failed (thesis, section 3.10)
         if (electionElapsed >= options.ElectionTicks)
         {
             electionElapsed = 0;
-            Transferee = PeerId.None; // a transfer that takes longer than an election has failed (thesis, section 3.10)
             if (!replication.TakeQuorum())
             {
                 // A leader that has not heard from a majority for an election timeout may already be replaced: it stops leading (thesis,
