@@ -99,7 +99,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
                     reports.Add(SendHeartbeatsAsync(dispatcher, message.SessionId, stop));
                 foreach (var task in message.Tasks.Where(
                     t => t.Task.DesiredState == TaskState.Running && t.Task.Status.State == TaskState.Assigned))
-                    reports.Add(ReportRunningAsync(dispatcher, message.SessionId, task.Task.Id, stop));
+                    reports.Add(ReportRunningAsync(dispatcher, message.SessionId, task.Task.Id));
             }
         }
         catch (OperationCanceledException)
@@ -120,13 +120,14 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private static async Task ReportRunningAsync(IDispatcher dispatcher, string session, TaskId task, CancellationToken stop)
+    private static async Task ReportRunningAsync(IDispatcher dispatcher, string session, TaskId task)
     {
         foreach (var state in new[] { TaskState.Preparing, TaskState.Starting, TaskState.Running })
         {
             var status = new ServiceTaskStatus { State = state, Timestamp = TimeProvider.System.GetUtcNow() };
             await dispatcher.ReportAsync(
-                new() { NodeId = Node, SessionId = session, Updates = [new() { TaskId = task, Status = status }] }, stop);
+                new() { NodeId = Node, SessionId = session, Updates = [new() { TaskId = task, Status = status }] },
+                CancellationToken.None); // the test may see the state, and end, before the last report is acknowledged
         }
     }
 
@@ -138,7 +139,7 @@ public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
             return;
         await foreach (var change in changes)
         {
-            if (holds(change.Lagged ? host.Cluster.Current : change.State))
+            if (holds(change.State))
                 return;
         }
     }
