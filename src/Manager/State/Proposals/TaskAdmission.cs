@@ -25,16 +25,9 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     internal static Problem? Check(ClusterState state, Command command) => Check(state, Growth(state, command), 0);
 
     /// <summary>The sentence for the operator of a cluster that is over its limit; null if it is not.</summary>
-    internal static string? DescribeExcess(ClusterState state)
-    {
-        var (asked, wanted, stored) = (Asked(state), TaskLimit.Wanted(state), TaskLimit.For(state));
-        if (asked <= wanted && state.Tasks.Count < stored)
-            return null;
-        var excess = asked > wanted
-            ? string.Create(CultureInfo.InvariantCulture, $"the services ask for {asked:N0} tasks, but the limit is {wanted:N0}")
-            : string.Create(CultureInfo.InvariantCulture, $"the cluster stores its limit of {stored:N0} tasks, ended ones included");
-        return $"{excess} ({Source(state)}), so some tasks may not be created: {Advice}";
-    }
+    internal static string? DescribeExcess(ClusterState state) => Asked(state) <= TaskLimit.Wanted(state) ? null : string.Create(
+        CultureInfo.InvariantCulture,
+        $"the services ask for {Asked(state):N0} tasks, but the limit is {TaskLimit.Wanted(state):N0} ({Source(state)}), so some tasks may not be created: {Advice}");
 
     /// <summary>Counts the command's additional tasks until <see cref="Release"/>, or returns the refusal.</summary>
     internal Refusal? Reserve(Command command, out long tasks)

@@ -18,7 +18,7 @@ internal static class TaskLimit
     /// <summary>Even the smallest manager gets this many.</summary>
     internal const long Minimum = 10_000;
 
-    /// <summary>The most tasks that may be stored, ended ones included. There is no limit until a manager has described itself.</summary>
+    /// <summary>The most tasks that may exist and not have ended. There is no limit until a manager has described itself.</summary>
     internal static long For(ClusterState state) => Smallest(state) is { } manager ? For(manager) : long.MaxValue;
 
     /// <summary>
