@@ -164,25 +164,6 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     /// <summary>A map from IPv4 address to a chain.</summary>
     public void AddAddressMap(string name) => AddSet(name, SetMap, TypeIpv4, 4);
 
-    /// <summary>A set of IPv4 addresses that is not changed later.</summary>
-    public void AddAddressSet(string name, IReadOnlyCollection<IPAddress> addresses)
-    {
-        AddSet(name, 0, TypeIpv4, 4);
-        Begin($"fill nft set {table} {name}", 12, Create);
-        batch.Attribute(2, name);
-        using (batch.Open(3, flagged: true))
-        {
-            foreach (var address in addresses)
-            {
-                using (batch.Open(1, flagged: true))
-                using (batch.Open(1, flagged: true))
-                    batch.Attribute(1, address);
-            }
-        }
-
-        batch.End();
-    }
-
     public void AddPortElement(string set, byte protocol, int port, string? goTo) => Element(12, Create, set, Key(protocol, port), goTo);
 
     public void DeletePortElement(string set, byte protocol, int port) =>

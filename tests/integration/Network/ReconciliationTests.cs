@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network.Overlay;
@@ -23,6 +24,23 @@ public sealed class ReconciliationTests
 
         await world.AssertConnectedAsync();
         Assert.Empty(world.Far.Conditions.Current);
+    }
+
+    [Fact]
+    public async Task A_peer_that_comes_or_goes_changes_the_packet_rules_without_a_rebuild()
+    {
+        await using var world = await TunnelWorld.CreateAsync();
+        var table = await world.TableAsync(world.Far, isEncrypted: false);
+        var (right, handles) = (Describe(world.Far), TableHandles());
+        await world.Far.Networks.ApplyTunnelsAsync(table with { Peers = table.Peers.Add(IPAddress.Parse("198.51.100.77")) }, default);
+        Assert.Equal(2, Rules().Count(line => line.Contains("198.51.100.77", StringComparison.Ordinal))); // the set, and its own rule
+        await world.AssertConnectedAsync();
+        await world.Far.Networks.ApplyTunnelsAsync(table, default);
+        Assert.Equal((right, handles), (Describe(world.Far), TableHandles()));
+
+        string[] Rules() => NetworkWorld.In(world.Far.HostNs, "nft", "--handle", "list", "ruleset").Split('\n');
+
+        string TableHandles() => string.Join('\n', Rules().Where(line => line.StartsWith("table", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -16,7 +16,8 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// </summary>
 internal static class TunnelGuardRules
 {
-    private const string Members = "members";
+    internal const string Members = "members";
+
     private const string Receiving = "receiving";
     private const string Forwarding = "forwarding";
     private const string Refuse = "refuse";
@@ -24,7 +25,10 @@ internal static class TunnelGuardRules
     internal static void Write(NftBatch batch, TunnelGuard guard)
     {
         var encryptedPort = TunnelTable.EncryptedPortAfter(guard.Port);
-        batch.AddAddressSet(Members, guard.Peers);
+        // One message for each peer: a netlink attribute has space for only 4,095 of them.
+        batch.AddAddressSet(Members);
+        foreach (var peer in guard.Peers)
+            batch.AddAddressElement(Members, peer, goTo: null);
         batch.AddBaseChain("input", "filter", NftHook.Input, -1);
         batch.AddBaseChain("forward", "filter", NftHook.Forward, -1);
         batch.AddChain(Refuse);

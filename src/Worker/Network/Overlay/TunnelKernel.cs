@@ -60,6 +60,9 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         route.Execute(batch, Errno.ENOENT);
     }
 
+    /// <summary>Changes packet rules that exist and differ only in their peers.</summary>
+    internal void ChangePeers(TunnelGuard before, TunnelGuard guard) => netfilter.Execute(TunnelRules.ChangePeers(names, before, guard));
+
     /// <summary>Creates those of <see cref="TunnelRouting.Bypass"/> that are missing.</summary>
     internal void AddBypass()
     {

@@ -19,7 +19,6 @@ internal static class TunnelRules
 {
     internal static NetlinkBatch Rebuild(LinkNames names, TunnelGuard guard)
     {
-        var local = guard.Local;
         var mesh = names.Tunnel(TunnelEntries.MeshId);
         var batch = new NftBatch(Table(names));
         batch.AddTable();
@@ -63,29 +62,25 @@ internal static class TunnelRules
             rule.OutputName(NftExpressions.Equal, mesh);
             rule.ClearMark();
         });
-        batch.AddRule("postrouting", rule =>
+        WritePostrouting(batch, names, guard);
+        return batch.Finish();
+    }
+
+    /// <summary>Changes rules that differ only in their peers. A new peer adds one rule; a lost one has one chain written again.</summary>
+    internal static NetlinkBatch ChangePeers(LinkNames names, TunnelGuard before, TunnelGuard guard)
+    {
+        var batch = new NftBatch(Table(names));
+        var (added, removed) = (guard.Peers.Except(before.Peers).ToList(), before.Peers.Except(guard.Peers).ToList());
+        added.ForEach(peer => batch.AddAddressElement(TunnelGuardRules.Members, peer, goTo: null));
+        removed.ForEach(peer => batch.DeleteAddressElement(TunnelGuardRules.Members, peer));
+        if (removed.Count == 0)
         {
-            rule.OutputName(NftExpressions.Equal, mesh);
-            rule.SourceIsLocal();
-            rule.RewriteSourceTo(local);
-        });
-        batch.AddRule("postrouting", rule =>
-        {
-            rule.OutputName(NftExpressions.Equal, mesh);
-            rule.InputNamePrefix(NftExpressions.Equal, names.BridgePrefix);
-            rule.RewriteSourceTo(local);
-        });
-        foreach (var peer in guard.Peers)
-        {
-            batch.AddRule("postrouting", rule =>
-            {
-                rule.OutputName(NftExpressions.Equal, mesh);
-                rule.SourceIn(new IPNetwork(peer, 32));
-                rule.NextHopIs(peer);
-                rule.RewriteSourceTo(local);
-            });
+            WritePeers(batch, names, guard.Local, added);
+            return batch.Finish();
         }
 
+        batch.FlushChain("postrouting");
+        WritePostrouting(batch, names, guard);
         return batch.Finish();
     }
 
@@ -97,4 +92,37 @@ internal static class TunnelRules
     }
 
     internal static string Table(LinkNames names) => names.Table + "-tunnels";
+
+    private static void WritePostrouting(NftBatch batch, LinkNames names, TunnelGuard guard)
+    {
+        var mesh = names.Tunnel(TunnelEntries.MeshId);
+        batch.AddRule("postrouting", rule =>
+        {
+            rule.OutputName(NftExpressions.Equal, mesh);
+            rule.SourceIsLocal();
+            rule.RewriteSourceTo(guard.Local);
+        });
+        batch.AddRule("postrouting", rule =>
+        {
+            rule.OutputName(NftExpressions.Equal, mesh);
+            rule.InputNamePrefix(NftExpressions.Equal, names.BridgePrefix);
+            rule.RewriteSourceTo(guard.Local);
+        });
+        WritePeers(batch, names, guard.Local, guard.Peers);
+    }
+
+    private static void WritePeers(NftBatch batch, LinkNames names, IPAddress local, IEnumerable<IPAddress> peers)
+    {
+        var mesh = names.Tunnel(TunnelEntries.MeshId);
+        foreach (var peer in peers)
+        {
+            batch.AddRule("postrouting", rule =>
+            {
+                rule.OutputName(NftExpressions.Equal, mesh);
+                rule.SourceIn(new IPNetwork(peer, 32));
+                rule.NextHopIs(peer);
+                rule.RewriteSourceTo(local);
+            });
+        }
+    }
 }

@@ -147,8 +147,13 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
 
     private void SetRules(TunnelGuard? wanted)
     {
+        var known = areRulesKnown ? guard : null;
         areRulesKnown = false;
-        kernel.SetRules(wanted);
+        if (known is not null && wanted is not null && wanted.Equals(known with { Peers = wanted.Peers })
+            && !known.Peers.ToHashSet().SetEquals(wanted.Peers))
+            kernel.ChangePeers(known, wanted);
+        else
+            kernel.SetRules(wanted);
         (guard, areRulesKnown) = (wanted, true);
     }
 }
