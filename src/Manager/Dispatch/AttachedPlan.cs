@@ -41,8 +41,9 @@ internal static class AttachedPlan
         };
     }
 
+    /// <summary>The key of an attachment begins with its node.</summary>
     internal static IEnumerable<Attachment> OnNode(ClusterState state, NodeId node) =>
-        state.Attachments.Values.Where(a => a.NodeId == node);
+        state.Attachments.From($"{node}/").Select(a => a.Value).TakeWhile(a => a.NodeId == node);
 
     /// <summary>False for a container that was refused an address, so that it is tried again.</summary>
     private static bool IsKnown(Attachment? known, AttachedContainer container) =>

@@ -11,8 +11,8 @@ internal static partial class DispatchLog
     [LoggerMessage(2, LogLevel.Warning, "Node {Node} missed its heartbeats and is down")]
     public static partial void NodeDown(this ILogger log, NodeId node);
 
-    [LoggerMessage(3, LogLevel.Warning, "The reports of {Count} nodes could not be stored: {Reason}")]
-    public static partial void ReportsDropped(this ILogger log, int count, string reason);
+    [LoggerMessage(3, LogLevel.Debug, "A report of node {Node} could not be stored: {Reason}")]
+    public static partial void ReportDropped(this ILogger log, NodeId node, string reason);
 
     [LoggerMessage(4, LogLevel.Warning, "This manager did not run for {Seconds:0.0} s: this time does not count as silence of the nodes")]
     public static partial void Stalled(this ILogger log, double seconds);

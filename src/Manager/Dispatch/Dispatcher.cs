@@ -23,11 +23,12 @@ internal sealed class Dispatcher : IDispatcher
     private readonly TimeProvider time;
     private readonly ILogger log;
     private readonly SessionTable sessions;
-    private readonly EndpointMapCache endpoints = new();
     private readonly NodeRegistrar registration;
     private readonly ReportWriter reports;
     private readonly HeartbeatMonitor watch;
-    private readonly DeferredStops deferredStops;
+
+    /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
+    private volatile DispatchLoop? dispatch;
 
     internal Dispatcher(Cluster cluster, DispatcherOptions options, TimeProvider time, ILogger log)
     {
@@ -39,18 +40,24 @@ internal sealed class Dispatcher : IDispatcher
         registration = new(cluster, sessions, time);
         reports = new(cluster, sessions.NotLeading, time, log);
         watch = new(cluster, sessions, time, log);
-        deferredStops = new(sessions, time, log);
     }
 
     /// <summary>The sessions of the nodes.</summary>
     internal SessionTable Sessions => sessions;
 
+    private TimeSpan Spread => Heartbeats.Spread(cluster.Current.Nodes.Count);
+
     /// <summary>Serves sessions for one term of leadership.</summary>
     internal async Task RunAsync(CancellationToken stop)
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var loop = dispatch = new(cluster, time, log);
         sessions.Begin(term.Token);
-        Task[] loops = [reports.RunAsync(term.Token), registration.RunAsync(term.Token), watch.RunAsync(term.Token)];
+        Task[] loops =
+        [
+            reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
+            watch.RunAsync(term.Token), loop.WatchStateAsync(term.Token), loop.RunAsync(term.Token),
+        ];
         try
         {
             await await Task.WhenAny(loops); // none ends by itself: the first one to end has failed or was stopped
@@ -59,7 +66,6 @@ internal sealed class Dispatcher : IDispatcher
         {
             sessions.End();
             term.Cancel();
-            reports.RefuseWaiting();
             // The next term starts the loops again, and none may run twice.
             await Task.WhenAll(loops)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -70,48 +76,31 @@ internal sealed class Dispatcher : IDispatcher
     {
         var node = request.NodeId;
         using var session = sessions.Open(request, stop);
+        var loop = dispatch!;
         try
         {
             // Sent at once, so that the node can tell a busy leader from one that is gone.
-            var sent = SentState.Nothing with { Sequence = 1 };
-            yield return new() { SessionId = session.Id, Sequence = sent.Sequence, Partial = true };
+            yield return new() { SessionId = session.Id, Sequence = NodeFeed.OpeningSequence, Partial = true, Spread = Spread };
             // A manager that has lost the leadership without knowing it would send a set without the newest tasks, and the node would
             // remove those.
             await session.BeginAsync(() => cluster.FreshAsync(session.Ended), stop);
             await registration.RegisterAsync(session, stop);
             log.SessionOpened(node, session.Id);
-            var held = DeregistrationPlan.None;
-            while (true)
+            while (await loop.NextAsync(session, stop) is { } messages)
             {
-                var state = cluster.Current;
-                if (state.Nodes.TryGetValue(node, out var stored) && stored.Status.State == NodeState.Down)
-                {
-                    // The command that marks the node as down was already on its way to the log when this session began.
+                // A queue, so that an idle session does not keep all parts of a large message alive.
+                while (messages.TryDequeue(out var message))
+                    yield return message;
+                // The command that marks the node as down was already on its way to the log when this session began.
+                if (cluster.Current.Nodes.GetValueOrDefault(node) is { Status.State: NodeState.Down })
                     await registration.RegisterAsync(session, stop);
-                    continue;
-                }
-
-                var map = endpoints.For(state);
-                held = deferredStops.Next(map, node, sent, held);
-                (var message, sent) = AssignmentPlan.Plan(map, node, session.Id, sent, held);
-                if (message is { Partial: true })
-                {
-                    yield return message;
-                    continue;
-                }
-
-                sessions.Sent(session, state, message);
-                session.Sent(state, sent.Sequence);
-                if (message is not null)
-                    yield return message;
-                if (!await session.NewerAsync(
-                    cluster, state, held == DeregistrationPlan.None ? null : ends => deferredStops.OverAsync(held, map, node, ends), stop))
-                    yield break;
             }
         }
         finally
         {
             sessions.Close(node, session);
+            session.End();
+            loop.Close(session);
         }
     }
 
@@ -120,7 +109,11 @@ internal sealed class Dispatcher : IDispatcher
         var period = sessions.Period;
         if (sessions.Heard(request, period))
             registration.Changed();
-        return Task.FromResult(new HeartbeatReply { Period = period * (1 - (options.Jitter() / 2)), Time = time.GetUtcNow() });
+        var session = sessions.Get(request.NodeId, request.SessionId);
+        if (session.Confirm(request.Endpoints))
+            dispatch!.Confirm(session, request.Endpoints);
+        return Task.FromResult(
+            new HeartbeatReply { Period = period * (1 - (options.Jitter() / 2)), Time = time.GetUtcNow(), Spread = Spread });
     }
 
     public async Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop)
@@ -151,7 +144,7 @@ internal sealed class Dispatcher : IDispatcher
             {
                 var state = cluster.Current;
                 if (AttachedPlan.Addresses(state, request) is { } addresses)
-                    return new() { Addresses = addresses, Sequence = await session.SentAsync(state, ends.Token) };
+                    return new() { Addresses = addresses, Sequence = await dispatch!.FlushAsync(session, ends.Token) };
                 await cluster.NewerThanAsync(state, StateParts.Members | StateParts.Work, ends.Token);
             }
         }

@@ -18,6 +18,8 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
     /// </summary>
     private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(500);
 
+    private const int MaxNodesPerEntry = 1000;
+
     internal async Task RunAsync(CancellationToken stop)
     {
         TimeSpan? awake = null;
@@ -30,8 +32,11 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
             var late = sessions.TakeLate(now, asleep);
             foreach (var node in late)
                 log.NodeDown(node);
-            if (late.Count > 0 && !await DownAsync(late, stop))
-                sessions.Expect(late, now + sessions.Period); // not stored, so it is tried again
+            foreach (var some in late.Chunk(MaxNodesPerEntry))
+            {
+                if (!await DownAsync(some, stop))
+                    sessions.Expect(some, now + sessions.Period); // not stored, so it is tried again
+            }
 
             // No new deadline can be closer than one period: that of a new session is three periods away.
             var (next, period) = (sessions.NextDeadline, sessions.Period);

@@ -18,7 +18,14 @@ internal sealed class Heartbeats
     /// </summary>
     private static readonly TimeSpan LeaderSearchTime = TimeSpan.FromSeconds(4);
 
+    // All stored times are less the time in which this manager did not run, so that extending them all costs nothing.
     private readonly Dictionary<NodeId, TimeSpan> deadlines = [];
+    private readonly SortedSet<(TimeSpan Deadline, NodeId Node)> byDeadline = [];
+
+    /// <summary>The nodes that have not been heard in this term. They share one deadline.</summary>
+    private readonly HashSet<NodeId> awaited = [];
+    private TimeSpan graceEnd;
+    private TimeSpan extension;
 
     /// <summary>
     /// The period for a number of nodes: the requested one, or a longer one if that would cause too many heartbeats a second.
@@ -33,30 +40,71 @@ internal sealed class Heartbeats
     /// The grace period in which a new leader waits for nodes that it has not heard from. A live node has opened its session by then, so
     /// that a change of leader moves no task.
     /// </summary>
-    internal static TimeSpan Grace(TimeSpan period) => (period * 2) + LeaderSearchTime;
+    internal static TimeSpan Grace(TimeSpan period, int nodes) => (period * 2) + LeaderSearchTime + (Spread(nodes) * 2);
 
-    internal void Heard(NodeId node, TimeSpan now, TimeSpan period) => deadlines[node] = now + (period * MaxMissed);
+    /// <summary>See <see cref="Shared.Protocol.HeartbeatReply.Spread"/>.</summary>
+    internal static TimeSpan Spread(int nodes) => nodes <= MaxPerSecond ? TimeSpan.Zero : Period(TimeSpan.Zero, nodes);
+
+    internal TimeSpan? Next => extension + (byDeadline.Count == 0 ? (awaited.Count == 0 ? null : graceEnd)
+        : awaited.Count > 0 && graceEnd < byDeadline.Min.Deadline ? graceEnd : byDeadline.Min.Deadline);
+
+    /// <summary>Begins a term, in which these nodes have until then to open a session.</summary>
+    internal void Begin(IEnumerable<NodeId> nodes, TimeSpan until)
+    {
+        deadlines.Clear();
+        byDeadline.Clear();
+        awaited.Clear();
+        awaited.UnionWith(nodes);
+        (graceEnd, extension) = (until, TimeSpan.Zero);
+    }
+
+    /// <summary>
+    /// The grace period lasts at least one period after each node's first session: while nodes still arrive, the others may be waiting for
+    /// this manager to accept their connections.
+    /// </summary>
+    internal void Heard(NodeId node, TimeSpan now, TimeSpan period)
+    {
+        if (awaited.Remove(node) && now + period - extension > graceEnd)
+            graceEnd = now + period - extension;
+        Set(node, now + (period * MaxMissed));
+    }
 
     /// <summary>Gives a node that has no session yet until then to open one.</summary>
-    internal void Expect(NodeId node, TimeSpan until) => deadlines.TryAdd(node, until);
-
-    internal TimeSpan? Next => deadlines.Count == 0 ? null : deadlines.Values.Min();
+    internal void Expect(NodeId node, TimeSpan until)
+    {
+        if (!deadlines.ContainsKey(node))
+            Set(node, until);
+    }
 
     /// <summary>Removes and returns the nodes whose time is over, in the order of their ids.</summary>
     internal IReadOnlyList<NodeId> TakeLate(TimeSpan now)
     {
-        var late = deadlines.Where(d => d.Value <= now).Select(d => d.Key).Order().ToList();
-        foreach (var node in late)
-            deadlines.Remove(node);
+        var late = new List<NodeId>();
+        if (awaited.Count > 0 && graceEnd + extension <= now)
+        {
+            late.AddRange(awaited);
+            awaited.Clear();
+        }
+
+        while (byDeadline.Count > 0 && byDeadline.Min is var first && first.Deadline + extension <= now)
+        {
+            byDeadline.Remove(first);
+            deadlines.Remove(first.Node);
+            late.Add(first.Node);
+        }
+
+        late.Sort();
         return late;
     }
 
     /// <summary>Extends all deadlines by a time in which this manager did not run and could not receive heartbeats.</summary>
-    internal void Extend(TimeSpan asleep)
-    {
-        foreach (var node in deadlines.Keys.ToList())
-            deadlines[node] += asleep;
-    }
+    internal void Extend(TimeSpan asleep) => extension += asleep;
 
-    internal void Clear() => deadlines.Clear();
+    private void Set(NodeId node, TimeSpan deadline)
+    {
+        if (deadlines.TryGetValue(node, out var before))
+            byDeadline.Remove((before, node));
+        deadlines[node] = deadline - extension;
+        byDeadline.Add((deadline - extension, node));
+    }
 }

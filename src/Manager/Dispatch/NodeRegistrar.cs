@@ -17,28 +17,34 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
 {
     private readonly Mailbox<bool> descriptionChanges = new(1, OverflowPolicy.DropNewest);
 
+    private readonly BatchWriter<RegisterNode> writer = new(
+        cluster, some => some is [var only] ? only : new Turn([.. some]) { At = some[^1].At },
+        register => ModelJson.Write(register.Description).Length + register.Conditions.Sum(c => c.Message.Length), sessions.NotLeading);
+
     /// <summary>A node's description has changed.</summary>
     internal void Changed() => descriptionChanges.TrySend(true);
 
-    /// <summary>Stores the changes. Runs apart from the heartbeats, which must not wait for the log.</summary>
-    internal async Task RunAsync(CancellationToken stop)
+    /// <summary>Writes the registrations of one term.</summary>
+    internal Task WriteAsync(CancellationToken stop) => writer.RunAsync(stop);
+
+    /// <summary>Stores changed descriptions. Runs apart from the heartbeats, which must not wait for the log.</summary>
+    internal async Task FollowDescriptionsAsync(CancellationToken stop)
     {
         while (await descriptionChanges.Reader.WaitToReadAsync(stop))
         {
-            while (descriptionChanges.Reader.TryRead(out _))
-            {
-            }
+            descriptionChanges.Reader.TryRead(out _);
+            await Task.WhenAll([.. sessions.TakeChangedDescriptions().Select(StoreAsync)]);
+        }
 
-            foreach (var session in sessions.TakeChangedDescriptions())
+        async Task StoreAsync(Session session)
+        {
+            try
             {
-                try
-                {
-                    await RegisterAsync(session, stop);
-                }
-                catch (RpcException)
-                {
-                    // The session has ended: the next one starts with the whole description.
-                }
+                await RegisterAsync(session, stop);
+            }
+            catch (RpcException)
+            {
+                // The session has ended: the next one starts with the whole description.
             }
         }
     }
@@ -56,17 +62,19 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         {
             At = time.GetUtcNow(), Conditions = request.Conditions,
         };
-        await session.BeginAsync(WriteAsync, caller);
+        await session.BeginAsync(StoreAsync, caller);
 
-        async Task WriteAsync()
+        async Task StoreAsync()
         {
-            if ((await cluster.ProposeAsync(register, session.Ended)).Refusal is { IsFault: true } refusal)
-                throw new RpcException(RpcStatus.Internal, refusal.Message); // the agent tries again after growing delays
+            // The agent tries again after growing delays.
+            if ((await writer.WriteAsync([register], session.Ended)).Count > 0)
+                throw new RpcException(RpcStatus.Internal, $"the registration of node {request.NodeId} could not be applied");
         }
     }
 
     /// <summary>Whether all managers know conditions.</summary>
-    internal static bool StoresConditions(ClusterState state) => ClusterCapabilities.NodeConditions.IsAvailable(state.Nodes.Values);
+    internal static bool StoresConditions(ClusterState state) =>
+        ClusterCapabilities.NodeConditions.IsAvailable(state.NodeIndex.Managers.Values);
 
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }

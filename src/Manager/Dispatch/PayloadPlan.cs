@@ -9,13 +9,15 @@ namespace Orchestrator.Manager.Dispatch;
 /// Decides which secrets, configs and registry credentials a node is sent or has to delete. It has only those of its own tasks that have
 /// not ended. Their bytes never change, so it is enough to remember the ids that were sent.
 /// </summary>
-/// <param name="More">True if there are more, which do not fit into this message.</param>
 internal sealed record PayloadPlan(
     IReadOnlyList<AssignedPayload> Secrets, IReadOnlyList<AssignedPayload> Configs, IReadOnlyList<AssignedLogin> Logins,
-    IReadOnlyList<string> Removed, bool More)
+    IReadOnlyList<string> Removed)
 {
-    /// <summary>A quarter of the longest message: base64 adds a third, and the tasks need space, too.</summary>
-    internal const int MaxBytes = 16 << 20;
+    internal static PayloadPlan None { get; } = new([], [], [], []);
+
+    /// <summary>Whether the task's node may need a payload for it.</summary>
+    internal static bool Concerns(ClusterState state, ServiceTask task) =>
+        task.Spec.ContainerSpec is { Secrets.Count: > 0 } or { Configs.Count: > 0 } || state.RegistryLogins.ContainsKey(task.ServiceId);
 
     internal bool IsEmpty => Secrets.Count + Configs.Count + Logins.Count + Removed.Count == 0;
 
@@ -26,41 +28,24 @@ internal sealed record PayloadPlan(
             .Distinct(ReferenceEqualityComparer.Instance)
             .Cast<ContainerSpec>().Where(s => s.Secrets.Count + s.Configs.Count > 0).ToList();
         if (specs.Count == 0 && logins.Count == 0 && sent.IsEmpty)
-            return new([], [], [], [], false);
+            return None;
         var secrets = Ids(specs.SelectMany(s => s.Secrets).Select(r => r.SecretId));
         var configs = Ids(specs.SelectMany(s => s.Configs).Select(r => r.ConfigId));
-        var left = MaxBytes;
-        var more = false;
         return new(
             Take(secrets.Except(sent).Select(id => state.Secrets.GetValueOrDefault(id))),
             Take(configs.Except(sent).Select(id => state.Configs.GetValueOrDefault(id))),
             [.. logins.Where(l => !sent.Contains(l.Id))
                 .Select(l => new AssignedLogin { Id = l.Id, ServiceId = l.ServiceId, Credentials = l.Credentials })],
-            [.. sent.Except(secrets).Except(configs).Except(logins.Select(l => l.Id)).Order(StringComparer.Ordinal)],
-            more);
+            [.. sent.Except(secrets).Except(configs).Except(logins.Select(l => l.Id)).Order(StringComparer.Ordinal)]);
 
         // A payload that was removed while its tasks still run is not sent: the nodes have it already, or report that it is missing.
-        List<AssignedPayload> Take(IEnumerable<StoredPayload?> wanted)
-        {
-            var taken = new List<AssignedPayload>();
-            foreach (var payload in wanted.OfType<StoredPayload>())
+        static List<AssignedPayload> Take(IEnumerable<StoredPayload?> wanted) =>
+        [
+            .. wanted.OfType<StoredPayload>().Select(p => new AssignedPayload
             {
-                var data = payload.Content.Data ?? [];
-                if (left < data.Length)
-                {
-                    more = true;
-                    break;
-                }
-
-                left -= data.Length;
-                taken.Add(new()
-                {
-                    Id = payload.Id, Name = payload.Content.Name, Data = data, Template = payload.Content.Templating?.Name == "golang",
-                });
-            }
-
-            return taken;
-        }
+                Id = p.Id, Name = p.Content.Name, Data = p.Content.Data ?? [], Template = p.Content.Templating?.Name == "golang",
+            }),
+        ];
     }
 
     internal ImmutableHashSet<string> After(ImmutableHashSet<string> sent) =>

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -12,9 +11,8 @@ namespace Orchestrator.Manager.Dispatch;
 internal sealed class Session(string id, SessionRequest request, CancellationTokenSource end) : IDisposable
 {
     private readonly Lock guard = new();
-    private readonly AsyncSignal sentMore = new();
-    private volatile LastSent? lastSent;
     private volatile SessionRequest request = request;
+    private ulong confirmed;
     private bool disposed;
 
     internal string Id { get; } = id;
@@ -26,9 +24,6 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
 
     /// <summary>The node's description has changed and is not stored yet. Protected by the session table's lock.</summary>
     internal bool HasNewDescription { get; set; }
-
-    /// <summary>The endpoint table that the node has applied. Protected by the session table's lock.</summary>
-    internal EndpointProgress Progress { get; } = new();
 
     /// <summary>Protected by the session table's lock.</summary>
     internal ConditionThrottle Conditions { get; } = new(request.Conditions);
@@ -63,56 +58,15 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
         }
     }
 
+    /// <summary>Records the message whose endpoints the node has applied. False if its last heartbeat named the same one.</summary>
+    internal bool Confirm(ulong sequence) => Interlocked.Exchange(ref confirmed, sequence) != sequence;
+
     internal void End()
     {
         lock (guard)
         {
             if (!disposed)
                 end.Cancel();
-        }
-    }
-
-    /// <summary>This message brought the node up to date with the state.</summary>
-    internal void Sent(ClusterState state, ulong sequence)
-    {
-        lastSent = new(state, sequence);
-        sentMore.NotifyAll();
-    }
-
-    /// <summary>
-    /// Completes with the number of the message that brought the node up to date with this state, or with one that is the same for it.
-    /// </summary>
-    internal async Task<ulong> SentAsync(ClusterState state, CancellationToken stop) => (await sentMore.UntilAsync(
-        () => lastSent is { } last && (last.State.Index >= state.Index || !state.Differs(last.State, StateParts.Members | StateParts.Work))
-            ? last
-            : null, stop)).Sequence;
-
-    /// <summary>
-    /// Waits for a newer state or for the other event. False when the session has ended. If the caller has gone, its own exception is
-    /// thrown.
-    /// </summary>
-    internal async Task<bool> NewerAsync(Cluster cluster, ClusterState seen, Func<CancellationToken, Task>? other, CancellationToken caller)
-    {
-        const StateParts parts = StateParts.Members | StateParts.Work; // payloads are sent with the tasks that use them
-        try
-        {
-            if (other is null)
-            {
-                await cluster.NewerThanAsync(seen, parts, Ended);
-                return true;
-            }
-
-            using var ends = CancellationTokenSource.CreateLinkedTokenSource(Ended);
-            Task[] waits = [cluster.NewerThanAsync(seen, parts, ends.Token), other(ends.Token)];
-            await await Task.WhenAny(waits);
-            ends.Cancel();
-            await Task.WhenAll(waits)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            return true;
-        }
-        catch (OperationCanceledException) when (!caller.IsCancellationRequested)
-        {
-            return false;
         }
     }
 
@@ -124,6 +78,4 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
             end.Dispose();
         }
     }
-
-    private sealed record LastSent(ClusterState State, ulong Sequence);
 }

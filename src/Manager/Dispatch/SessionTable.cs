@@ -9,8 +9,8 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
-/// The nodes' open sessions during one term of leadership, with each node's heartbeat deadline and the endpoint table that it has applied.
-/// One lock protects all of it, also the <see cref="Session"/> members that say so.
+/// The nodes' open sessions during one term of leadership, with each node's heartbeat deadline. One lock protects all of it, also the
+/// <see cref="Session"/> members that say so. The dispatch loop never takes that lock, so its work does not delay a heartbeat.
 /// </summary>
 /// <param name="leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
 internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSource ids, TimeProvider time)
@@ -18,7 +18,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     private readonly Lock guard = new();
     private readonly Dictionary<NodeId, Session> open = [];
     private readonly Heartbeats heartbeats = new();
-    private readonly AsyncSignal progressed = new();
+    private readonly List<Session> described = [];
     private readonly long began = time.GetTimestamp();
     private CancellationToken? running;
 
@@ -66,10 +66,10 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     {
         lock (guard)
         {
-            heartbeats.Clear();
-            var grace = Now + Heartbeats.Grace(Period);
-            foreach (var node in cluster.Current.Nodes.Values.Where(n => n.Status.State != NodeState.Down))
-                heartbeats.Expect(node.Id, grace);
+            var nodes = cluster.Current.Nodes;
+            heartbeats.Begin(
+                nodes.Values.Where(n => n.Status.State != NodeState.Down).Select(n => n.Id), Now + Heartbeats.Grace(Period, nodes.Count));
+            described.Clear();
             running = term;
         }
     }
@@ -123,7 +123,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
-    /// <summary>Records that the node is alive, which endpoint table it uses, and its description if that has changed.</summary>
+    /// <summary>Records that the node is alive, and its description if that has changed.</summary>
     /// <returns>Whether the node has something to store.</returns>
     internal bool Heard(HeartbeatRequest heartbeat, TimeSpan period)
     {
@@ -133,8 +133,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             var session = Get(heartbeat.NodeId, heartbeat.SessionId);
             heartbeats.Heard(heartbeat.NodeId, Now, period);
             HeartbeatCount.Add();
-            if (session.Progress.Applied(heartbeat.Endpoints))
-                progressed.NotifyAll();
+            var wasListed = session.HasNewDescription;
             if (heartbeat.Description is { } offered)
                 session.SetDescription(offered);
             if (conditions is not null)
@@ -145,6 +144,8 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             if (state.Nodes.TryGetValue(heartbeat.NodeId, out var node)
                 && session.Conditions.Take(node.Status.Conditions, Now) is { } due && NodeRegistrar.StoresConditions(state))
                 session.SetDescription(due);
+            if (session.HasNewDescription && !wasListed)
+                described.Add(session);
             return session.HasNewDescription;
         }
     }
@@ -182,34 +183,12 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     {
         lock (guard)
         {
-            List<Session> changed = [.. open.Values.Where(s => s.HasNewDescription)];
+            List<Session> changed = [.. described.Where(s => !s.Ended.IsCancellationRequested)];
+            described.Clear();
             changed.ForEach(s => s.HasNewDescription = false);
             return changed;
         }
     }
-
-    /// <summary>The progress of the nodes that may send clients to this node's tasks.</summary>
-    internal IReadOnlyList<NodeProgress> Others(EndpointMap map, NodeId node)
-    {
-        lock (guard)
-        {
-            return [.. map.Placements.DataAddresses.Keys.Where(n => n != node && map.State.Nodes[n].Status.State == NodeState.Ready)
-                .Select(n => open.TryGetValue(n, out var other) ? new NodeProgress(n, other.Progress.Index) : new(n, 0))];
-        }
-    }
-
-    /// <summary>Records that the node is up to date with the state, by this message or without one.</summary>
-    internal void Sent(Session session, ClusterState state, Assignments? message)
-    {
-        lock (guard)
-        {
-            if (session.Progress.Sent(state.Index, message?.Endpoints is null ? null : message.Sequence))
-                progressed.NotifyAll();
-        }
-    }
-
-    /// <summary>Waits until a node has applied a newer endpoint table.</summary>
-    internal Task ProgressAsync(CancellationToken stop) => progressed.NextAsync(stop);
 
     internal RpcException NotLeading() => leader() is { Length: > 0 } address
         ? new(RpcStatus.Unavailable, $"this manager is not the leader: {address} is")

@@ -9,6 +9,7 @@ namespace Orchestrator.Shared.Protocol;
 /// <summary>
 /// The dispatcher of the leading manager. To open a session it asks all known managers: it follows the hint in a refusal, asks others while
 /// one is silent, and remembers the managers that the session names. Heartbeats and reports go to the manager that holds the session.
+/// Tables travel as differences, and the caller gets them in full.
 /// </summary>
 /// <remarks>
 /// For one agent, with one session at a time. Does not use <c>ConfigureAwait(false)</c>, so that a simulation can replay it.
@@ -19,6 +20,10 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     private volatile IReadOnlyList<ManagerPeer> managers = options.Managers;
     private volatile SessionAttempt? current;
     private string? lost;
+
+    /// <summary>The last <see cref="HeartbeatReply.Spread"/>, in ticks.</summary>
+    private long spreadTicks;
+    private bool hasSearched;
 
     /// <summary>The last known managers.</summary>
     public IReadOnlyList<ManagerPeer> Managers => managers;
@@ -31,14 +36,21 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
 
     public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
-        var found = await FindAsync(options.Complete(request), stop);
+        var spread = TimeSpan.FromTicks(Volatile.Read(ref spreadTicks));
+        if (spread > TimeSpan.Zero)
+            await Task.Delay((spread * options.Jitter() / (hasSearched ? 4 : 1)).RoundedUp(), options.Time, stop);
+        hasSearched = true;
+        var found = await FindAsync(options.Complete(request) with { AcceptsDifferences = true }, spread, stop);
+        hasSearched = false;
+        Volatile.Write(ref spreadTicks, found.Messages.Current.Spread.Ticks);
+        var assembler = new AssignmentAssembler();
         lost = found.Peer.Address; // however the session ends, this manager is asked last for the next one
         current = found;
         try
         {
             do
             {
-                var message = found.Messages.Current;
+                var message = assembler.Assemble(found.Messages.Current);
                 if (message.Managers is { Count: > 0 } reported)
                     managers = reported;
                 options.OnMessage(message);
@@ -59,7 +71,9 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
         var session = Current();
         try
         {
-            return await session.CallAsync((manager, ends) => manager.HeartbeatAsync(request, ends), stop);
+            var reply = await session.CallAsync((manager, ends) => manager.HeartbeatAsync(request, ends), stop);
+            Volatile.Write(ref spreadTicks, reply.Spread.Ticks);
+            return reply;
         }
         catch (RpcException failure) when (failure.Status is RpcStatus.DeadlineExceeded or RpcStatus.Unavailable)
         {
@@ -87,10 +101,12 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     private SessionAttempt Current() => current ?? throw new RpcException(RpcStatus.Unavailable, "this node has no session with a manager");
 
     /// <summary>Asks managers until one sends its first message.</summary>
-    private async Task<SessionAttempt> FindAsync(SessionRequest request, CancellationToken stop)
+    /// <param name="spread">Extends the timeouts: a handshake that is given up has cost a busy leader as much as one that succeeds.</param>
+    private async Task<SessionAttempt> FindAsync(SessionRequest request, TimeSpan spread, CancellationToken stop)
     {
+        var timeout = options.Timeout + spread;
         var began = options.Time.GetTimestamp();
-        var order = new DialOrder(managers, lost, options.HedgeDelay, options.RetryBackoff, options.Jitter);
+        var order = new DialOrder(managers, lost, options.HedgeDelay + (spread / 10), options.RetryBackoff, options.Jitter);
         var reasons = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var silences = new Dictionary<string, int>(StringComparer.Ordinal);
         var asked = new List<SessionAttempt>();
@@ -101,19 +117,17 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
             {
                 stop.ThrowIfCancellationRequested();
                 var now = Now();
-                if (now >= options.Timeout)
+                if (now >= timeout)
                     throw None(asked, reasons);
                 while (order.Take(now) is { } peer)
                 {
                     if (Link(peer) is { } link)
-                        asked.Add(
-                            new(peer, link, request,
-                                now + options.FirstMessageTimeout.Delay(1 + silences.GetValueOrDefault(peer.Address), 0), stop));
+                        asked.Add(new(peer, link, request, now + FirstMessageTimeout(peer), stop));
                     else
                         Refuse(peer, $"'{peer.Address}' is not a valid address", leader: null);
                 }
 
-                await AnyAsync(asked, Earlier(order.Next, asked.Select(s => s.Deadline).Append(options.Timeout).Min()) - now, stop);
+                await AnyAsync(asked, Earlier(order.Next, asked.Select(s => s.Deadline).Append(timeout).Min()) - now, stop);
                 await LeaveSilentAsync();
                 foreach (var done in asked.Where(s => s.First.IsCompleted).ToList())
                 {
@@ -138,6 +152,9 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
 
             Forget(asked, found);
         }
+
+        TimeSpan FirstMessageTimeout(ManagerPeer peer) =>
+            options.FirstMessageTimeout.Delay(1 + silences.GetValueOrDefault(peer.Address), 0) + (spread / 2);
 
         // Not by the wall clock, which may be set back during the search.
         TimeSpan Now() => options.Time.GetElapsedTime(began);

@@ -16,6 +16,8 @@ public sealed record SessionRequest
     public string DataAddress { get => field ?? ""; init; } = "";
     /// <summary>The node's conditions. Releases before 0.11.0 neither send nor read them.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
+    /// <summary>The node reads the session through an <see cref="AssignmentAssembler"/>. Releases before 0.11.0 do not.</summary>
+    public bool AcceptsDifferences { get; init; }
 }
 
 /// <summary>A manager and the address of its cluster port.</summary>
@@ -46,8 +48,9 @@ public sealed record Assignments
     /// <summary>True: this is the complete set, and the agent removes everything that is not in it.</summary>
     public bool Complete { get; init; }
     /// <summary>
-    /// True: this message has no tasks. It is the session's first message, or it only has secrets and configs, because these and the tasks
-    /// that need them are too much for one message. The tasks follow; the first message with tasks is complete.
+    /// True: this is the session's first message, or a part of a message that would be too large. The last part is not partial, and the
+    /// first message that is not partial is complete. A part has secrets and configs, and for a node that accepts differences also tasks
+    /// and differences of tables.
     /// </summary>
     public bool Partial { get; init; }
     /// <summary>Secrets that this node's tasks need and that were not sent in this session before. Keep them in memory only.</summary>
@@ -63,8 +66,21 @@ public sealed record Assignments
     public IReadOnlyList<Network>? Networks { get; init; }
     /// <summary>All names, backends and published ports; null: unchanged.</summary>
     public EndpointTable? Endpoints { get; init; }
-    /// <summary>The overlay table for reaching all tasks on other nodes; null: unchanged.</summary>
+    /// <summary>The overlay table for reaching tasks on other nodes; null: unchanged.</summary>
     public OverlayTable? Overlay { get; init; }
+    /// <summary>Replaces <see cref="Endpoints"/> for a node that accepts differences. A session begins with empty tables.</summary>
+    public EndpointChanges? EndpointChanges { get; init; }
+    /// <summary>Replaces <see cref="Overlay"/> in the same way.</summary>
+    public OverlayChanges? OverlayChanges { get; init; }
+    /// <summary>Replaces <see cref="Registry"/> in the same way.</summary>
+    public RegistryChanges? RegistryChanges { get; init; }
+    /// <summary>
+    /// Whether a stop may wait for the node to confirm these endpoints. Null from leaders before release 0.11.0, which wait for all tables.
+    /// </summary>
+    public bool? NeedsConfirmation { get; init; }
+    /// <summary>In the session's first message: see <see cref="HeartbeatReply.Spread"/>.</summary>
+    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan Spread { get; init; }
     /// <summary>
     /// All managers of the cluster; null: unchanged. The node stores them, so that it finds another manager when this one is gone.
     /// </summary>
@@ -179,6 +195,13 @@ public sealed record HeartbeatReply
 
     /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>
     public DateTimeOffset? Time { get; init; }
+
+    /// <summary>
+    /// The time over which the nodes of a large cluster spread what all of them would do at once: the search for a new leader, and their
+    /// first heartbeats. Their timeouts grow with it. Zero in a small cluster.
+    /// </summary>
+    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan Spread { get; init; }
 }
 
 /// <summary>A batch of task statuses that a node sends to the dispatcher.</summary>

@@ -60,16 +60,26 @@ public static class DispatcherRpc
         /// <summary>
         /// A manager that does not answer such a small call in this time counts as gone, and the agent looks for another one.
         /// </summary>
-        private static readonly RpcCallOptions HeartbeatOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
+        private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
+
+        private volatile RpcCallOptions heartbeatOptions = new() { Timeout = HeartbeatTimeout };
 
         public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
         {
             await foreach (var assignments in channel.ServerStreamAsync(Session, request, stop: stop))
+            {
+                if (assignments.Sequence == 1)
+                    ScaleTimeout(assignments.Spread);
                 yield return assignments;
+            }
         }
 
-        public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop) =>
-            channel.CallAsync(Heartbeat, request, HeartbeatOptions, stop);
+        public async Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)
+        {
+            var reply = await channel.CallAsync(Heartbeat, request, heartbeatOptions, stop);
+            ScaleTimeout(reply.Spread);
+            return reply;
+        }
 
         public Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop) =>
             channel.CallAsync(Report, report, Short, stop);
@@ -79,5 +89,8 @@ public static class DispatcherRpc
 
         public Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop) =>
             channel.CallAsync(Attach, request, Short, stop);
+
+        /// <summary>Thousands of nodes that give up on a busy leader and connect again would keep it busy.</summary>
+        private void ScaleTimeout(TimeSpan spread) => heartbeatOptions = new() { Timeout = HeartbeatTimeout + (spread / 2) };
     }
 }

@@ -13,8 +13,8 @@ public interface IDispatcher
     IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, CancellationToken stop);
 
     /// <summary>
-    /// Keeps the session alive. The reply says when the next heartbeat is due. When new endpoints have been applied and the cluster has
-    /// other nodes, the agent sends one at once: other nodes' tasks are not stopped before that.
+    /// Keeps the session alive. The reply says when the next heartbeat is due. When endpoints that need a confirmation have been
+    /// applied, the agent sends one at once: other nodes' tasks are not stopped before that.
     /// </summary>
     Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop);
 

@@ -14,7 +14,7 @@ public sealed record OverlayTable
     /// <summary>The UDP port of every node's tunnels.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The data addresses of all other nodes. Only these may send into the tunnels.</summary>
+    /// <summary>The data addresses of the nodes that this one exchanges packets with. Only these may send into the tunnels.</summary>
     public IReadOnlyList<string> Peers { get; init => field = value ?? []; } = [];
 
     /// <summary>
@@ -32,11 +32,6 @@ public sealed record OverlayTable
 
     /// <summary>Tasks on other nodes that are on this node's networks or behind a published port.</summary>
     public IReadOnlyList<RemoteEndpoint> Endpoints { get; init => field = value ?? []; } = [];
-
-    /// <summary>Whether both have the same content.</summary>
-    public bool Matches(OverlayTable? other) => other is not null && Address == other.Address && Port == other.Port
-        && Peers.SequenceEqual(other.Peers) && Keys.SequenceEqual(other.Keys) && Networks.SequenceEqual(other.Networks)
-            && Endpoints.SequenceEqual(other.Endpoints) && Probed.SequenceEqual(other.Probed);
 }
 
 /// <summary>A network for which a node keeps a VXLAN tunnel, as an entry of its <c>OverlayTable</c>.</summary>

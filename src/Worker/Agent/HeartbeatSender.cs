@@ -31,13 +31,16 @@ internal sealed class HeartbeatSender(
 
     /// <summary>Sends heartbeats until the session is cancelled, and cancels the session when a heartbeat fails.</summary>
     /// <param name="request">The request with which the session began.</param>
-    internal async Task SendAsync(string id, SessionRequest request, CancellationTokenSource session)
+    /// <param name="first">The session's first message.</param>
+    internal async Task SendAsync(Assignments first, SessionRequest request, CancellationTokenSource session)
     {
+        var id = first.SessionId;
         var (known, reported) = (request.Description, request.Conditions);
         var watching = Task.WhenAll(
             conditions.WatchAsync(reported, SendNow, session.Token),
             options.TunnelKey?.WatchAsync(known.TunnelKey, SendNow, session.Token) ?? Task.CompletedTask);
-        var period = FirstPeriod * (1 - (options.Jitter() / 2)); // spread out: after a change of leader all nodes begin at the same time
+        // After a change of leader all nodes begin at the same time.
+        var period = (first.Spread > FirstPeriod ? first.Spread : FirstPeriod) * (1 - (options.Jitter() / 2));
         try
         {
             while (true)

@@ -30,6 +30,8 @@ internal sealed class NodeAgent(
     private EndpointTable? endpoints;
     private OverlayTable? tunnels;
     private Task repairing = Task.CompletedTask;
+    private ImmutableHashSet<string> backends = [];
+    private ImmutableHashSet<string> inDns = [];
     private ImmutableHashSet<string> served = [];
     private ImmutableHashSet<string> named = [];
     private bool isAlone = true;
@@ -117,7 +119,7 @@ internal sealed class NodeAgent(
                     conditions.SessionOpened();
                     await reporter.UseSessionAsync(assignments.SessionId, stop);
                     attached?.Begin(assignments.SessionId);
-                    sending = heartbeats.SendAsync(assignments.SessionId, request, session);
+                    sending = heartbeats.SendAsync(assignments, request, session);
                     payloads = NodePayloads.None; // a session begins with the complete set
                 }
                 else if (assignments.Sequence != last + 1)
@@ -192,19 +194,21 @@ internal sealed class NodeAgent(
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState < TaskState.Shutdown))
             await DispatchTaskAsync(task, TaskArrival.Assigned, services, stop);
 
+        var isAwaited = assignments.NeedsConfirmation ?? !isAlone;
         if (!await applying)
             Repair("applying endpoints", async () =>
             {
                 await executor.ApplyEndpointsAsync(endpoints!, stop);
-                heartbeats.InForce(assignments.Sequence, awaited: !isAlone);
+                heartbeats.InForce(assignments.Sequence, isAwaited);
             }, stop);
         else if (assignments.Endpoints is not null)
-            heartbeats.InForce(assignments.Sequence, awaited: !isAlone);
-        var backends = NetworkTables.Backends(endpoints);
+            heartbeats.InForce(assignments.Sequence, isAwaited);
+        if (assignments.Endpoints is not null)
+            (backends, inDns) = (NetworkTables.Backends(endpoints), NetworkTables.DnsAddresses(endpoints));
         // A task got its last connections through this table or, if other nodes had to apply its removal first, through an earlier one.
         var here = runners.Values.SelectMany(r => r.Runner.Addresses).ToList();
-        served = served.Intersect(here).Union(backends);
-        named = named.Intersect(here).Union(NetworkTables.DnsAddresses(endpoints));
+        served = backends.Union(served.Intersect(here));
+        named = inDns.Union(named.Intersect(here));
         inUse.Set(backends, named);
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState >= TaskState.Shutdown))
         {

@@ -43,9 +43,9 @@ public sealed class DeferredStopTests
         var before = lab.Hosts.Take(4).Sum(h => h.Running.Count);
         Update(lab, web, s => s with { Mode = new() { Replicated = new() { Replicas = 0 } } });
         var took = lab.Until(
-            _ => lab.Hosts.Take(4).Sum(h => h.Running.Count) == 0, DeregistrationPlan.MaxWait * 2, "the others' tasks are stopped");
+            _ => lab.Hosts.Take(4).Sum(h => h.Running.Count) == 0, DeferredStops.MaxWait * 2, "the others' tasks are stopped");
         Assert.True(before > 0);
-        Assert.InRange(took, DeregistrationPlan.MaxWait, DeregistrationPlan.MaxWait + TimeSpan.FromSeconds(1));
+        Assert.InRange(took, DeferredStops.MaxWait, DeferredStops.MaxWait + TimeSpan.FromSeconds(1));
     }
 
     private static ServiceId Serve(LivenessLab lab)

@@ -1,8 +1,8 @@
 using Orchestrator.Daemon.Members.Identity;
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager;
+using Orchestrator.Tests.Unit.Manager.Dispatch;
 
 namespace Orchestrator.Tests.Unit.Daemon.Members;
 
@@ -12,7 +12,7 @@ public sealed class RemovedNodesTests
     public void A_worker_learns_of_each_removal_once_and_of_all_in_a_new_session()
     {
         var scene = new Scene(nodes: 4);
-        var (removed, sent) = (new RemovedNodes(), SentState.Nothing);
+        var (removed, dispatch) = (new RemovedNodes(), new DispatchScene(scene));
         Remove("node-3");
         Assert.Equal("node-3", Next());
         Remove("node-4");
@@ -20,7 +20,7 @@ public sealed class RemovedNodesTests
 
         Assert.Equal("node node-3 was removed from this cluster", removed.Refuse(new("node-3")));
         Assert.Null(removed.Refuse(new("node-1")));
-        sent = SentState.Nothing;
+        dispatch.Open(new("node-2"), acceptsDifferences: true);
         Assert.Equal("node-3 node-4", Next());
         removed.Apply(new Assignments { SessionId = "restored", Sequence = 1, Complete = true });
         Assert.Null(removed.Refuse(new("node-3")));
@@ -29,7 +29,7 @@ public sealed class RemovedNodesTests
 
         string Next()
         {
-            (var message, sent) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", sent, DeregistrationPlan.None);
+            var message = dispatch[2].Next();
             removed.Apply(message!);
             return string.Join(' ', message!.RemovedNodes);
         }

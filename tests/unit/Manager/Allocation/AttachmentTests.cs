@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Unit.Manager.Dispatch;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
@@ -86,15 +87,15 @@ public sealed class AttachmentTests
     {
         Report(1, Container("a"));
         Report(3, Container("b"));
-        var (message, _) = Assignments(3);
+        var message = Assignments(3);
         Assert.Equal([new RemoteEndpoint(net, "10.0.1.2", "192.0.2.1")], message!.Overlay!.Endpoints);
         Assert.Equal([net], message.Networks!.Select(n => n.Id));
         Assert.Equal(["a:10.0.1.2", "alias:10.0.1.2,10.0.1.3", "b:10.0.1.3"],
             message.Endpoints!.Names.Select(n => $"{n.Name}:{string.Join(',', n.Addresses)}"));
-        Assert.Empty(Assignments(2).Message!.Networks!);
+        Assert.Empty(Assignments(2)!.Networks!);
 
         scene.Do(new SetNodeState(new("node-1"), NodeState.Down, "silent") { At = scene.Now });
-        (message, _) = Assignments(3);
+        message = Assignments(3);
         Assert.DoesNotContain("a", message!.Endpoints!.Names.Select(n => n.Name));
         Assert.Single(message.Overlay!.Endpoints); // it may be cut from the managers alone
     }
@@ -133,8 +134,7 @@ public sealed class AttachmentTests
 
     private Refusal? Remove() => scene.Do(new RemoveNetwork(net) { At = scene.Now }).Outcome.Refusal;
 
-    private (Assignments? Message, SentState Sent) Assignments(int node) =>
-        AssignmentPlan.Plan(EndpointMap.Build(scene.State), new($"node-{node}"), "s", SentState.Nothing, DeregistrationPlan.None);
+    private Assignments? Assignments(int node) => new DispatchScene(scene)[node].Next();
 
     private AttachedContainer Container(string name, NetworkId? network = null, string address = "") =>
         new() { ContainerId = $"id-{name}", Name = name, NetworkId = network ?? net, Aliases = [name, "alias"], Address = address };

@@ -10,7 +10,9 @@ public sealed class AssignmentTests
 {
     private static readonly NodeId Node = new("node-1");
     private readonly Scene scene = new();
-    private SentState sent = SentState.Nothing;
+    private readonly DispatchScene dispatch;
+
+    public AssignmentTests() => dispatch = new(scene);
 
     [Fact]
     public void The_first_message_is_the_whole_set()
@@ -20,7 +22,7 @@ public sealed class AssignmentTests
         scene.Settle();
         var message = Next()!;
         Assert.True(message.Complete);
-        Assert.Equal(1ul, message.Sequence);
+        Assert.Equal(2ul, message.Sequence);
         Assert.Equal(2, message.Tasks.Count);
         Assert.Equal(["front"], message.Networks!.Select(n => n.Name));
         Assert.NotNull(message.Endpoints);
@@ -39,7 +41,7 @@ public sealed class AssignmentTests
         scene.Settle();
         var message = Next()!;
         Assert.False(message.Complete);
-        Assert.Equal(2ul, message.Sequence);
+        Assert.Equal(3ul, message.Sequence);
         Assert.Equal([2, 3], message.Tasks.Select(t => t.Task.Slot).Order());
         Assert.Null(message.Networks);
     }
@@ -139,15 +141,12 @@ public sealed class AssignmentTests
     }
 
     [Fact]
-    public void The_shared_endpoint_map_is_rebuilt_only_when_nodes_or_tasks_changed()
+    public void A_change_that_concerns_no_node_marks_none()
     {
-        var before = EndpointMap.Build(scene.State);
+        dispatch.Synchronize();
         scene.Do(new CreateSecret(scene.Ids.Next(), new() { Name = "s", Data = [1] }) { At = scene.Now });
-        var after = EndpointMap.Build(scene.State, before);
-        Assert.Same(before.Endpoints, after.Endpoints);
-        Assert.Equal(scene.State.Index, after.State.Index);
-        scene.Create(Scene.Spec("web"));
-        Assert.NotSame(before.Endpoints, EndpointMap.Build(scene.State, after).Endpoints);
+        scene.Create(Scene.Spec("web", 0));
+        Assert.Empty(dispatch.Synchronize());
     }
 
     [Fact]
@@ -219,9 +218,5 @@ public sealed class AssignmentTests
 
     private static IReadOnlyList<string> Addresses(EndpointTable table, string name) => table.Names.Single(n => n.Name == name).Addresses;
 
-    private Assignments? Next()
-    {
-        (var message, sent) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", sent, DeregistrationPlan.None);
-        return message;
-    }
+    private Assignments? Next() => dispatch[Node].Next();
 }

@@ -1,27 +1,144 @@
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
+/// <summary>The tasks of "web" run on node 1. Node 2 has a client on their network, and node 3 has nothing.</summary>
 public sealed class DeferredStopTests
 {
-    private static readonly NodeId Node = new("node-1");
-    private static readonly TimeSpan Start = TimeSpan.FromSeconds(100);
-    private readonly Scene scene = new();
+    private readonly Scene scene = new(nodes: 3);
     private readonly ServiceId web;
-    private readonly SentState sent;
+    private readonly TaskId leaving;
+    private DispatchScene dispatch;
 
     public DeferredStopTests()
     {
+        foreach (var node in Enumerable.Range(1, 3))
+            DispatchScene.Register(scene, node);
         scene.Network("front");
-        web = scene.Create(Scene.On(Scene.Spec("web", 2), "front"));
+        web = scene.Create(On(1, Scene.Spec("web", 2)));
+        scene.Create(On(2, Scene.Spec("client")));
         scene.Settle();
         scene.Obey();
-        (_, sent) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", SentState.Nothing, DeregistrationPlan.None);
+        leaving = scene.Tasks.Single(t => t.Slot == 2).Id;
+        dispatch = new(scene);
+        dispatch.Synchronize();
     }
 
-    /// <summary>Another node that has heard of this state and says nothing more.</summary>
-    private static List<NodeProgress> Others(ulong heard) => [new(new("node-2"), heard)];
+    [Fact]
+    public void A_stop_waits_for_the_nodes_that_were_given_the_backend_and_for_no_other()
+    {
+        ScaleDown();
+        Assert.False(IsStopped());
+        Assert.Null(dispatch[3].Next());
+        dispatch[2].Confirm(); // of the table before
+        Assert.True(dispatch[2].Next()!.NeedsConfirmation);
+        Assert.False(IsStopped());
+        dispatch[2].Confirm();
+        Assert.True(IsStopped());
+    }
+
+    [Fact]
+    public void A_stop_waits_for_the_nodes_that_have_the_task_under_the_name_of_its_service()
+    {
+        scene.Update(web, s => s with { EndpointSpec = new() { Mode = "dnsrr" } });
+        scene.Settle();
+        dispatch.Synchronize();
+        ScaleDown();
+        dispatch[2].Next();
+        Assert.False(IsStopped());
+        dispatch[2].Confirm();
+        Assert.True(IsStopped());
+    }
+
+    [Fact]
+    public void A_stop_waits_for_a_removal_that_began_when_the_task_became_unhealthy()
+    {
+        scene.Report(scene.State.Tasks[leaving], new() { State = TaskState.Running, Err = "unhealthy" }, rules: 7);
+        dispatch[2].Next();
+        ScaleDown();
+        Assert.False(IsStopped());
+        dispatch[2].Confirm();
+        Assert.True(IsStopped());
+    }
+
+    [Fact]
+    public void A_new_backend_needs_no_confirmation()
+    {
+        scene.Update(web, s => s with { Mode = new() { Replicated = new() { Replicas = 3 } } });
+        scene.Settle();
+        scene.Obey();
+        Assert.False(dispatch[2].Next()!.NeedsConfirmation);
+    }
+
+    [Fact]
+    public void A_stalled_node_is_not_waited_for_without_end()
+    {
+        ScaleDown();
+        Assert.False(IsStopped());
+        Assert.Equal(DeferredStops.MaxWait, dispatch.Dispatch.WakeAt);
+        dispatch.Now = DeferredStops.MaxWait - TimeSpan.FromTicks(1);
+        Assert.False(IsStopped());
+        dispatch.Now = DeferredStops.MaxWait;
+        Assert.True(IsStopped());
+    }
+
+    [Fact]
+    public void A_node_that_is_down_is_not_waited_for()
+    {
+        ScaleDown();
+        Assert.False(IsStopped());
+        scene.Do(new SetNodeState(new("node-2"), NodeState.Down, "silent") { At = scene.Now });
+        Assert.True(IsStopped());
+    }
+
+    [Fact]
+    public void A_node_that_reconnects_confirms_the_first_table_of_its_new_session()
+    {
+        ScaleDown();
+        dispatch[2].Next();
+        dispatch.Open(new("node-2"), acceptsDifferences: true);
+        dispatch.Dispatch.Stops.Confirm(new("node-2"), 100);
+        Assert.False(IsStopped());
+        Assert.True(dispatch[2].Next()!.NeedsConfirmation);
+        dispatch[2].Confirm();
+        Assert.True(IsStopped());
+    }
+
+    [Fact]
+    public void Its_node_hears_of_its_successor_and_of_its_end_when_the_wait_is_over()
+    {
+        ScaleDown();
+        scene.Create(On(1, Scene.Spec("other")));
+        scene.Settle();
+        var first = dispatch[1].Next()!;
+        Assert.Equal(TaskState.Running, Assert.Single(first.Tasks).Task.DesiredState);
+        Assert.NotNull(first.Endpoints);
+        Assert.Null(dispatch[1].Next());
+        dispatch[2].Next();
+        dispatch[2].Confirm();
+        Assert.Equal(TaskState.Remove, Assert.Single(dispatch[1].Next()!.Tasks).Task.DesiredState);
+    }
+
+    [Fact]
+    public void A_new_leader_waits_for_every_node_because_it_does_not_know_their_tables()
+    {
+        ScaleDown();
+        dispatch = new(scene);
+        Assert.Equal([TaskState.Running, TaskState.Running], dispatch[1].Next()!.Tasks.Select(t => t.Task.DesiredState));
+        foreach (var node in (int[])[2, 3])
+        {
+            Assert.False(IsStopped());
+            dispatch[node].Next();
+            dispatch[node].Confirm();
+        }
+
+        Assert.True(IsStopped());
+    }
+
+    private static ServiceSpec On(int node, ServiceSpec spec) => Scene.On(
+        spec with { TaskTemplate = spec.TaskTemplate with { Placement = new() { Constraints = [$"node.id==node-{node}"] } } }, "front");
 
     private void ScaleDown()
     {
@@ -29,78 +146,9 @@ public sealed class DeferredStopTests
         scene.Settle();
     }
 
-    [Fact]
-    public void A_task_that_is_to_stop_waits_until_the_other_nodes_have_heard_of_it()
+    private bool IsStopped()
     {
-        Assert.Empty(DeregistrationPlan.Leaving(scene.State, Node, sent));
-        var before = scene.State.Index;
-        ScaleDown();
-        var leaving = DeregistrationPlan.Leaving(scene.State, Node, sent);
-        var task = Assert.Single(leaving);
-        Assert.Equal(2, task.Slot);
-
-        var held = DeregistrationPlan.None.Next(leaving, Others(before), Start);
-        Assert.True(held.Holds(task.Id));
-        Assert.False(held.IsOver(Others(task.Version.Index - 1), Start));
-        Assert.True(held.IsOver(Others(task.Version.Index), Start));
-        Assert.Same(DeregistrationPlan.None, held.Next(leaving, Others(task.Version.Index), Start));
-    }
-
-    [Fact]
-    public void A_stalled_node_is_not_waited_for_without_end()
-    {
-        ScaleDown();
-        var leaving = DeregistrationPlan.Leaving(scene.State, Node, sent);
-        var held = DeregistrationPlan.None.Next(leaving, Others(0), Start);
-        Assert.Equal(Start + DeregistrationPlan.MaxWait, held.Until);
-        held = held.Next(leaving, Others(0), Start + (DeregistrationPlan.MaxWait / 2));
-        Assert.Equal(Start + DeregistrationPlan.MaxWait, held.Until);
-        Assert.Same(DeregistrationPlan.None, held.Next(leaving, Others(0), held.Until));
-    }
-
-    [Fact]
-    public void Its_node_hears_of_its_successor_and_of_its_end_when_the_wait_is_over()
-    {
-        ScaleDown();
-        scene.Create(Scene.On(Scene.Spec("other"), "front"));
-        scene.Settle();
-        var held = DeregistrationPlan.None.Next(DeregistrationPlan.Leaving(scene.State, Node, sent), Others(0), Start);
-        var (first, after) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", sent, held);
-        Assert.Equal(TaskState.Running, Assert.Single(first!.Tasks).Task.DesiredState);
-        Assert.NotNull(first.Endpoints);
-        Assert.Null(AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", after, held).Message);
-        var (second, _) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", after, DeregistrationPlan.None);
-        Assert.Equal(TaskState.Remove, Assert.Single(second!.Tasks).Task.DesiredState);
-    }
-
-    [Fact]
-    public void A_new_leader_does_not_send_the_stop_sooner()
-    {
-        ScaleDown();
-        var leaving = Assert.Single(DeregistrationPlan.Leaving(scene.State, Node, SentState.Nothing));
-        var held = DeregistrationPlan.None.Next([leaving], Others(0), Start);
-        var (first, after) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", SentState.Nothing, held);
-        Assert.Equal([TaskState.Running, TaskState.Running], first!.Tasks.Select(t => t.Task.DesiredState));
-        Assert.Equal(leaving.Id, Assert.Single(DeregistrationPlan.Leaving(scene.State, Node, after)).Id);
-        var (second, _) = AssignmentPlan.Plan(EndpointMap.Build(scene.State), Node, "s", after, DeregistrationPlan.None);
-        Assert.Equal(TaskState.Remove, Assert.Single(second!.Tasks).Task.DesiredState);
-    }
-
-    [Fact]
-    public void A_node_has_heard_of_a_state_when_the_last_table_before_it_is_in_force()
-    {
-        var progress = new EndpointProgress();
-        Assert.True(progress.Sent(10, sequence: null));
-        Assert.Equal(10ul, progress.Index);
-        Assert.False(progress.Sent(11, sequence: 3));
-        Assert.False(progress.Sent(12, sequence: 4));
-        Assert.False(progress.Sent(13, sequence: null)); // nothing new, and the table before it is still under way
-        Assert.Equal(10ul, progress.Index);
-        Assert.False(progress.Applied(2));
-        Assert.True(progress.Applied(3));
-        Assert.Equal(11ul, progress.Index);
-        Assert.True(progress.Applied(5));
-        Assert.Equal(13ul, progress.Index);
-        Assert.False(progress.Applied(5));
+        dispatch[1].Next();
+        return dispatch[1].DesiredStates[leaving] > TaskState.Running;
     }
 }

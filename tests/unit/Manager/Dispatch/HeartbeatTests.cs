@@ -42,6 +42,25 @@ public sealed class HeartbeatTests
     }
 
     [Fact]
+    public void The_grace_period_of_a_new_leader_lasts_while_nodes_still_arrive()
+    {
+        heartbeats.Begin([new("a"), new("b"), new("c")], Second * 6);
+        Assert.Equal(Second * 6, heartbeats.Next);
+        heartbeats.Heard(new("a"), Second * 5.5, Second);
+        heartbeats.Heard(new("b"), Second * 6.25, Second);
+        heartbeats.Heard(new("a"), Second * 7, Second); // not an arrival
+        Assert.Empty(heartbeats.TakeLate(Second * 7));
+        Assert.Equal([new NodeId("c")], heartbeats.TakeLate(Second * 7.25));
+    }
+
+    [Fact]
+    public void Only_a_large_cluster_spreads_its_search_for_a_leader_and_has_time_for_it()
+    {
+        Assert.Equal((TimeSpan.Zero, Second * 6), (Heartbeats.Spread(500), Heartbeats.Grace(Second, 500)));
+        Assert.Equal((Second * 20, Second * 84), (Heartbeats.Spread(10_000), Heartbeats.Grace(Second * 20, 10_000)));
+    }
+
+    [Fact]
     public void A_node_that_was_heard_is_not_expected_again()
     {
         heartbeats.Heard(new("a"), Second, Second);

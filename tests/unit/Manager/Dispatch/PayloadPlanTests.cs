@@ -11,7 +11,9 @@ namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 public sealed class PayloadPlanTests
 {
     private readonly Scene scene = new();
-    private SentState sentState = SentState.Nothing;
+    private readonly DispatchScene dispatch;
+
+    public PayloadPlanTests() => dispatch = new(scene);
 
     [Fact]
     public void A_node_gets_the_secrets_of_its_own_tasks_once_and_forgets_them_with_the_last()
@@ -24,9 +26,7 @@ public sealed class PayloadPlanTests
         var sent = Assert.Single(Next()!.Secrets);
         Assert.Equal(("s", false), (sent.Name, sent.Template));
         Assert.Equal("data of s"u8, sent.Data);
-        Assert.Empty(
-            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None)
-                .Message!.Secrets);
+        Assert.Empty(dispatch[2].Next()!.Secrets);
         scene.Obey();
         Assert.Null(Next());
         scene.Do(new RemoveService(service) { At = scene.Now });
@@ -43,30 +43,28 @@ public sealed class PayloadPlanTests
         scene.Create(PayloadTests.Using(Scene.Spec("web"), ("", "s", "s")));
         scene.Settle();
         Assert.Single(Next()!.Secrets);
-        sentState = SentState.Nothing;
+        dispatch.Open(new("node-1"), acceptsDifferences: true);
         var message = Next()!;
         Assert.True(message.Complete);
         Assert.Single(message.Secrets);
     }
 
-    [Fact]
-    public void More_than_one_message_should_hold_comes_in_parts_before_the_tasks()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void More_than_one_message_should_hold_comes_in_parts_before_the_tasks(bool acceptsDifferences)
     {
         var names = Enumerable.Range(0, 40).Select(i => $"s{i}").ToArray();
         foreach (var name in names)
             scene.Do(new CreateSecret(scene.Ids.Next(), new() { Name = name, Data = new byte[511_999] }) { At = scene.Now });
         scene.Create(PayloadTests.Using(Scene.Spec("web"), [.. names.Select(n => ("", n, n))]));
         scene.Settle();
-        var messages = new List<Assignments>();
-        while (Next() is { } message)
-            messages.Add(message);
-        Assert.Equal([true, false], messages.Select(m => m.Partial));
-        Assert.Equal([false, true], messages.Select(m => m.Complete));
-        Assert.Equal([1ul, 2ul], messages.Select(m => m.Sequence));
-        Assert.Empty(messages[0].Tasks);
-        Assert.Single(messages[1].Tasks);
+        dispatch.Open(new("node-1"), acceptsDifferences).Next();
+        var messages = dispatch[1].Parts;
+        Assert.All(messages.SkipLast(1), m => Assert.Equal((true, false, 0), (m.Partial, m.Complete, m.Tasks.Count)));
+        Assert.Equal((false, true, 1), (messages[^1].Partial, messages[^1].Complete, messages[^1].Tasks.Count));
         Assert.Equal(40, messages.SelectMany(m => m.Secrets).Select(s => s.Id).Distinct().Count());
-        Assert.All(messages, m => Assert.InRange(m.Secrets.Sum(s => s.Data.Length), 0, PayloadPlan.MaxBytes));
+        Assert.All(messages, m => Assert.InRange(m.Secrets.Sum(s => s.Data.Length), 0, MessageSplitter.MaxBytes));
     }
 
     [Fact]
@@ -79,9 +77,7 @@ public sealed class PayloadPlanTests
         scene.Settle();
         var sent = Assert.Single(Next()!.Logins);
         Assert.Equal((service, ann), (sent.ServiceId, sent.Credentials));
-        Assert.Empty(
-            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-2"), "s", SentState.Nothing, DeregistrationPlan.None)
-                .Message!.Logins);
+        Assert.Empty(dispatch[2].Next()!.Logins);
 
         Update(ann);
         Assert.Empty(Next()?.Logins ?? []);
@@ -109,10 +105,5 @@ public sealed class PayloadPlanTests
 
     private void Secret(string name) => scene.Do(new CreateSecret(scene.Ids.Next(), PayloadTests.Spec(name)) { At = scene.Now });
 
-    private Assignments? Next()
-    {
-        (var message, sentState) =
-            AssignmentPlan.Plan(EndpointMap.Build(scene.State), new("node-1"), "s", sentState, DeregistrationPlan.None);
-        return message;
-    }
+    private Assignments? Next() => dispatch[1].Next();
 }

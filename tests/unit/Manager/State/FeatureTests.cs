@@ -1,8 +1,8 @@
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Tests.Unit.Manager.Dispatch;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 
@@ -71,8 +71,7 @@ public sealed class FeatureTests
         scene.Settle();
         Assert.Equal("no suitable node (an older release on 1 node, which lacks a feature that the service needs)",
             scene.Tasks.Single(t => t.Status.State == TaskState.Pending).Status.Err);
-        var table = EndpointPlan.BuildAll(scene.State);
-        int Ports(string node) => EndpointPlan.Part(table, 1, scene.State.Nodes[new(node)], new HashSet<NetworkId>()).Ports.Count;
+        int Ports(string node) => new DispatchScene(scene)[new NodeId(node)].Next()!.Endpoints!.Ports.Count;
         Assert.Equal((1, 0), (Ports("node-1"), Ports("node-2")));
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -8,6 +7,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Tests.Unit.Manager.Dispatch;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 
@@ -108,12 +108,13 @@ public sealed class RegistryCommandTests
     [Fact]
     public void Nodes_get_the_table_again_only_if_it_has_changed()
     {
-        var first = EndpointMap.Build(scene.State);
+        var session = new DispatchScene(scene)[1];
+        Assert.NotNull(session.Next()!.Registry);
         Put("app", "a", "1");
         scene.Create(Scene.Spec("web"));
-        Assert.Same(first.Registry, EndpointMap.Build(scene.State, first).Registry);
+        Assert.Null(session.Next());
         Assert.Null(Do(new SetRegistry(new() { Copies = 3 }) { At = scene.Now }));
-        Assert.Equal(3, EndpointMap.Build(scene.State, first).Registry!.Spec!.Copies);
+        Assert.Equal(3, session.Next()!.Registry!.Spec!.Copies);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 
@@ -33,6 +34,21 @@ public sealed class ManagerSearchTests
         Assert.Equal([$"former at {Old}", $"other at {Other}", $"new at {Old}"], dialled.Distinct());
     }
 
+    [Fact]
+    public async Task A_node_of_a_large_cluster_waits_for_its_part_of_the_spread_before_it_searches_again()
+    {
+        var (clock, leader) = (new FakeTimeProvider(), new StubDispatcher(null) { Spread = TimeSpan.FromSeconds(20) });
+        using var dispatcher = new ClusterDispatcher(
+            new() { Managers = [new() { Address = Old }], Dial = _ => new(leader, null), Jitter = () => 0.5, Time = clock });
+        await SessionAsync(dispatcher);
+        var next = SessionAsync(dispatcher);
+        clock.Advance(TimeSpan.FromSeconds(9.9));
+        Assert.Equal(1, leader.Sessions);
+        clock.Advance(TimeSpan.FromSeconds(0.1));
+        await next;
+        Assert.Equal(2, leader.Sessions);
+    }
+
     /// <param name="hints">Managers that do not lead, with the address that they name.</param>
     private ClusterDispatcher Search(Dictionary<string, string> hints, params ManagerPeer[] managers) => new(new()
     {
@@ -64,12 +80,17 @@ public sealed class ManagerSearchTests
 
     private sealed class StubDispatcher(RpcException? refusal) : IDispatcher
     {
+        internal TimeSpan Spread { get; init; }
+
+        internal int Sessions { get; private set; }
+
         public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
         {
+            Sessions++;
             await Task.Yield();
             if (refusal is not null)
                 throw refusal;
-            yield return new() { SessionId = "leader", Sequence = 1 };
+            yield return new() { SessionId = "leader", Sequence = 1, Spread = Spread };
         }
 
         public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop) => throw new NotSupportedException();

@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
-namespace Orchestrator.Manager.Dispatch;
+namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
 /// <summary>A task's address, and whether a published port may lead to it.</summary>
 internal readonly record struct PlacedEndpoint(RemoteEndpoint Endpoint, bool IsPublished);
@@ -26,13 +26,8 @@ internal sealed record Placements(
     internal ImmutableSortedSet<NodeId> Responders { get; init; } = [];
 }
 
-/// <summary>Builds a node's overlay table: the tasks on other nodes that it must reach, and their nodes.</summary>
-/// <remarks>
-/// A task is listed from its placement until its container is gone, whatever its state. So its first packet can be answered, and a service
-/// that starts or is replaced changes the table twice a task, not at every step. The tasks of a silent node stay listed: it may have lost
-/// only its connection to the managers.
-/// </remarks>
-internal static class OverlayPlan
+/// <summary>The reference for the dispatcher's differences: builds the overlay tables of a small cluster from nothing.</summary>
+internal static class ReferenceOverlay
 {
     /// <summary>Each node probes this many others, and as many probe it. So every node's path is checked at a constant cost.</summary>
     private const int ProbedPeers = 2;
@@ -64,8 +59,8 @@ internal static class OverlayPlan
     {
         var addresses = state.Nodes.Values.Select(n => KeyValuePair.Create(n.Id, DataAddress(n)!)).Where(n => n.Value is not null)
             .ToImmutableSortedDictionary();
-        var published = state.Services.Values.Where(s => s.Endpoint.Ports.Any(p => p.PublishMode == "ingress")).Select(s => s.Id)
-            .ToHashSet();
+        var published = state.Services.Values.Where(s => !s.PendingDelete && s.Endpoint.Ports.Any(p => p.PublishMode == "ingress"))
+            .Select(s => s.Id).ToHashSet();
         var tasks = ImmutableArray.CreateBuilder<PlacedEndpoint>();
         foreach (var task in state.Tasks.Scan().Where(t => t.Status.State >= TaskState.Assigned && !t.IsGone))
         {

@@ -1,21 +1,29 @@
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
-public sealed class ListeningPortsPlanTests
+public sealed class ListeningPortsTests
 {
     private readonly Scene scene = new(2);
     private readonly ServiceId web;
+    private readonly DispatchScene dispatch;
 
-    public ListeningPortsPlanTests()
+    public ListeningPortsTests()
     {
+        dispatch = new(scene);
         scene.Network("back");
         web = scene.Create(Scene.On(Scene.Spec("web", 2), "back"));
         scene.Settle();
     }
 
-    private IReadOnlyList<string> Ports => ListeningPortsPlan.BuildAll(scene.State).GetValueOrDefault(web, []);
+    private IReadOnlyList<string> Ports
+    {
+        get
+        {
+            dispatch.Advance();
+            return dispatch.Dispatch.Listening.For(web);
+        }
+    }
 
     [Fact]
     public void The_newest_running_task_that_listens_names_the_ports()

@@ -1,16 +1,14 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
-namespace Orchestrator.Manager.Dispatch;
+namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
 /// <summary>
-/// Builds the endpoint table, which has the tasks that serve each port and name: those that run and are meant to run, on any node that is
-/// not down.
+/// The reference for the dispatcher's differences: builds the endpoint table of a small cluster from nothing, by a pass over all tasks.
 /// </summary>
-internal static class EndpointPlan
+internal static class ReferenceEndpoints
 {
     /// <summary>
     /// The part of the cluster's table that a node gets: every ingress port, and the names and virtual addresses on its networks.
@@ -78,11 +76,6 @@ internal static class EndpointPlan
         };
     }
 
-    /// <summary>Whether two tables are equal apart from their versions.</summary>
-    internal static bool Same(EndpointTable a, EndpointTable b) =>
-        a.Ports.SequenceEqual(b.Ports, PortComparer) && a.Names.SequenceEqual(b.Names, NameComparer)
-        && a.VirtualAddresses.SequenceEqual(b.VirtualAddresses, VirtualComparer);
-
     private static void Name(
         Service service, List<ServiceTask> tasks, SortedDictionary<(NetworkId, string), SortedSet<string>> names)
     {
@@ -136,13 +129,4 @@ internal static class EndpointPlan
         task.NetworksAttachments.OrderBy(a => state.Networks.GetValueOrDefault(a.NetworkId)?.Internal ?? false);
 
     private static string Plain(string? cidr) => cidr is null ? "" : cidr.Split('/')[0];
-
-    private static readonly EqualityBy<PublishedEndpoint> PortComparer = new(static (a, b) =>
-        a == b || (a with { Backends = [] } == b with { Backends = [] } && a.Backends.SequenceEqual(b.Backends)));
-
-    private static readonly EqualityBy<NamedEndpoint> NameComparer = new(static (a, b) =>
-        a.NetworkId == b.NetworkId && a.Name == b.Name && a.Addresses.SequenceEqual(b.Addresses));
-
-    private static readonly EqualityBy<VirtualEndpoint> VirtualComparer = new(static (a, b) =>
-        a.NetworkId == b.NetworkId && a.Address == b.Address && a.Backends.SequenceEqual(b.Backends));
 }

@@ -1,16 +1,17 @@
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
-public sealed class OverlayPlanTests
+public sealed class OverlayTableTests
 {
     private readonly Scene scene = new(nodes: 3);
+    private readonly DispatchScene dispatch;
 
-    public OverlayPlanTests()
+    public OverlayTableTests()
     {
+        dispatch = new(scene);
         foreach (var i in Enumerable.Range(1, 3))
             Register(i, $"192.0.2.{i}:2377");
     }
@@ -18,32 +19,33 @@ public sealed class OverlayPlanTests
     [Fact]
     public void A_node_knows_the_tasks_elsewhere_on_its_networks_from_their_placement_until_they_are_gone()
     {
-        var front = scene.Network("front");
+        scene.Network("front");
         var id = scene.Create(Scene.On(Scene.Spec("web", 3), "front"));
         scene.Settle();
-        var table = Plan(1, front);
+        var table = Plan(1);
         Assert.Equal(("192.0.2.1", 4789), (table.Address, table.Port));
         Assert.Equal(["192.0.2.2", "192.0.2.3"], table.Peers);
-        Assert.Equal(Elsewhere(1), table.Endpoints);
+        Assert.Equal(Elsewhere(1).Order(TableOrder.Endpoints), table.Endpoints);
         Assert.Equal(2, table.Endpoints.Count);
 
         scene.Obey();
-        Assert.True(table.Matches(Plan(1, front))); // that they run now changes no way
+        Assert.Same(table, Plan(1)); // that they run now changes no way
         scene.Do(new RemoveService(id) { At = scene.Now });
         scene.Settle();
-        Assert.True(table.Matches(Plan(1, front))); // they still answer what they were asked
+        Assert.Same(table, Plan(1)); // they still answer what they were asked
         scene.Obey();
-        Assert.Empty(Plan(1, front).Endpoints);
+        Assert.Empty(Plan(1).Endpoints);
     }
 
     [Fact]
     public void Of_other_networks_a_node_knows_only_the_backends_of_published_ports()
     {
         scene.Network("front");
-        scene.Create(Scene.On(Scene.Spec("inner", 3), "front"));
+        scene.Create(Elsewhere(Scene.On(Scene.Spec("inner", 2), "front")));
         scene.Settle();
         Assert.Empty(Plan(1).Endpoints);
-        scene.Create(Scene.Publishing(Scene.On(Scene.Spec("outer", 3), "front"), new PortConfig { TargetPort = 80, PublishedPort = 8080 }));
+        var port = new PortConfig { TargetPort = 80, PublishedPort = 8080 };
+        scene.Create(Elsewhere(Scene.Publishing(Scene.On(Scene.Spec("outer", 2), "front"), port)));
         scene.Settle();
         Assert.Equal(2, Plan(1).Endpoints.Count);
     }
@@ -52,7 +54,7 @@ public sealed class OverlayPlanTests
     public void The_operators_data_address_goes_before_the_one_of_the_cluster_port()
     {
         Register(2, "192.0.2.2:2377", "198.51.100.2");
-        Assert.Equal(["198.51.100.2", "192.0.2.3"], Plan(1).Peers);
+        Assert.Equal(["192.0.2.3", "198.51.100.2"], Plan(1).Peers);
         Assert.Equal("198.51.100.2", Plan(2).Address);
     }
 
@@ -61,13 +63,13 @@ public sealed class OverlayPlanTests
     [InlineData("[2001:db8::2]:2377")]
     public void A_node_that_no_tunnel_reaches_is_nobodys_peer_and_has_none(string address)
     {
-        var front = scene.Network("front");
+        scene.Network("front");
         scene.Create(Scene.On(Scene.Spec("web", 3), "front"));
         scene.Settle();
         Register(2, address);
-        Assert.Equal(["192.0.2.3"], Plan(1, front).Peers);
-        Assert.Single(Plan(1, front).Endpoints);
-        Assert.Equal(("", 0, 0), (Plan(2, front).Address, Plan(2, front).Peers.Count, Plan(2, front).Endpoints.Count));
+        Assert.Equal(["192.0.2.3"], Plan(1).Peers);
+        Assert.Single(Plan(1).Endpoints);
+        Assert.Equal(("", 0, 0), (Plan(2).Address, Plan(2).Peers.Count, Plan(2).Endpoints.Count));
     }
 
     [Fact]
@@ -75,12 +77,15 @@ public sealed class OverlayPlanTests
     {
         foreach (var i in Enumerable.Range(1, 2))
             Register(i, $"192.0.2.{i}:2377", key: $"key {i}");
-        var plain = scene.Network("plain");
-        var sealedOne = scene.Network("sealed", options: new() { ["encrypted"] = "" });
+        scene.Network("plain");
+        scene.Network("sealed", options: new() { ["encrypted"] = "" });
+        scene.Create(Scene.On(Scene.Spec("first"), "plain") with { Mode = new() { Global = new() } });
         scene.Settle();
-        Assert.Empty(Plan(1, plain).Keys);
-        Assert.Equal([new PeerKey("192.0.2.2", "key 2")], Plan(1, plain, sealedOne).Keys);
-        Assert.Equal([false, true], Plan(1, plain, sealedOne).Networks.Select(n => n.Encrypted));
+        Assert.Empty(Plan(1).Keys);
+        scene.Create(Scene.On(Scene.Spec("second"), "sealed") with { Mode = new() { Global = new() } });
+        scene.Settle();
+        Assert.Equal([new PeerKey("192.0.2.2", "key 2")], Plan(1).Keys);
+        Assert.Equal([false, true], Plan(1).Networks.Select(n => n.Encrypted));
     }
 
     [Fact]
@@ -89,10 +94,12 @@ public sealed class OverlayPlanTests
         var alone = new Scene();
         alone.Do(new RegisterNode(new("node-1"), new(), "192.0.2.1:2377") { At = alone.Now });
         alone.Network("front");
+        alone.Network("back");
+        alone.Create(Scene.On(Scene.Spec("web"), "front", "back"));
         alone.Settle();
-        var table = OverlayPlan.Part(OverlayPlan.BuildAll(alone.State), new("node-1"), [.. alone.State.Networks.Values]);
+        var table = new DispatchScene(alone)[1].Next()!.Overlay!;
         Assert.Empty(table.Peers);
-        Assert.Equal(alone.State.Networks.Count, table.Networks.Select(n => n.Vxlan).Distinct().Count());
+        Assert.Equal(2, table.Networks.Select(n => n.Vxlan).Distinct().Count());
     }
 
     [Fact]
@@ -117,8 +124,14 @@ public sealed class OverlayPlanTests
                 At = scene.Now,
             });
 
-    private OverlayTable Plan(int node, params NetworkId[] existing) =>
-        OverlayPlan.Part(OverlayPlan.BuildAll(scene.State), new($"node-{node}"), [.. existing.Select(n => scene.State.Networks[n])]);
+    private OverlayTable Plan(int node)
+    {
+        dispatch[node].Next();
+        return dispatch[node].Overlay;
+    }
+
+    private static ServiceSpec Elsewhere(ServiceSpec spec) =>
+        spec with { TaskTemplate = spec.TaskTemplate with { Placement = new() { Constraints = ["node.id!=node-1"] } } };
 
     private IEnumerable<RemoteEndpoint> Elsewhere(int node) => scene.State.Tasks.Scan().Where(t => t.NodeId != new NodeId($"node-{node}"))
         .Select(t => new RemoteEndpoint(

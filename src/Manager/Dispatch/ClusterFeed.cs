@@ -1,0 +1,51 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>The <see cref="FeedParts.Cluster"/> of one session. Comparing them costs little, so every message does.</summary>
+internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
+{
+    private IReadOnlyList<ManagerPeer> managers = [];
+    private NodeRole? role;
+    private string? roots;
+    private BTreeMap<NodeId, Revocation> revocations = BTreeMap<NodeId, Revocation>.Empty;
+    private RegistrySetup? registry;
+    private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
+
+    /// <summary>Returns the message with the changes since the last call; null if there are none.</summary>
+    internal Assignments? AddChanges(Assignments message)
+    {
+        var state = dispatch.Map.State;
+        // The present role, which is not always the requested one.
+        var present = state.Nodes.TryGetValue(node, out var known)
+            ? known.ManagerStatus is null ? NodeRole.Worker : NodeRole.Manager
+            : role;
+        var next = message with
+        {
+            Managers = managers.SequenceEqual(dispatch.Managers) ? null : dispatch.Managers,
+            Role = present == role ? null : present,
+            TrustedRoots = dispatch.TrustedRoots == roots ? null : dispatch.TrustedRoots,
+            RemovedNodes = [.. state.Revocations.ChangesSince(revocations)
+                .Where(change => change is { After.Removed: true, Before: not { Removed: true } }).Select(change => change.Key)],
+            RegistryChanges = CompareRegistry(state.Registry),
+        };
+        (managers, role, roots, revocations) = (dispatch.Managers, present, dispatch.TrustedRoots, state.Revocations);
+        return next is { Managers: null, Role: null, TrustedRoots: null, RemovedNodes.Count: 0, RegistryChanges: null } ? null : next;
+    }
+
+    private RegistryChanges? CompareRegistry(RegistrySetup? setup)
+    {
+        if (setup is null || (ReferenceEquals(setup, registry) && registryNodes == dispatch.Registry.Current))
+            return null;
+        var changes = dispatch.Registry.Current.ChangesSince(registryNodes).ToList();
+        (registry, registryNodes) = (setup, dispatch.Registry.Current);
+        return new()
+        {
+            Removed = [.. changes.Where(change => change.After is null).Select(change => change.Key)],
+            Added = new() { Spec = setup.Spec, Tokens = setup.Tokens, Nodes = [.. changes.Select(c => c.After).OfType<RegistryNode>()] },
+        };
+    }
+}

@@ -1,0 +1,205 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>
+/// Follows the cluster's state by its differences, and marks the feeds of the nodes that each difference concerns. The dispatch loop owns
+/// it, with everything that it refers to. It has no clock: callers pass the time.
+/// </summary>
+internal sealed class DispatchState
+{
+    /// <summary>A service up to this size is sent ahead of the larger ones, so that these do not hold it up.</summary>
+    private const int MaxUrgentTasks = 64;
+
+    private const int TasksPerStep = 2048;
+
+    private readonly NodeDirectory nodes = new();
+
+    internal DispatchState(ILogger log)
+    {
+        Stops = new(nodes, log);
+        Map = new(nodes, Stops);
+        Registry = new(nodes);
+    }
+
+    internal EndpointMap Map { get; }
+    internal DeferredStops Stops { get; }
+    internal RegistryNodes Registry { get; }
+    internal ListeningPorts Listening { get; } = new();
+    internal SendQueue Queue { get; } = new();
+    internal MessageSplitter Splitter { get; } = new();
+    internal IReadOnlyList<ManagerPeer> Managers { get; private set; } = [];
+    internal string? TrustedRoots { get; private set; }
+
+    /// <summary>The time at which <see cref="Advance"/> has work even if the state is the same.</summary>
+    internal TimeSpan? WakeAt => Stops.NextDeadline is { } stop && !(Registry.WakeAt < stop) ? stop : Registry.WakeAt;
+
+    /// <summary>Begins a session's feed, in place of the node's earlier one.</summary>
+    internal NodeFeed Open(string session, SessionRequest request)
+    {
+        var node = nodes[request.NodeId];
+        Stops.Reconnected(node.Id);
+        return node.Feed = new(this, node, session, request.AcceptsDifferences);
+    }
+
+    internal void Close(NodeFeed feed)
+    {
+        if (feed.Node.Feed != feed)
+            return;
+        feed.Node.Feed = null;
+        nodes.Prune(feed.Node);
+    }
+
+    /// <summary>
+    /// Moves on to a newer state in steps of a limited size, and returns the number of changed tasks so far after each. The caller must
+    /// enumerate all steps before it uses this object in any other way.
+    /// </summary>
+    internal IEnumerable<int> Advance(ClusterState state, TimeSpan now)
+    {
+        var before = Map.State;
+        Stops.Expire(now);
+        if (!ReferenceEquals(state, before))
+        {
+            var relocated = FollowNodes(before, state);
+            FollowCluster(before, state);
+            FollowServices(before, state);
+            var (count, stopping) = (0, new List<ServiceTask>());
+            foreach (var (_, old, task) in state.Tasks.ChangesSince(before.Tasks))
+            {
+                FollowTask(state, old, task, stopping);
+                if (++count % TasksPerStep == 0)
+                    yield return count;
+            }
+
+            foreach (var task in relocated.Where(node => node.Networks.Count > 0).SelectMany(node => state.Tasks.OnNode(node.Id)))
+                Map.SetTask(state, task.ServiceId, task.Id, task);
+            if (before.Swarm is null)
+                Stops.DeregisterAll();
+            Map.Publish(state);
+            foreach (var task in stopping.Where(task => !Stops.Hold(task)))
+                nodes.Find(task.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
+            relocated.ForEach(nodes.Prune);
+        }
+
+        Registry.MarkIfDue(now);
+    }
+
+    private static FeedParts Priority(ClusterState state, ServiceTask task) =>
+        state.Tasks.IndexFor(task.ServiceId).Slots.Count <= MaxUrgentTasks ? FeedParts.Urgent : FeedParts.None;
+
+    /// <summary>Returns the nodes whose tasks get another location, or begin or cease to serve, because of their node.</summary>
+    private List<NodeEntry> FollowNodes(ClusterState before, ClusterState state)
+    {
+        // Containers are taken out at the old location of their node, and added at the new one.
+        var containers = state.Attachments.ChangesSince(before.Attachments).ToList();
+        foreach (var old in containers.Select(change => change.Before).OfType<Attachment>())
+            Map.CountContainer(old, nodes[old.NodeId].Location, -1);
+        var relocated = new List<NodeEntry>();
+        foreach (var (id, _, stored) in state.Nodes.ChangesSince(before.Nodes))
+        {
+            var (node, location) = (nodes[id], NodeLocation.From(stored));
+            var former = node.Location;
+            node.Mark(former == location ? FeedParts.Cluster : FeedParts.All);
+            if (state.Registry is not null)
+                Registry.Set(id, stored);
+            if (former == location)
+                continue;
+            Map.SetNode(node, location);
+            relocated.Add(node);
+            if (!location.IsConnected)
+                Stops.Forget(id);
+            foreach (var kept in AttachedPlan.OnNode(state, id).Where(a => ReferenceEquals(a, before.Attachments.GetValueOrDefault(a.Key))))
+            {
+                Map.CountContainer(kept, former, -1);
+                Map.CountContainer(kept, location, 1);
+            }
+        }
+
+        foreach (var (_, old, container) in containers)
+        {
+            var node = nodes[(container ?? old)!.NodeId];
+            if (container is not null)
+                Map.CountContainer(container, node.Location, 1);
+            if (old is null || container is null)
+                Map.CountMember(node, (container ?? old)!.Container.NetworkId, old is null ? 1 : -1);
+        }
+
+        return relocated;
+    }
+
+    /// <summary>Follows the few things that concern every node.</summary>
+    private void FollowCluster(ClusterState before, ClusterState state)
+    {
+        var (managers, roots) = (Managers, TrustedRoots);
+        if (state.NodeIndex.Managers != before.NodeIndex.Managers && ManagerPeers.From(state) is var now && !managers.SequenceEqual(now))
+            Managers = now;
+        if (!ReferenceEquals(state.Security, before.Security))
+            TrustedRoots = state.Security?.TrustedRootsPem;
+        foreach (var node in before.Registry is null && state.Registry is not null ? state.Nodes.Values : [])
+            Registry.Set(node.Id, node);
+        if (!ReferenceEquals(managers, Managers) || roots != TrustedRoots || !ReferenceEquals(state.Registry, before.Registry)
+            || state.Revocations.ChangesSince(before.Revocations).Any(change => change.After is { Removed: true }))
+            nodes.MarkAll(FeedParts.Cluster);
+        if (state.Swarm?.DataPathPort != before.Swarm?.DataPathPort)
+            nodes.MarkAll(FeedParts.Peers);
+    }
+
+    private void FollowServices(ClusterState before, ClusterState state)
+    {
+        var leaving = state.LeavingNetworks.ChangesSince(before.LeavingNetworks);
+        foreach (var change in state.Networks.ChangesSince(before.Networks).Concat(leaving))
+            Map.Edit(change.Key).Changed |= FeedParts.Networks;
+        var logins = state.RegistryLogins.ChangesSince(before.RegistryLogins).Select(change => change.Key).ToHashSet();
+        foreach (var (id, old, service) in state.Services.ChangesSince(before.Services))
+        {
+            Map.SetService(id, service);
+            if (!ReferenceEquals(old?.Spec.TaskTemplate, service?.Spec.TaskTemplate) && state.RegistryLogins.ContainsKey(id))
+                logins.Add(id);
+        }
+
+        foreach (var task in logins.SelectMany(before.Tasks.OfService))
+            nodes.Find(task.NodeId)?.Mark(FeedParts.Payloads);
+    }
+
+    /// <param name="stopping">Receives the task if its stop may have to wait.</param>
+    private void FollowTask(ClusterState state, ServiceTask? old, ServiceTask? task, List<ServiceTask> stopping)
+    {
+        var any = (task ?? old)!;
+        Listening.Update(old, task);
+        if (old is null || task is null || old.NetworksAttachments.Count + task.NetworksAttachments.Count > 0)
+            Map.SetTask(state, any.ServiceId, any.Id, task);
+
+        // A task that has ended stays assigned until it is deleted from the state: its container is kept for its logs.
+        (old, task) = (NodeFeed.IsAssigned(old) ? old : null, NodeFeed.IsAssigned(task) ? task : null);
+        if (old is null && task is null)
+            return;
+        var node = nodes[any.NodeId];
+        var hasNewNetworks = !ReferenceEquals(old?.NetworksAttachments, task?.NetworksAttachments);
+        if (hasNewNetworks)
+        {
+            foreach (var attachment in task?.NetworksAttachments ?? [])
+                Map.CountMember(node, attachment.NetworkId, 1);
+            foreach (var attachment in old?.NetworksAttachments ?? [])
+                Map.CountMember(node, attachment.NetworkId, -1);
+        }
+
+        // The node's own reports are not sent back to it.
+        if (old is null or { IsLive: true } && task is { Status.State: TaskState.Running, IsLive: false, NetworksAttachments.Count: > 0 })
+            stopping.Add(task);
+        else if (hasNewNetworks || old?.DesiredState != task?.DesiredState)
+            node.Feed?.Mark(any.Id, Priority(state, any));
+        if (node.Feed is not null && PayloadStage(old) != PayloadStage(task) && PayloadPlan.Concerns(state, any))
+            node.Mark(FeedParts.Payloads);
+        nodes.Prune(node);
+
+        // The logins of an older node also depend on which tasks may still download their image.
+        int PayloadStage(ServiceTask? one) => one is null || one.Status.State.IsTerminal() ? 0
+            : one.Status.State <= TaskState.Preparing && state.NodeIndex.Outdated.ContainsKey(one.NodeId) ? 1 : 2;
+    }
+}

@@ -1,0 +1,72 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch.Endpoints;
+
+/// <summary>The part of a <see cref="BackendPool"/> for the nodes of one range. It is immutable, and they share it.</summary>
+/// <param name="Backends">The addresses of the serving tasks, in ordinal order.</param>
+/// <param name="Routes">For published ports: the locations of the tasks, in <see cref="TableOrder"/>.</param>
+/// <param name="Hosts">The nodes of those tasks.</param>
+internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyList<RemoteEndpoint> Routes, IReadOnlyList<NodeEntry> Hosts);
+
+/// <summary>
+/// The backends behind a service's published ports or behind one of its virtual addresses, divided into subsets. When the ports or the
+/// address change, another pool takes the place of this one.
+/// </summary>
+/// <param name="clients">The nodes that get a subset.</param>
+internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEntry> clients)
+{
+    private readonly Dictionary<HashRange, BackendSubset> subsets = [];
+
+    internal ServiceBackends Service { get; } = service;
+
+    internal HashOrderedSet<NodeEntry> Clients { get; } = clients;
+
+    /// <summary>Without backends. Empty in the pool of a virtual address.</summary>
+    internal IReadOnlyList<PublishedEndpoint> Ports { get; init; } = [];
+
+    /// <summary>Without backends. Null in the pool of published ports.</summary>
+    internal VirtualEndpoint? Address { get; init; }
+
+    internal int Bits { get; private set; }
+
+    internal HashRange RangeOf(uint hash) => HashRange.Around(hash, Bits);
+
+    internal void Divide(int bits)
+    {
+        Bits = bits;
+        subsets.Clear();
+    }
+
+    internal void Invalidate(HashRange range) => subsets.Remove(range);
+
+    /// <summary>
+    /// Whether the nodes that publish the service's ports get a route to the task. In a large cluster only while it runs: a service is not
+    /// divided before its tasks serve, and until then every node would get every task.
+    /// </summary>
+    internal static bool IsRouted(PlacedTask? task, bool isLarge) => task is { Peer: not null } && (task.IsRunning || !isLarge);
+
+    internal BackendSubset SubsetFor(NodeEntry node, ClusterState state, bool isLarge)
+    {
+        var range = RangeOf(node.Hash);
+        if (subsets.TryGetValue(range, out var known))
+            return known;
+        var tasks = Service.Tasks.In(range).ToList();
+        var routed = Address is null ? tasks.FindAll(task => IsRouted(task, isLarge)) : [];
+        return subsets[range] = new(
+            [.. tasks.Where(task => task.IsServing).SelectMany(task => Backends(task, state)).Select(PlacedTask.Plain).Distinct()
+                .Order(StringComparer.Ordinal)],
+            [.. routed.SelectMany(Routes).Order(TableOrder.Endpoints)],
+            [.. routed.Select(task => task.Node).Distinct()]);
+    }
+
+    private static IEnumerable<RemoteEndpoint> Routes(PlacedTask task) =>
+        task.Attachments.SelectMany(a => a.Addresses, (a, cidr) => new RemoteEndpoint(a.NetworkId, PlacedTask.Plain(cidr), task.Peer!));
+
+    /// <summary>A published port prefers a network that is not internal, because those cannot be reached from outside.</summary>
+    private IEnumerable<string> Backends(PlacedTask task, ClusterState state) => Address is { } own
+        ? task.Attachments.Where(a => a.NetworkId == own.NetworkId).SelectMany(a => a.Addresses)
+        : task.Attachments.OrderBy(a => state.Networks.GetValueOrDefault(a.NetworkId)?.Internal ?? false).SelectMany(a => a.Addresses)
+            .Take(1);
+}

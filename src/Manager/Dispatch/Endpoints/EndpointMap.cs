@@ -1,0 +1,168 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Dispatch.Endpoints;
+
+/// <summary>
+/// The endpoints of the cluster by network and by service. It is edited object by object. <see cref="Publish"/> ends the edits of one
+/// state, and marks the nodes whose tables they may have changed.
+/// </summary>
+internal sealed class EndpointMap
+{
+    private readonly Dictionary<NetworkId, NetworkEndpoints> networks = [];
+    private readonly Dictionary<ServiceId, ServiceBackends> services = [];
+    private readonly HashSet<NetworkEndpoints> editedNetworks = [];
+    private readonly HashSet<ServiceBackends> editedServices = [];
+    private readonly HashSet<ServiceBackends> redefined = [];
+    private readonly List<NodeEntry> moved = [];
+    private readonly PoolUpdater pools;
+    private int maxBits;
+
+    internal EndpointMap(NodeDirectory nodes, DeferredStops stops) => (Nodes, pools) = (nodes, new(this, stops));
+
+    internal NodeDirectory Nodes { get; }
+
+    /// <summary>The state as of the last <see cref="Publish"/>.</summary>
+    internal ClusterState State { get; private set; } = ClusterState.Empty;
+
+    /// <summary>The pools of published ports, which all nodes get.</summary>
+    internal HashSet<BackendPool> PortPools { get; } = [];
+
+    internal NetworkEndpoints? FindEndpoints(NetworkId id) => networks.GetValueOrDefault(id);
+
+    internal ServiceBackends? FindEndpoints(ServiceId id) => services.GetValueOrDefault(id);
+
+    internal Network? FindNetwork(NetworkId id) => State.Networks.GetValueOrDefault(id) ?? State.LeavingNetworks.GetValueOrDefault(id);
+
+    /// <summary>
+    /// Whether the nodes on the network get each other's locations. The ingress network carries only connections to published ports, for
+    /// which the pools have the routes.
+    /// </summary>
+    internal bool IsMeshed(NetworkId id) => FindNetwork(id) is { } network && !(network.Ingress && Nodes.IsLarge);
+
+    internal NetworkEndpoints Edit(NetworkId id)
+    {
+        var network = FindEndpoints(id) ?? (networks[id] = new(id));
+        editedNetworks.Add(network);
+        return network;
+    }
+
+    internal void SetNode(NodeEntry node, NodeLocation location)
+    {
+        if ((node.Location.Address, node.Location.Key) != (location.Address, location.Key))
+            moved.Add(node);
+        Nodes.Set(node, location);
+    }
+
+    internal void SetService(ServiceId id, Service? service)
+    {
+        var isListed = service is { PendingDelete: false }
+            && service.Spec.TaskTemplate.Networks.Count + service.Endpoint.Ports.Count + service.Endpoint.VirtualIps.Count > 0;
+        if (!isListed && !services.ContainsKey(id))
+            return;
+        var endpoints = Edit(id);
+        endpoints.SetService(service is { PendingDelete: false } ? service : null);
+        redefined.Add(endpoints);
+    }
+
+    /// <param name="task">Null if the task was deleted.</param>
+    internal void SetTask(ClusterState state, ServiceId service, TaskId id, ServiceTask? task)
+    {
+        var placed = PlacedTask.From(task, Nodes);
+        if (!services.ContainsKey(service))
+        {
+            if (placed is null)
+                return;
+            Edit(service);
+            SetService(service, state.Services.GetValueOrDefault(service));
+        }
+
+        Edit(service).SetTask(id, placed);
+    }
+
+    /// <summary>Counts a task or container of the node on a network.</summary>
+    /// <param name="sign">1 to add it, -1 to take it out.</param>
+    internal void CountMember(NodeEntry node, NetworkId id, int sign)
+    {
+        var before = node.Networks.GetValueOrDefault(id);
+        if (before + sign == 0)
+            node.Networks.Remove(id);
+        else
+            node.Networks[id] = before + sign;
+        if (before != 0 && before + sign != 0)
+            return;
+        var network = Edit(id);
+        network.Members.Set(node.Id.Value, before == 0 ? node : null);
+        network.Changed |= Nodes.IsLarge ? FeedParts.Peers : FeedParts.None;
+        node.Mark(FeedParts.Networks);
+    }
+
+    /// <summary>A container keeps its names while it runs or is started again by its policy: its node reports when it is gone.</summary>
+    internal void CountContainer(Attachment attachment, NodeLocation location, int sign)
+    {
+        if (attachment.Given.Address is not { Length: > 0 } address)
+            return;
+        var network = Edit(attachment.Container.NetworkId);
+        if (location.Address is { } peer)
+            network.CountLocation(address, peer, sign);
+        foreach (var name in location.IsUp ? attachment.Container.Aliases : [])
+            network.CountName(name, address, sign);
+    }
+
+    internal void Publish(ClusterState state)
+    {
+        (State, var bits) = (state, HashRange.MaxBitsFor(Nodes.Members.Count));
+        if (bits != maxBits)
+        {
+            // Rare: the cluster has doubled or halved.
+            maxBits = bits;
+            Nodes.MarkAll(FeedParts.Networks | FeedParts.Peers);
+            foreach (var pool in PortPools)
+            {
+                pool.Divide(pool.Bits);
+                editedServices.Add(pool.Service);
+            }
+        }
+
+        foreach (var network in editedNetworks.Where(n => n.MaxBits != HashRange.MaxBitsFor(n.Members.Count)))
+        {
+            network.MaxBits = HashRange.MaxBitsFor(network.Members.Count);
+            editedServices.UnionWith(network.Pools.Select(pool => pool.Service));
+        }
+
+        foreach (var service in editedServices)
+        {
+            if (redefined.Remove(service))
+                pools.Replace(service);
+            pools.Update(service);
+            if (service.IsEmpty)
+                services.Remove(service.Id);
+        }
+
+        PeerPlan.MarkPeersOf(this, moved);
+        foreach (var network in editedNetworks)
+            PublishNetwork(network);
+        moved.Clear();
+        editedServices.Clear();
+        editedNetworks.Clear();
+    }
+
+    private void PublishNetwork(NetworkEndpoints network)
+    {
+        var hadNames = network.Rows.Names.Count > 0;
+        var parts = network.Publish();
+        if (!IsMeshed(network.Id))
+            parts &= hadNames || network.Rows.Names.Count > 0 ? ~FeedParts.Peers : FeedParts.Networks;
+        foreach (var node in parts == FeedParts.None ? [] : network.Members.All)
+            node.Mark(parts);
+        if (network.IsEmpty)
+            networks.Remove(network.Id);
+    }
+
+    private ServiceBackends Edit(ServiceId id)
+    {
+        var service = FindEndpoints(id) ?? (services[id] = new(id, Edit));
+        editedServices.Add(service);
+        return service;
+    }
+}

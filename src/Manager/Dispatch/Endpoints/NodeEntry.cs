@@ -1,0 +1,46 @@
+using System.Net;
+using System.Net.Sockets;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Dispatch.Endpoints;
+
+/// <summary>The properties of a node that other nodes' tables depend on. The default stands for a node that is not a member.</summary>
+/// <param name="Address">The node's address for tunnels, which use IPv4 between hosts; null if it has none.</param>
+/// <param name="Key">Its public key for encrypted tunnels; null if it cannot encrypt.</param>
+internal readonly record struct NodeLocation(NodeState? State, string? Address, string? Key, bool SupportsProbes)
+{
+    internal bool IsUp => State is not (null or NodeState.Down);
+
+    /// <summary>The node may send clients to tasks on other nodes.</summary>
+    internal bool IsConnected => State == NodeState.Ready && Address is not null;
+
+    internal static NodeLocation From(Node? node) => node is null
+        ? default
+        : new(node.Status.State, DataAddress(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node));
+
+    private static string? DataAddress(Node node) =>
+        AddressText.TryRead(node.DataPathAddr ?? node.Status.Addr, out var address) && address.AddressFamily == AddressFamily.InterNetwork
+            && !IPAddress.IsLoopback(address)
+            ? address.ToString()
+            : null;
+}
+
+/// <summary>The dispatch loop's record of a node, with or without a session.</summary>
+internal sealed class NodeEntry(NodeId id)
+{
+    internal NodeId Id { get; } = id;
+
+    internal uint Hash { get; } = HashRange.Hash(id.Value);
+
+    internal NodeLocation Location { get; set; }
+
+    /// <summary>The number of the node's assigned tasks and manually attached containers on each network.</summary>
+    internal Dictionary<NetworkId, int> Networks { get; } = [];
+
+    /// <summary>Null while the node has no session.</summary>
+    internal NodeFeed? Feed { get; set; }
+
+    internal void Mark(FeedParts parts) => Feed?.Mark(parts);
+}

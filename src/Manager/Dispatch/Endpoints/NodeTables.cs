@@ -1,0 +1,146 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch.Endpoints;
+
+/// <summary>
+/// The endpoint and overlay tables that one session's node has, as references to versions that it shares with other nodes. It finds the
+/// differences to the present versions.
+/// </summary>
+internal sealed class NodeTables(EndpointMap map, NodeEntry node)
+{
+    private readonly Dictionary<NetworkId, NetworkRows> rows = [];
+    private readonly Dictionary<BackendPool, BackendSubset> subsets = [];
+    private readonly bool getsPortsOnOneAddress =
+        map.State.Nodes.GetValueOrDefault(node.Id) is not { } stored || ClusterCapabilities.PortsOnOneAddress.IsSupportedBy(stored);
+
+    private RouteScope scope = new(null, []);
+    private PeerPlan peers = PeerPlan.None;
+
+    /// <summary>The members of the overlay table that are always sent in full. Null before the first table.</summary>
+    private OverlayTable? header;
+
+    /// <summary>The networks that the node uses, in the order of their ids. The instance changes only with the content.</summary>
+    internal IReadOnlyList<Network> Networks { get; private set; } = [];
+
+    internal bool HasPeers => peers.Peers.Count > 0;
+
+    /// <summary>Returns the differences since the last call; null for a table that has none.</summary>
+    /// <param name="pools">The pools in which the node's subset may have changed.</param>
+    internal (EndpointChanges? Endpoints, OverlayChanges? Overlay) Update(FeedParts parts, IEnumerable<BackendPool> pools)
+    {
+        var (edits, former, isFirst) = (new TableEdits(), scope, header is null);
+        if (parts.HasFlag(FeedParts.Networks))
+        {
+            List<Network> used = [.. node.Networks.Keys.Order().Select(map.FindNetwork).OfType<Network>()];
+            Networks = used.SequenceEqual(Networks, ReferenceEqualityComparer.Instance) ? Networks : used;
+            var next = new RouteScope(node.Location.Address, [.. used.Select(n => n.Id).Where(map.IsMeshed)]);
+            scope = next.Address == scope.Address && next.Meshed.SetEquals(scope.Meshed) ? scope : next;
+            pools = [.. subsets.Keys.Union(map.PortPools).Union(used.SelectMany(n => map.FindEndpoints(n.Id)!.Pools))];
+        }
+
+        foreach (var id in rows.Keys.Union(Networks.Select(n => n.Id)).ToList())
+            CompareRows(id, former, edits);
+        var hasNewRoutes = false;
+        foreach (var pool in pools)
+            hasNewRoutes |= CompareSubset(pool, former, edits);
+        var nextPeers = (parts & (FeedParts.Peers | FeedParts.Networks)) != FeedParts.None || (hasNewRoutes && map.Nodes.IsLarge)
+            ? PeerPlan.Plan(map, node, Networks)
+            : peers;
+        return (isFirst || edits.HasEndpointChanges ? edits.ToChanges(map.State.Index) : null, CompareOverlay(nextPeers, edits));
+    }
+
+    private bool Uses(NetworkId id) => node.Networks.ContainsKey(id) && map.FindNetwork(id) is not null;
+
+    private void CompareRows(NetworkId id, RouteScope former, TableEdits edits)
+    {
+        var before = rows.GetValueOrDefault(id, NetworkRows.Empty);
+        var now = Uses(id) ? map.FindEndpoints(id)!.Rows : NetworkRows.Empty;
+        // A version that the node does not follow would keep its rows alive.
+        now = scope.Meshed.Contains(id) ? now : now with { Locations = NetworkRows.Empty.Locations };
+        rows.Remove(id);
+        if (now != NetworkRows.Empty)
+            rows[id] = now;
+        edits.CompareNames(id, before, now);
+        if (former.Address == scope.Address)
+        {
+            foreach (var row in now.Locations.ChangesSince(before.Locations).Where(row => row.Before == 0 || row.After == 0))
+                Count([row.Key], scope, row.After == 0 ? -1 : 1);
+            return;
+        }
+
+        Count(before.Locations.Keys, former, -1);
+        Count(now.Locations.Keys, scope, 1);
+
+        void Count(IEnumerable<EndpointRow> locations, RouteScope by, int sign)
+        {
+            foreach (var location in locations.Where(location => by.IsRemote(location.Value)))
+                edits.CountRoute(new(id, location.Key, location.Value), sign);
+        }
+    }
+
+    /// <summary>Returns whether the subset's routes have changed.</summary>
+    private bool CompareSubset(BackendPool pool, RouteScope former, TableEdits edits)
+    {
+        var isWanted = pool.Address is { } own
+            ? Uses(own.NetworkId) && map.FindEndpoints(own.NetworkId)!.Pools.Contains(pool)
+            : map.PortPools.Contains(pool);
+        subsets.Remove(pool, out var before);
+        var now = isWanted ? subsets[pool] = pool.SubsetFor(node, map.State, map.Nodes.IsLarge) : null;
+        if (!ReferenceEquals(before, now))
+            edits.CompareBackends(pool.Ports.Where(port => port.HostIp is null || getsPortsOnOneAddress), pool.Address, before, now);
+        else if (ReferenceEquals(former, scope))
+            return false;
+        var hasChanged = false;
+        foreach (var (old, next) in SortedLists.Join(before?.Routes ?? [], now?.Routes ?? [], TableOrder.Endpoints))
+        {
+            hasChanged |= old is null || next is null;
+            var sign = (scope.NeedsPortRoute(next) ? 1 : 0) - (former.NeedsPortRoute(old) ? 1 : 0);
+            if (sign != 0)
+                edits.CountRoute((next ?? old)!, sign);
+        }
+
+        return hasChanged;
+    }
+
+    private OverlayChanges? CompareOverlay(PeerPlan next, TableEdits edits)
+    {
+        (var before, peers) = (peers, next);
+        var former = header;
+        header = new()
+        {
+            Address = scope.Address ?? "", Port = (int)(map.State.Swarm?.DataPathPort ?? 0), Probed = next.Probed,
+            Networks = [.. Networks.Select(Tunnel).OfType<OverlayNetwork>()],
+        };
+        var removed = Difference(new() { Port = 0, Endpoints = edits.RemovedRoutes }, before, next);
+        var added = Difference(header with { Endpoints = edits.AddedRoutes }, next, before);
+        return former is not null && (former.Address, former.Port) == (header.Address, header.Port) && IsEmpty(removed) && IsEmpty(added)
+            && former.Probed.SequenceEqual(header.Probed) && former.Networks.SequenceEqual(header.Networks)
+            ? null
+            : new() { Removed = IsEmpty(removed) ? null : removed, Added = added };
+
+        static bool IsEmpty(OverlayTable table) => table.Peers.Count + table.Keys.Count + table.Endpoints.Count == 0;
+
+        static OverlayTable Difference(OverlayTable table, PeerPlan all, PeerPlan less) => ReferenceEquals(all, less) ? table : table with
+        {
+            Peers = SortedLists.Except(all.Peers, less.Peers, StringComparer.Ordinal),
+            Keys = SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys),
+        };
+    }
+
+    private static OverlayNetwork? Tunnel(Network network) =>
+        VxlanId.From(network) is { } id ? new(network.Id, id) { Encrypted = NetworkEncryption.IsOn(network.Options) } : null;
+
+    /// <summary>Decides which routes a node gets. Each route has one source: its network if that is meshed, else its pool.</summary>
+    /// <param name="Address">The node's data address; null: it gets no routes.</param>
+    private sealed record RouteScope(string? Address, HashSet<NetworkId> Meshed)
+    {
+        internal bool IsRemote(string peer) => Address is not null && peer != Address;
+
+        internal bool NeedsPortRoute(RemoteEndpoint? route) =>
+            route is not null && IsRemote(route.Peer) && !Meshed.Contains(route.NetworkId);
+    }
+}

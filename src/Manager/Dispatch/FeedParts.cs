@@ -1,0 +1,27 @@
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>The parts of a node's assignments that may have changed since its last message.</summary>
+[Flags]
+internal enum FeedParts
+{
+    None = 0,
+
+    /// <summary>The managers, the node's role, the trusted roots, removed nodes and the registry.</summary>
+    Cluster = 1,
+
+    /// <summary>Secrets, configs and registry logins.</summary>
+    Payloads = 2,
+
+    /// <summary>The networks that the node uses, or its own address. Everything in its tables depends on these.</summary>
+    Networks = 4,
+
+    Peers = 8,
+
+    /// <summary>The names, locations or backends on its networks and behind published ports.</summary>
+    Rows = 16,
+
+    All = Cluster | Payloads | Networks | Peers | Rows,
+
+    /// <summary>Not a part: the message goes ahead of others in the <see cref="SendQueue"/>.</summary>
+    Urgent = 32,
+}

@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>
+/// Makes the messages of one session. It collects marks until the next message is taken, so a node that reads slowly gets fewer messages.
+/// It keeps no task and no state, only the ids of the tasks that have changed.
+/// </summary>
+/// <param name="acceptsDifferences">See <see cref="SessionRequest.AcceptsDifferences"/>.</param>
+internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string session, bool acceptsDifferences)
+{
+    /// <summary>The number of the message that opens a session. The feed's messages follow it.</summary>
+    internal const ulong OpeningSequence = 1;
+
+    private readonly ClusterFeed cluster = new(dispatch, node.Id);
+
+    /// <summary>Keeps the full tables for a node that does not accept differences.</summary>
+    private readonly AssignmentAssembler? assembler = acceptsDifferences ? null : new();
+
+    private FeedParts parts = FeedParts.All;
+    private HashSet<TaskId>? tasks;
+    private HashSet<BackendPool>? pools;
+    private ImmutableHashSet<string> payloads = [];
+
+    /// <summary>Null until the first message, which has everything and needs no marks.</summary>
+    private NodeTables? tables;
+
+    internal NodeEntry Node { get; } = node;
+
+    /// <summary>The number of the last message.</summary>
+    internal ulong Sequence { get; private set; } = OpeningSequence;
+
+    internal bool IsMarked => parts != FeedParts.None || tasks is not null;
+
+    internal bool IsUrgent => parts.HasFlag(FeedParts.Urgent);
+
+    /// <summary>Whether the session has sent all earlier messages.</summary>
+    internal bool IsReady { get; private set; }
+
+    internal static bool IsAssigned([NotNullWhen(true)] ServiceTask? task) =>
+        task is { Status.State: >= TaskState.Assigned, NodeId.Value.Length: > 0 };
+
+    internal void SetReady()
+    {
+        IsReady = true;
+        if (IsMarked)
+            dispatch.Queue.Add(this);
+    }
+
+    internal void SetBusy() => IsReady = false;
+
+    internal void Mark(FeedParts more) => Mark(more, IsMarked);
+
+    internal void Mark(TaskId task, FeedParts more)
+    {
+        var wasMarked = IsMarked;
+        if (tables is not null)
+            (tasks ??= []).Add(task);
+        Mark(more, wasMarked);
+    }
+
+    internal void Mark(BackendPool pool, FeedParts more)
+    {
+        if (tables is not null)
+            (pools ??= []).Add(pool);
+        Mark(more | FeedParts.Rows);
+    }
+
+    /// <summary>Returns the messages that bring the node up to date; none if the marked parts have turned out the same.</summary>
+    internal IReadOnlyList<Assignments> Take()
+    {
+        var (state, isFirst) = (dispatch.Map.State, tables is null);
+        var (assigned, removed) = TakeTasks(state);
+        var plan = parts.HasFlag(FeedParts.Payloads)
+            ? PayloadPlan.Plan(state, [.. state.Tasks.OnNode(Node.Id).Where(IsAssigned)], payloads)
+            : PayloadPlan.None;
+        payloads = plan.IsEmpty ? payloads : plan.After(payloads);
+        var networks = (tables ??= new(dispatch.Map, Node)).Networks;
+        var (endpoints, overlay) = (parts & (FeedParts.Networks | FeedParts.Peers | FeedParts.Rows)) == FeedParts.None
+            ? default
+            : tables.Update(parts, pools ?? []);
+        (parts, tasks, pools) = (FeedParts.None, null, null);
+        var message = new Assignments
+        {
+            SessionId = session, Sequence = Sequence + 1, Complete = isFirst, Tasks = assigned, RemovedTasks = removed,
+            Secrets = plan.Secrets, Configs = plan.Configs, Logins = plan.Logins, RemovedPayloads = plan.Removed,
+            Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
+            EndpointChanges = endpoints, OverlayChanges = overlay,
+        };
+        var isEmpty = plan.IsEmpty
+            && message is { Tasks.Count: 0, RemovedTasks.Count: 0, Networks: null, EndpointChanges: null, OverlayChanges: null };
+        var messages = (cluster.AddChanges(message) ?? (isEmpty ? null : message)) is { } due ? Split(due, state) : [];
+        Sequence += (ulong)messages.Count;
+        IsReady &= messages.Count == 0;
+        var at = messages.FindLastIndex(part => part.Endpoints is not null || part.EndpointChanges is not null);
+        var isAwaited = dispatch.Stops.Sent(Node.Id, at < 0 ? null : messages[at].Sequence);
+        if (at >= 0)
+            messages[at] = messages[at] with { NeedsConfirmation = isAwaited && tables.HasPeers && HasEndpoints(state) };
+        return messages;
+    }
+
+    /// <summary>False in a cluster in which no task has an address, so that no stop can wait.</summary>
+    private static bool HasEndpoints(ClusterState state) => state.Tasks.ByNetwork.Count > 0;
+
+    private void Mark(FeedParts more, bool wasMarked)
+    {
+        var wasUrgent = IsUrgent;
+        parts |= more;
+        if (IsReady && (!wasMarked || IsUrgent != wasUrgent))
+            dispatch.Queue.Add(this);
+    }
+
+    private List<Assignments> Split(Assignments message, ClusterState state) => assembler is null
+        ? dispatch.Splitter.Split(message, state)
+        : dispatch.Splitter.SplitForOlderNode(assembler.Assemble(message), state);
+
+    private (List<TaskAssignment> Assigned, List<TaskId> Removed) TakeTasks(ClusterState state)
+    {
+        if (tables is null)
+            return ([.. state.Tasks.OnNode(Node.Id).Where(IsAssigned).Select(task => Assignment(state, task))], []);
+        var (assigned, removed) = (new List<TaskAssignment>(), new List<TaskId>());
+        foreach (var id in tasks?.Order() ?? Enumerable.Empty<TaskId>())
+        {
+            if (state.Tasks.Find(id) is { } task)
+                assigned.Add(Assignment(state, task));
+            else
+                removed.Add(id);
+        }
+
+        return (assigned, removed);
+    }
+
+    private TaskAssignment Assignment(ClusterState state, ServiceTask task) => new()
+    {
+        // A node that already knows that the task has to stop ignores this.
+        Task = task is { IsLive: false, Status.State: TaskState.Running } && dispatch.Stops.Holds(task.Id)
+            ? task with { DesiredState = TaskState.Running }
+            : task,
+        OthersListen = task.Spec.Networks.Count > 0 && task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
+        ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
+    };
+}

@@ -1,0 +1,28 @@
+namespace Orchestrator.Shared.Protocol;
+
+/// <summary>
+/// The order of the entries in tables and in their differences, which is part of the protocol. Entries that are equal in it are the same
+/// entry. Addresses are in ordinal order.
+/// </summary>
+public static class TableOrder
+{
+    public static IComparer<PublishedEndpoint> Ports { get; } = Comparer<PublishedEndpoint>.Create(static (a, b) =>
+        a.ServiceId.CompareTo(b.ServiceId).Then(a.PublishedPort.CompareTo(b.PublishedPort)).Then(a.TargetPort.CompareTo(b.TargetPort))
+            .Then(string.CompareOrdinal(a.Protocol, b.Protocol)).Then(string.CompareOrdinal(a.HostIp, b.HostIp)));
+
+    public static IComparer<NamedEndpoint> Names { get; } = Comparer<NamedEndpoint>.Create(static (a, b) =>
+        a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Name, b.Name)));
+
+    public static IComparer<VirtualEndpoint> VirtualAddresses { get; } = Comparer<VirtualEndpoint>.Create(static (a, b) =>
+        a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Address, b.Address)));
+
+    public static IComparer<RemoteEndpoint> Endpoints { get; } = Comparer<RemoteEndpoint>.Create(static (a, b) =>
+        a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Address, b.Address)).Then(string.CompareOrdinal(a.Peer, b.Peer)));
+
+    public static IComparer<PeerKey> Keys { get; } = Comparer<PeerKey>.Create(static (a, b) =>
+        string.CompareOrdinal(a.Peer, b.Peer).Then(string.CompareOrdinal(a.Key, b.Key)));
+
+    public static IComparer<RegistryNode> RegistryNodes { get; } = Comparer<RegistryNode>.Create(static (a, b) => a.Id.CompareTo(b.Id));
+
+    private static int Then(this int first, int second) => first != 0 ? first : second;
+}
