@@ -13,22 +13,27 @@ internal sealed class BenchLab : IAsyncDisposable
     /// <summary>The time that a cluster may take to recover.</summary>
     internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
-    private readonly string root = Path.Combine(
-        Path.GetTempPath(), string.Create(CultureInfo.InvariantCulture, $"orch-bench-lab-{Environment.ProcessId}"));
+    private readonly string binary;
+    private readonly string name;
+    private readonly string root;
     private readonly Dictionary<string, EngineDriver> drivers = [];
     private readonly int hosts;
 
-    private BenchLab(int hosts, int managers)
+    private BenchLab(int hosts, int managers, string binary, string name)
     {
-        this.hosts = hosts;
+        (this.hosts, this.binary, this.name) = (hosts, binary, name);
+        root = Path.Combine(Path.GetTempPath(), string.Create(CultureInfo.InvariantCulture, $"orch-{name}-lab-{Environment.ProcessId}"));
         Managers = [.. Enumerable.Range(1, managers).Select(n => $"host{n}")];
     }
 
     internal IReadOnlyList<string> Managers { get; }
 
-    internal static async Task<BenchLab> UpAsync(int hosts, int managers)
+    internal static Task<BenchLab> UpAsync(int hosts, int managers) => UpAsync(hosts, managers, OrchBinary.Path, "bench");
+
+    /// <param name="name">Labs that run at the same time need different names.</param>
+    internal static async Task<BenchLab> UpAsync(int hosts, int managers, string binary, string name)
     {
-        var lab = new BenchLab(hosts, managers);
+        var lab = new BenchLab(hosts, managers, binary, name);
         try
         {
             await lab.RunAsync("up", $"{hosts}", "--managers", $"{managers}");
@@ -51,12 +56,12 @@ internal sealed class BenchLab : IAsyncDisposable
     internal EngineDriver Driver(string host) => drivers[host];
 
     /// <summary>The folder of a host's data, which the host sees at the same path.</summary>
-    internal string Data(string host) => Path.Combine(root, "bench", "hosts", host, "data");
+    internal string Data(string host) => Path.Combine(root, name, "hosts", host, "data");
 
     /// <summary>Runs <c>orch lab VERB</c> and returns its output.</summary>
     internal async Task<string> RunAsync(string verb, params string[] arguments)
     {
-        var start = new ProcessStartInfo(OrchBinary.Path, ["lab", verb, "--root", root, "--name", "bench", .. arguments])
+        var start = new ProcessStartInfo(binary, ["lab", verb, "--root", root, "--name", name, .. arguments])
         {
             RedirectStandardOutput = true, UseShellExecute = false,
         };
@@ -68,7 +73,7 @@ internal sealed class BenchLab : IAsyncDisposable
 
     /// <summary>The command prefix that runs a program in a host, or outside of the cluster at the <c>switch</c>.</summary>
     internal IReadOnlyList<string> Inside(string host, IEnumerable<string> command) =>
-        [OrchBinary.Path, "lab", "exec", "--root", root, "--name", "bench", host, "--", .. command];
+        [binary, "lab", "exec", "--root", root, "--name", name, host, "--", .. command];
 
     internal async Task<string> AddressAsync(string host) =>
         (await NodesAsync()).Single(n => Name(n!) == host)!["Status"]!["Addr"]!.GetValue<string>();

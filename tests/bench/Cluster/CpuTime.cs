@@ -12,6 +12,9 @@ internal static class CpuTime
     /// <summary>Seconds of all processes whose command line holds one of the roots, user and system.</summary>
     internal static double ReadSeconds(IReadOnlyList<string> roots) => Pids(roots).Sum(pid => Ticks($"/proc/{pid}")) * Tick;
 
+    /// <summary>Seconds of one process, user and system.</summary>
+    internal static double ReadSeconds(int pid) => Ticks($"/proc/{pid}") * Tick;
+
     internal static IEnumerable<int> Pids(IReadOnlyList<string> roots)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))

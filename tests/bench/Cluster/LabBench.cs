@@ -31,7 +31,8 @@ internal static class LabBench
         return 0;
     }
 
-    private static async Task<double> CutLeaderAsync(BenchLab lab, int round)
+    /// <summary>Seconds from cutting the leader off until another manager accepts a write.</summary>
+    internal static async Task<double> CutLeaderAsync(BenchLab lab, int round)
     {
         var leader = await lab.LeaderAsync();
         var survivor = lab.Managers.First(m => m != leader);

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
@@ -10,14 +9,10 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Bench.Services;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 
-/// <summary>
-/// Three managers as in production: <c>orch daemon</c> processes of the release binary on loopback, joined by tokens, mutual TLS between
-/// them and towards clients.
-/// </summary>
+/// <summary>Three managers as the target of writes, with mutual TLS towards the clients.</summary>
 /// <remarks>
 /// A client writes as another manager forwards a write: one unary call of the control service (<c>Propose</c>) to the leader, over gRPC and
 /// mutual TLS, answered when the entry lies on a majority's disks and is applied. That is what etcd's <c>KV.Put</c> is: the same HTTP/2,
@@ -27,20 +22,17 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// </remarks>
 internal sealed class OrchManagers : IWriteTarget
 {
-    private readonly int firstPort;
-    private readonly List<PeerDaemon> daemons = [];
-    private readonly List<EngineDriver> engines = [];
+    private readonly LoopbackManagers managers;
     private readonly ulong[] versions;
     private NodeCredentials? client;
     private long requests;
-    private int leader;
 
-    private OrchManagers(string name, int firstPort, int clients) =>
-        (Name, this.firstPort, versions) = (name, firstPort, new ulong[clients]);
+    private OrchManagers(string name, LoopbackManagers managers, int clients) =>
+        (Name, this.managers, versions) = (name, managers, new ulong[clients]);
 
     public string Name { get; }
 
-    public IReadOnlyList<string> Roots => daemons.ConvertAll(d => d.Root);
+    public IReadOnlyList<string> Roots => [.. managers.Daemons.Select(d => d.Root)];
 
     public string Path => ControlRpc.Propose.Path;
 
@@ -48,21 +40,20 @@ internal sealed class OrchManagers : IWriteTarget
     /// <param name="program">The binary, with its command prefix.</param>
     internal static async Task<OrchManagers> StartAsync(string name, int firstPort, int clients, string[] program)
     {
-        var cluster = new OrchManagers(name, firstPort, clients);
+        var cluster = new OrchManagers(name, await LoopbackManagers.StartAsync(firstPort, string.Join(' ', program), "active"), clients);
         try
         {
-            await cluster.InitializeAsync(string.Join(' ', program));
+            await cluster.CreateConfigsAsync();
             return cluster;
         }
-        catch (Exception failure)
+        catch
         {
-            var logs = string.Concat(cluster.daemons.Select(d => d.Log));
             await cluster.DisposeAsync();
-            throw new InvalidOperationException($"orch's managers did not start: {failure.Message}\n{logs}", failure);
+            throw;
         }
     }
 
-    public Task<Stream> ConnectAsync() => BenchTls.ConnectAsync(IPEndPoint.Parse(Address(leader)), new()
+    public Task<Stream> ConnectAsync() => BenchTls.ConnectAsync(IPEndPoint.Parse(managers.Address(managers.Leader)), new()
     {
         ClientCertificateContext = client!.Tls,
         RemoteCertificateValidationCallback = (_, certificate, _, _) => Trusts(certificate as X509Certificate2),
@@ -78,35 +69,13 @@ internal sealed class OrchManagers : IWriteTarget
 
     public async ValueTask DisposeAsync()
     {
-        engines.ForEach(e => e.Dispose());
-        foreach (var daemon in daemons)
-            await daemon.DisposeAsync();
+        await managers.DisposeAsync();
         client?.Certificate.Dispose();
     }
 
-    private async Task InitializeAsync(string program)
+    private async Task CreateConfigsAsync()
     {
-        for (var n = 0; n < 3; n++)
-        {
-            daemons.Add(PeerDaemon.Beside($"m{n}", $"{program} {ServiceStart.DaemonWords} --log-level warn"));
-            engines.Add(new(daemons[n].Socket));
-        }
-
-        foreach (var engine in engines)
-            await engine.WaitReadyAsync();
-        await engines[0].PostAsync("swarm/init", new JsonObject { ["ListenAddr"] = Address(0), ["AdvertiseAddr"] = Address(0) });
-        var token = (await engines[0].GetAsync("swarm"))["JoinTokens"]!["Manager"]!.GetValue<string>();
-        for (var n = 1; n < 3; n++)
-        {
-            await engines[n].PostAsync("swarm/join", new JsonObject
-            {
-                ["ListenAddr"] = Address(n), ["AdvertiseAddr"] = Address(n),
-                ["RemoteAddrs"] = new JsonArray(Address(0)), ["JoinToken"] = token,
-            });
-        }
-
-        leader = await LeaderAsync();
-        var folder = System.IO.Path.Combine(daemons[(leader + 1) % 3].Root, "data", "swarm", "certificates");
+        var folder = System.IO.Path.Combine(managers.Daemons[(managers.Leader + 1) % 3].Root, "data", "swarm", "certificates");
         client = new NodeCredentialsFile(folder).Read() ?? throw new InvalidOperationException($"{folder} holds no certificate");
         using var channel = new RpcChannel(new() { Connect = async _ => await ConnectAsync() });
         var control = ControlRpc.Client(channel);
@@ -126,21 +95,6 @@ internal sealed class OrchManagers : IWriteTarget
         return outcome.Refusal is { } refusal ? throw new InvalidOperationException($"the write was refused: {refusal.Message}") : outcome;
     }
 
-    /// <summary>All three vote, and one of them leads.</summary>
-    private async Task<int> LeaderAsync()
-    {
-        for (var attempt = 0; attempt < 300; attempt++)
-        {
-            var managers = (await engines[0].GetAsync("nodes")).AsArray().Select(n => n!["ManagerStatus"]).ToList();
-            var address = managers.Find(m => m?["Leader"]?.GetValue<bool>() == true)?["Addr"]?.GetValue<string>();
-            if (address is not null && managers.Count(m => m?["Reachability"]?.GetValue<string>() == "reachable") == 3)
-                return Enumerable.Range(0, 3).First(n => Address(n) == address);
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
-        }
-
-        throw new InvalidOperationException("three managers were not together after thirty seconds");
-    }
-
     private bool Trusts(X509Certificate2? certificate)
     {
         using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy(client!.Roots, TimeProvider.System.GetUtcNow()) };
@@ -151,6 +105,4 @@ internal sealed class OrchManagers : IWriteTarget
 
     private static ConfigSpec Spec(int client, string value) =>
         new() { Name = $"client-{client}", Labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["value"] = value } };
-
-    private string Address(int n) => $"127.0.0.1:{firstPort + n}";
 }

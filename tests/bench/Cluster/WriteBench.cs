@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace Orchestrator.Tests.Bench.Cluster;
@@ -9,9 +8,6 @@ namespace Orchestrator.Tests.Bench.Cluster;
 /// </summary>
 internal static class WriteBench
 {
-    /// <summary>Set in the process that measures, which has a network namespace of its own.</summary>
-    private const string Inside = "ORCH_BENCH_INSIDE";
-
     private static readonly TimeSpan Warm = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Running = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(3);
@@ -21,8 +17,8 @@ internal static class WriteBench
     {
         if (WriteArguments.Read(arguments) is not { } wanted)
             return 1;
-        if (Environment.GetEnvironmentVariable(Inside) is null)
-            return await RunIsolatedAsync(arguments);
+        if (!NetworkIsolation.IsInside)
+            return await RunIsolatedAsync(arguments, wanted);
         var max = wanted.Clients.Max();
         string[] prefix = wanted.SyncDelay is { } delay ? [SlowSync(), delay] : [];
         var targets = new List<IWriteTarget>();
@@ -75,24 +71,17 @@ internal static class WriteBench
         }
     }
 
-    /// <summary>The same command in a network namespace that has a loopback and nothing else.</summary>
-    private static async Task<int> RunIsolatedAsync(string[] arguments)
+    private static async Task<int> RunIsolatedAsync(string[] arguments, WriteArguments wanted)
     {
-        var missing = new[] { "etcd", "unshare", "ip" }.Where(p => !IsHere(p)).ToList();
+        string[] needed = wanted is { Former: null, Only: not "orch" } ? ["etcd", "unshare", "ip"] : ["unshare", "ip"];
+        var missing = needed.Where(p => !IsHere(p)).ToList();
         if (missing.Count > 0)
         {
             await Console.Error.WriteLineAsync($"not here: {string.Join(", ", missing)}; apt-get install etcd-server iproute2 util-linux");
             return 1;
         }
 
-        var self = Environment.ProcessPath!;
-        string[] command = Path.GetFileNameWithoutExtension(self) == "dotnet" ? [self, typeof(WriteBench).Assembly.Location] : [self];
-        var start = new ProcessStartInfo(
-            "unshare", ["-n", "-m", "sh", "-ec", "ip link set lo up; exec \"$@\"", "sh", .. command, "writes", .. arguments]);
-        start.Environment[Inside] = "1";
-        using var process = Process.Start(start) ?? throw new InvalidOperationException("unshare did not start");
-        await process.WaitForExitAsync();
-        return process.ExitCode;
+        return await NetworkIsolation.RunAsync(["writes", .. arguments]);
     }
 
     private static bool IsHere(string program) =>

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Bench.Services;
 
@@ -51,7 +52,14 @@ internal sealed class EngineDriver : IDisposable
         return (await response.Content.ReadFromJsonAsync<JsonNode>())!;
     }
 
+    /// <summary>Reads a response as one of orch's own types.</summary>
+    internal async Task<T> GetAsync<T>(string path, CancellationToken stop) => ModelJson.Read<T>(await http.GetByteArrayAsync(path, stop));
+
+    internal Task<string> GetTextAsync(string path, CancellationToken stop) => http.GetStringAsync(path, stop);
+
     internal Task PostAsync(string path, JsonNode body) => SendAsync(path, body);
+
+    internal async Task DeleteAsync(string path) => await Succeed(await http.DeleteAsync(path));
 
     /// <summary>Seconds from the create request until every replica is observed running.</summary>
     internal async Task<double> StartServiceAsync(string name, string image, int replicas, int port, string network)

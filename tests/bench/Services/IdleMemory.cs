@@ -31,7 +31,7 @@ internal static class IdleMemory
 
     private static Task Settle() => Task.Delay(TimeSpan.FromSeconds(10), TimeProvider.System);
 
-    private static (double Daemon, double Shim) Sizes(PeerDaemon daemon)
+    internal static (double Daemon, double Shim) Sizes(PeerDaemon daemon)
     {
         var shim = Directory.GetDirectories("/proc").Select(Path.GetFileName)
             .First(pid => int.TryParse(pid, CultureInfo.InvariantCulture, out var id)

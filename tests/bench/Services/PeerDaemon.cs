@@ -1,16 +1,18 @@
 using System.Diagnostics;
+using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Services;
 
 /// <summary>A daemon under measurement in network and mount namespaces of its own, with its roots in a temporary folder.</summary>
 internal sealed class PeerDaemon : IAsyncDisposable
 {
-    private readonly Process process;
+    private readonly ProcessStartInfo start;
+    private Process process;
 
-    private PeerDaemon(string root, Process process)
+    private PeerDaemon(string root, ProcessStartInfo start)
     {
-        Root = root;
-        this.process = process;
+        (Root, this.start) = (root, start);
+        process = Launch();
     }
 
     internal string Root { get; }
@@ -18,6 +20,22 @@ internal sealed class PeerDaemon : IAsyncDisposable
     internal string Socket => Path.Combine(Root, "engine.sock");
 
     internal int Pid => process.Id;
+
+    /// <summary>The CPU time of the daemon's process; 0 while it is killed.</summary>
+    internal double CpuSeconds
+    {
+        get
+        {
+            try
+            {
+                return CpuTime.ReadSeconds(Pid);
+            }
+            catch (IOException)
+            {
+                return 0;
+            }
+        }
+    }
 
     /// <summary>Starts <paramref name="command"/>, in which <c>ROOT</c> stands for the temporary folder.</summary>
     internal static PeerDaemon Start(string name, string command)
@@ -31,18 +49,31 @@ internal sealed class PeerDaemon : IAsyncDisposable
             echo nameserver 127.0.0.1 >{root}/resolv.conf && mount --bind {root}/resolv.conf /etc/resolv.conf
             exec {command.Replace("ROOT", root, StringComparison.Ordinal)} >{root}/log 2>&1
             """;
-        return Start(name, root, new("unshare", ["-n", "-m", "sh", "-ec", script]));
+        return new(root, new("unshare", ["-n", "-m", "sh", "-ec", script]));
     }
 
     /// <summary>As <see cref="Start(string, string)"/>, in the namespaces of this process.</summary>
     internal static PeerDaemon Beside(string name, string command)
     {
         var root = Directory.CreateTempSubdirectory($"orch-bench-{name}-").FullName;
-        return Start(name, root, new("sh", ["-ec", $"exec {command.Replace("ROOT", root, StringComparison.Ordinal)} >{root}/log 2>&1"]));
+        return new(root, new("sh", ["-ec", $"exec {command.Replace("ROOT", root, StringComparison.Ordinal)} >>{root}/log 2>&1"]));
     }
 
-    private static PeerDaemon Start(string name, string root, ProcessStartInfo start) =>
-        new(root, Process.Start(start) ?? throw new InvalidOperationException($"{name} did not start"));
+    /// <summary>Ends the daemon as a crash would. Its roots stay.</summary>
+    internal Task KillAsync()
+    {
+        process.Kill();
+        return process.WaitForExitAsync();
+    }
+
+    /// <summary>Starts the daemon again after <see cref="KillAsync"/>.</summary>
+    internal void Restart()
+    {
+        using var killed = process;
+        process = Launch();
+    }
+
+    private Process Launch() => Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
 
     /// <summary>Runs a client against the daemon, and returns its output.</summary>
     internal async Task<string> RunClientAsync(string client, string[] words)
@@ -73,9 +104,9 @@ internal sealed class PeerDaemon : IAsyncDisposable
 
     private async Task TearDownAsync()
     {
-        var start = new ProcessStartInfo(OrchBinary.Path, ["system", "teardown", "--yes", "--data-root", $"{Root}/data", "--exec-root",
+        var teardown = new ProcessStartInfo(OrchBinary.Path, ["system", "teardown", "--yes", "--data-root", $"{Root}/data", "--exec-root",
             $"{Root}/exec"]) { RedirectStandardOutput = true, UseShellExecute = false };
-        using var child = Process.Start(start)!;
+        using var child = Process.Start(teardown)!;
         var printed = await child.StandardOutput.ReadToEndAsync();
         await child.WaitForExitAsync();
         if (child.ExitCode != 0)

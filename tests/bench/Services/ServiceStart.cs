@@ -68,7 +68,8 @@ internal static class ServiceStart
         await api.PostAsync("networks/create", new JsonObject { ["Name"] = "bench", ["Driver"] = "overlay" });
     }
 
-    private static async Task<double> OnceAsync(EngineDriver api, int replicas)
+    /// <summary>Seconds until a new service runs. The service is removed afterwards.</summary>
+    internal static async Task<double> OnceAsync(EngineDriver api, int replicas)
     {
         var seconds = await api.StartServiceAsync("web", "busybox:latest", replicas, 9000, "bench");
         await api.RemoveServiceAsync("web");
