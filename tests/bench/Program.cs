@@ -4,9 +4,11 @@ using Orchestrator.Tests.Bench.Containers;
 using Orchestrator.Tests.Bench.Journal;
 using Orchestrator.Tests.Bench.Raft;
 using Orchestrator.Tests.Bench.Registries;
+using Orchestrator.Tests.Bench.Releases;
 using Orchestrator.Tests.Bench.Rpc;
 using Orchestrator.Tests.Bench.Runtime;
 using Orchestrator.Tests.Bench.Scheduling;
+using Orchestrator.Tests.Bench.Scale;
 using Orchestrator.Tests.Bench.Services;
 
 return args switch
@@ -22,6 +24,11 @@ return args switch
     ["memory", .. var rest] => await IdleMemory.RunAsync(rest),
     ["writes", .. var rest] => await WriteBench.RunAsync(rest),
     ["lab", .. var rest] => await LabBench.RunAsync(rest),
+    ["scale", "chart", var svg, _, ..] => await ScaleChart.RunAsync(svg, args[3..]),
+    ["scale", "writer", var socket] => await WriteProbe.RunAsync(socket),
+    ["scale", .. var rest] => await ScaleBench.RunAsync(rest),
+    ["small", var former, .. var rest] => await SmallClusterBench.RunAsync(former, rest),
+    ["hosts", var former, .. var rest] => await LeaderCostBench.RunAsync(former, rest),
     ["soak", .. var rest] => await SoakRun.RunAsync(rest),
     ["ask", .. var urls] => await SoakTraffic.RunAsync(urls),
     ["raft", .. var rest] => await RaftBench.RunAsync(rest),
@@ -54,6 +61,10 @@ static int Usage()
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
           writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
           lab [ROUNDS]        five hosts: leader cut off, worker cut off, 30 replicas spread; beside recorded figures of Docker Swarm
+          scale AGENTS TASKS [OPTIONS]  three managers and simulated agents: rate, latency, memory, a change of leader; --day SECONDS: random operations with invariants (packages: iproute2 util-linux)
+          scale chart SVG RESULTS…  time and memory against size, from the files of scale --save
+          small FORMER-BINARY [ROUNDS]  1 and 30 replicas, memory, leader cut off; beside another release (package: iproute2)
+          hosts FORMER-BINARY [HOSTS [TASKS]]  the leader's CPU time in a lab of 50 hosts with 500 tasks, idle and for one more replica; beside another release
           soak [MINUTES]      ten services with traffic on five hosts that are cut off, slowed down, filled, restarted and without power (packages: e2fsprogs iproute2)
           memory [CONTAINERS] PSS of daemon and shim, idle and with idle containers (package: iproute2)
           registry [ROUNDS [MEGABYTES]]  push and pull 8 layers of so many megabytes, beside docker-registry (packages: docker-registry openssl)

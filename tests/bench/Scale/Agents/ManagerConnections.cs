@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Security;
+
+namespace Orchestrator.Tests.Bench.Scale.Agents;
+
+/// <summary>A simulated node's connections to the managers, with the client and the timeouts of a real node.</summary>
+internal sealed class ManagerConnections : IDisposable
+{
+    private readonly CredentialHolder credentials;
+    private readonly ConcurrentQueue<(string Address, Stream Socket)> opened = [];
+
+    internal ManagerConnections(NodeCredentials own, IReadOnlyList<ManagerPeer> known)
+    {
+        credentials = new(own);
+        Dispatcher = CreateDispatcher(known);
+    }
+
+    internal ClusterDispatcher Dispatcher { get; private set; }
+
+    /// <summary>Begins with a new client, as after a restart. Such a client looks for the leader without a random delay.</summary>
+    internal void Reset()
+    {
+        Dispatcher.Dispose();
+        Dispatcher = CreateDispatcher(Dispatcher.Managers);
+    }
+
+    /// <summary>
+    /// Closes the connections to all managers but the session's. A real node keeps them, but one process has too few file descriptors for
+    /// those of all nodes. A channel connects again when it is used.
+    /// </summary>
+    internal void CloseIdle()
+    {
+        while (opened.TryDequeue(out var connection))
+        {
+            if (connection.Address != Dispatcher.Leader?.Address)
+                connection.Socket.Dispose();
+        }
+    }
+
+    public void Dispose() => Dispatcher.Dispose();
+
+    private ClusterDispatcher CreateDispatcher(IReadOnlyList<ManagerPeer> known) =>
+        new(new() { Managers = known, Dial = Dial, Jitter = Chance.Fraction });
+
+    private DispatcherLink Dial(ManagerPeer peer)
+    {
+        var expected = new PeerExpectation(NodeRole.Manager, string.IsNullOrEmpty(peer.NodeId.Value) ? null : peer.NodeId);
+        var channel = new RpcChannel(new()
+        {
+            Connect = MutualTls.Client(ConnectAsync, credentials, TimeProvider.System, expected),
+            ConnectTimeout = TimeSpan.FromSeconds(2),
+            KeepAlive = TimeSpan.FromSeconds(3),
+        });
+        return new(DispatcherRpc.Client(channel), channel);
+
+        async ValueTask<Stream> ConnectAsync(CancellationToken stop)
+        {
+            var socket = await RpcConnects.Tcp(IPEndPoint.Parse(peer.Address))(stop);
+            opened.Enqueue((peer.Address, socket));
+            return socket;
+        }
+    }
+}

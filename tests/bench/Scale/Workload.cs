@@ -1,0 +1,91 @@
+using System.Numerics;
+using System.Text.Json.Nodes;
+using Orchestrator.Tests.Bench.Cluster;
+
+namespace Orchestrator.Tests.Bench.Scale;
+
+/// <summary>A service as the benchmark wants it.</summary>
+/// <param name="Replicas">Null: a global service.</param>
+internal sealed record WantedService(string Name, int? Replicas)
+{
+    /// <summary>Counts the updates of the task template. Tasks carry it as <c>ForceUpdate</c>.</summary>
+    internal ulong Revision { get; init; }
+
+    internal bool StartsFirst { get; init; }
+
+    /// <summary>Whether it has an overlay network, which has the service's name.</summary>
+    internal bool HasNetwork { get; init; }
+
+    internal int? Port { get; init; }
+
+    internal JsonObject ToSpec() => new()
+    {
+        [nameof(Name)] = Name,
+        ["Labels"] = new JsonObject { ["team"] = "shop" },
+        ["TaskTemplate"] = new JsonObject
+        {
+            ["ContainerSpec"] = new JsonObject
+            {
+                // With a digest, so that no manager asks a registry for one.
+                ["Image"] = $"registry.invalid/shop/{Name}:1.{Revision}@sha256:{Revision:x64}",
+                ["Env"] = new JsonArray("LOG_LEVEL=info", $"REVISION={Revision}"),
+            },
+            ["Networks"] = HasNetwork ? new JsonArray(new JsonObject { ["Target"] = Name }) : null,
+            ["RestartPolicy"] = new JsonObject { ["Condition"] = "any", ["Delay"] = 1_000_000_000 },
+            ["ForceUpdate"] = Revision,
+        },
+        ["Mode"] = Replicas is null
+            ? new JsonObject { ["Global"] = new JsonObject() }
+            : new JsonObject { ["Replicated"] = new JsonObject { [nameof(Replicas)] = Replicas } },
+        ["UpdateConfig"] = new JsonObject
+        {
+            ["Parallelism"] = 1 + ((Replicas ?? 500) / 5), ["Order"] = StartsFirst ? "start-first" : "stop-first",
+            ["FailureAction"] = "continue", ["Monitor"] = 1_000_000_000,
+        },
+        ["EndpointSpec"] = Port is null ? null : new JsonObject
+        {
+            ["Ports"] = new JsonArray(new JsonObject { ["TargetPort"] = 80, ["PublishedPort"] = Port }),
+        },
+    };
+}
+
+/// <summary>Creates numbered services, of which the given shares have a network and a port.</summary>
+internal sealed class Workload(LoopbackManagers managers, double networked, double published)
+{
+    private int services;
+    private int networks;
+    private int ports;
+
+    /// <summary>The first address that no network has, from 10.128.0.0 on.</summary>
+    private uint free = 0x0a800000;
+
+    /// <param name="maxReplicas">The size up to which the service may be scaled later.</param>
+    internal async Task<WantedService> CreateAsync(int replicas, int maxReplicas)
+    {
+        var service = new WantedService($"app{++services}", replicas) { StartsFirst = services % 2 == 0 };
+        if (ports < services * published)
+            service = service with { Port = 2000 + ports++ };
+        if (service.Port is not null || networks < services * networked)
+        {
+            networks++;
+            service = service with { HasNetwork = true };
+            await managers.Api.PostAsync("networks/create", new JsonObject
+            {
+                ["Name"] = service.Name, ["Driver"] = "overlay",
+                ["IPAM"] = new JsonObject { ["Config"] = new JsonArray(new JsonObject { ["Subnet"] = TakeSubnet(maxReplicas) }) },
+            });
+        }
+
+        await managers.Api.PostAsync("services/create", service.ToSpec());
+        return service;
+    }
+
+    /// <summary>A subnet with two addresses for each replica, since a task and its replacement may both have one.</summary>
+    private string TakeSubnet(int replicas)
+    {
+        var size = BitOperations.RoundUpToPowerOf2((uint)(2 * replicas) + 16);
+        var first = (free + size - 1) / size * size;
+        free = first + size;
+        return $"{first >> 24}.{(first >> 16) & 255}.{(first >> 8) & 255}.{first & 255}/{32 - BitOperations.Log2(size)}";
+    }
+}
