@@ -33,7 +33,7 @@ internal sealed class AgentSession(SimulatedNode node, ManagerConnections manage
         var established = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task[] loops =
         [
-            SendHeartbeatsAsync(id, session.Token), SendReportsAsync(id, established.Task, session.Token),
+            SendHeartbeatsAsync(messages.Current, session.Token), SendReportsAsync(id, established.Task, session.Token),
             ReceiveAsync(messages, established),
         ];
         var first = await Task.WhenAny(loops);
@@ -59,7 +59,7 @@ internal sealed class AgentSession(SimulatedNode node, ManagerConnections manage
                 continue;
             node.Tasks.Apply(message);
             if (message.Endpoints is not null)
-                ConfirmEndpoints(message.Sequence);
+                ConfirmEndpoints(message);
             if (established.TrySetResult())
             {
                 IsEstablished = true;
@@ -71,17 +71,18 @@ internal sealed class AgentSession(SimulatedNode node, ManagerConnections manage
         while (await messages.MoveNextAsync());
     }
 
-    /// <summary>Sends a heartbeat at once, because the stop of a task on another node may wait for it.</summary>
-    private void ConfirmEndpoints(ulong sequence)
+    /// <summary>Sends a heartbeat at once if the stop of a task on another node may wait for it, and with an older leader always.</summary>
+    private void ConfirmEndpoints(Assignments message)
     {
-        Volatile.Write(ref endpointsInForce, sequence);
-        if (heartbeatDue.CurrentCount == 0)
+        Volatile.Write(ref endpointsInForce, message.Sequence);
+        if (message.NeedsConfirmation != false && heartbeatDue.CurrentCount == 0)
             heartbeatDue.Release();
     }
 
-    private async Task SendHeartbeatsAsync(string session, CancellationToken stop)
+    private async Task SendHeartbeatsAsync(Assignments first, CancellationToken stop)
     {
-        var period = TimeSpan.FromSeconds(1 - (Chance.Fraction() / 2));
+        var session = first.SessionId;
+        var period = TimeSpan.FromSeconds(Math.Max(1, first.Spread.TotalSeconds) * (1 - (Chance.Fraction() / 2)));
         while (true)
         {
             await heartbeatDue.WaitAsync(period, stop);
