@@ -73,8 +73,11 @@ internal sealed class DayOperations(LoopbackManagers managers, Fleet fleet, Scal
 
     private async Task ScaleAsync(CancellationToken stop)
     {
-        if (Chance.Pick(services) is { Replicas: not null } service)
-            await ReplaceAsync(service, service with { Replicas = 1 + Chance.Below(maxReplicas) }, "scalings", stop);
+        if (Chance.Pick(services) is not { Replicas: not null } service)
+            return;
+        var replicas = 1 + Chance.Below(maxReplicas);
+        await ReplaceAsync(service, service with { Replicas = replicas }, "scalings", stop);
+        fleet.Context.Ledger!.RemoveSlots(service.Name, replicas);
     }
 
     private Task UpdateAsync(CancellationToken stop)

@@ -85,12 +85,27 @@ internal sealed class TaskLedger
         }
     }
 
+    /// <summary>Empties the slots that a scaling removes. A slot that is added again does not wait for its former task.</summary>
+    internal void RemoveSlots(string service, int replicas)
+    {
+        lock (guard)
+        {
+            foreach (var entry in tasks.Values.Where(t => t.Slot > replicas && t.Service == service))
+            {
+                entry.HasSlot = false;
+                LeaveSlot(entry);
+            }
+        }
+    }
+
     private void Start(Entry task)
     {
         if (task.IsExcused)
             return;
         foreach (var address in task.Addresses.Where(address => !runningByAddress.TryAdd(address, task)))
             Violate($"{task} starts with address {address}, which {runningByAddress[address]} has");
+        if (!task.HasSlot)
+            return;
         if (!runningBySlot.TryGetValue(task.SlotKey, out var slot))
             runningBySlot[task.SlotKey] = slot = [];
         var others = slot.FindAll(other => other.Id != task.Replaces);
@@ -109,11 +124,16 @@ internal sealed class TaskLedger
         slot.FindAll(task => !slot.Exists(other => other.Replaces == task.Id)) is var counted
         && (counted.Count > 2 || (counted is [var old, var next] && old.Revision == next.Revision));
 
-    private void Release(Entry task)
+    private void LeaveSlot(Entry task)
     {
         if (runningBySlot.TryGetValue(task.SlotKey, out var slot) && slot.Remove(task) && !HasSurplus(slot)
             && surplusSince.Remove(task.SlotKey, out var since) && Stopwatch.GetElapsedTime(since) > MaxSurplusTime)
             Violate($"{task} ran beside {string.Join(" and ", slot)} for {Stopwatch.GetElapsedTime(since).TotalSeconds:F0} s");
+    }
+
+    private void Release(Entry task)
+    {
+        LeaveSlot(task);
         foreach (var address in task.Addresses.Where(address => runningByAddress.GetValueOrDefault(address)?.Id == task.Id))
             runningByAddress.Remove(address);
     }
@@ -125,6 +145,8 @@ internal sealed class TaskLedger
         internal required string[] Addresses { get; init; }
 
         internal bool IsExcused { get; set; }
+
+        internal bool HasSlot { get; set; } = true;
 
         /// <summary>A global service has a slot for each node.</summary>
         internal string SlotKey => Slot == 0 ? $"{Service}.{Node}" : $"{Service}.{Slot}";
