@@ -7,8 +7,8 @@ using Orchestrator.Tests.Bench.Registries;
 using Orchestrator.Tests.Bench.Releases;
 using Orchestrator.Tests.Bench.Rpc;
 using Orchestrator.Tests.Bench.Runtime;
-using Orchestrator.Tests.Bench.Scheduling;
 using Orchestrator.Tests.Bench.Scale;
+using Orchestrator.Tests.Bench.Scheduling;
 using Orchestrator.Tests.Bench.Services;
 
 return args switch

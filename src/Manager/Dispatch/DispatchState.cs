@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;

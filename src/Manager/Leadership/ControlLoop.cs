@@ -1,14 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Manager.Allocation;
-using Orchestrator.Manager.Orchestration;
-using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
-using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
 

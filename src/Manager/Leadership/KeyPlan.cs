@@ -1,10 +1,8 @@
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Leadership;

@@ -1,7 +1,5 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
@@ -50,7 +51,7 @@ public sealed class IndexedAllocationTests
     [Fact]
     public void A_task_gets_the_first_free_address_after_the_latest_one() => Assert.All(Enumerable.Range(0, 10), seed =>
     {
-        var (random, scene) = (new Random(seed), new Scene());
+        var (random, scene) = (new SeededRandom((ulong)seed), new Scene());
         scene.Network("front", "10.9.0.0/27");
         var service = scene.Create(Scene.On(Scene.Spec("web", 0), "front"));
         scene.Settle();
@@ -65,7 +66,7 @@ public sealed class IndexedAllocationTests
             Attach(scene, waiting);
 
             Assert.Equal(expected, AddressOf(scene.State.Tasks[waiting[0].Id]));
-            scene.Do(new SetDesiredStates([new(scene.Tasks[random.Next(slot)].Id, TaskState.Shutdown)]) { At = scene.Now });
+            scene.Do(new SetDesiredStates([new(scene.Tasks[random.Below(slot)].Id, TaskState.Shutdown)]) { At = scene.Now });
         }
     });
 

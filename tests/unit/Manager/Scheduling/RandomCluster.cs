@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Scheduling;
 
@@ -23,13 +24,13 @@ internal sealed class RandomCluster(int seed)
         },
     ];
 
-    private readonly Random random = new(seed);
+    private readonly SeededRandom random = new((ulong)seed);
 
     internal ClusterState Build()
     {
         // Some clusters need several levels of the heap. Tasks may name a node that has been removed.
-        var nodes = Enumerable.Range(0, 1 + random.Next(seed % 25 == 0 ? 600 : 25)).Select(CreateNode).ToList();
-        var services = Enumerable.Range(0, random.Next(1, 7)).Select(CreateService).ToList();
+        var nodes = Enumerable.Range(0, 1 + random.Below(seed % 25 == 0 ? 600 : 25)).Select(CreateNode).ToList();
+        var services = Enumerable.Range(0, (1 + random.Below(6))).Select(CreateService).ToList();
         return ClusterState.Empty with
         {
             Swarm = new() { Id = "swarm" },
@@ -40,15 +41,15 @@ internal sealed class RandomCluster(int seed)
         };
     }
 
-    private bool OneIn(int count) => random.Next(count) == 0;
+    private bool OneIn(int count) => random.Below(count) == 0;
 
-    private T Pick<T>(params IReadOnlyList<T> values) => values[random.Next(values.Count)];
+    private T Pick<T>(params IReadOnlyList<T> values) => values[random.Below(values.Count)];
 
-    private List<T> Some<T>(int oneIn, params T[] values) => [.. values.Where(_ => OneIn(oneIn)).OrderBy(_ => random.Next())];
+    private List<T> Some<T>(int oneIn, params T[] values) => [.. values.Where(_ => OneIn(oneIn)).OrderBy(_ => random.Below(int.MaxValue))];
 
     private Node CreateNode(int number) => new()
     {
-        Id = new($"{random.Next():x}-{number}"),
+        Id = new($"{random.Below(int.MaxValue):x}-{number}"),
         Spec = new()
         {
             Role = OneIn(4) ? NodeRole.Manager : NodeRole.Worker,
@@ -68,7 +69,7 @@ internal sealed class RandomCluster(int seed)
                 Plugins = Some(2, new PluginDescription { Type = PluginDescription.Volume, Name = "disks" }),
             },
             Platform = new() { Os = "linux", Architecture = Pick("x86_64", "aarch64") },
-            Resources = new() { NanoCpus = random.Next(9) * 1_000_000_000L, MemoryBytes = (long)random.Next(9) << 30 },
+            Resources = new() { NanoCpus = random.Below(9) * 1_000_000_000L, MemoryBytes = (long)random.Below(9) << 30 },
             TunnelKey = OneIn(3) ? null : "key",
             UsedRanges = Some<UsedRange>(6, new() { Subnet = "10.0.0.0/22" }, new() { Subnet = "10.0.3.128/25" }),
         },
@@ -89,7 +90,7 @@ internal sealed class RandomCluster(int seed)
         },
         Resources = OneIn(2) ? null : new()
         {
-            Reservations = new() { NanoCpus = random.Next(3) * 1_000_000_000L, MemoryBytes = (long)random.Next(3) << 30 },
+            Reservations = new() { NanoCpus = random.Below(3) * 1_000_000_000L, MemoryBytes = (long)random.Below(3) << 30 },
         },
         Placement = OneIn(5) ? null : new()
         {
@@ -97,7 +98,7 @@ internal sealed class RandomCluster(int seed)
                 7, "node.labels.zone==a", "node.labels.zone!=b", "node.role==worker", "node.ip==192.0.2.0/29", "node.hostname!=host-1"),
             Preferences = Some(4, "node.labels.zone", "NODE.LABELS.zone", "node.labels.rack", "node.role", "node.id", "nonsense", null)
                 .ConvertAll(key => new PlacementPreference { Spread = key is null ? null : new() { SpreadDescriptor = key } }),
-            MaxReplicas = OneIn(3) ? (ulong)random.Next(4) : 0,
+            MaxReplicas = OneIn(3) ? (ulong)random.Below(4) : 0,
             Platforms = Some<Platform>(6, new() { Os = "linux", Architecture = "amd64" }, new() { Architecture = "arm64" }),
         },
     };
@@ -109,16 +110,16 @@ internal sealed class RandomCluster(int seed)
         var networks = Some(4, Networks);
         var ports = Some<PortConfig>(8, new() { PublishedPort = 80 }, new() { PublishedPort = 80, HostIp = "192.0.2.1" },
             new() { PublishedPort = 80, HostIp = "192.0.2.2" }, new() { PublishedPort = 80, Protocol = "udp" });
-        for (var left = random.Next(60); left > 0; left--)
+        for (var left = random.Below(60); left > 0; left--)
         {
             var state = OneIn(2) ? TaskState.Pending : Pick(TaskState.Assigned, TaskState.Running, TaskState.Running, TaskState.Failed);
             yield return new()
             {
-                Id = new($"{random.Next():x}-{service.Id}-{left}"),
+                Id = new($"{random.Below(int.MaxValue):x}-{service.Id}-{left}"),
                 ServiceId = service.Id,
                 Spec = OneIn(10) ? former : service.Spec.TaskTemplate,
-                CreatedAt = Scene.Start.AddSeconds(random.Next(ages)),
-                Slot = isGlobal ? 0 : random.Next(1, 30),
+                CreatedAt = Scene.Start.AddSeconds(random.Below(ages)),
+                Slot = isGlobal ? 0 : (1 + random.Below(29)),
                 NodeId = isGlobal || state > TaskState.Pending ? Pick<Node>(nodes).Id : default,
                 DesiredState = OneIn(6) ? TaskState.Shutdown : TaskState.Running,
                 Status = new() { State = state, Err = OneIn(4) ? "no suitable node" : null },

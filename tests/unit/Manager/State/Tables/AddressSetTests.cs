@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.State.Tables;
 
@@ -11,18 +12,18 @@ public sealed class AddressSetTests
     [InlineData(uint.MaxValue - 299)]
     public void A_set_of_numbers_finds_the_next_free_one_and_has_no_runs_that_touch(uint lowest)
     {
-        var (random, set, list) = (new Random(1), NumberSet.Empty, new List<uint>());
+        var (random, set, list) = (new SeededRandom(1), NumberSet.Empty, new List<uint>());
         for (var step = 0; step < 8_000; step++)
         {
-            var adds = list.Count == 0 || random.Next(10) < (step < 4_000 ? 6 : 3);
-            var number = adds ? lowest + (uint)random.Next(300) : list[random.Next(list.Count)];
+            var adds = list.Count == 0 || random.Below(10) < (step < 4_000 ? 6 : 3);
+            var number = adds ? lowest + (uint)random.Below(300) : list[random.Below(list.Count)];
             set = set.With(number, adds ? 1 : -1);
             if (adds)
                 list.Add(number);
             else
                 list.Remove(number);
 
-            var (members, from) = (list.Select(n => (long)n).ToHashSet(), lowest + (uint)random.Next(300));
+            var (members, from) = (list.Select(n => (long)n).ToHashSet(), lowest + (uint)random.Below(300));
             Assert.Equal(members.Contains(from), set.Contains(from));
             Assert.Equal(Enumerable.Range(0, 301).Select(i => (long)from + i).First(n => !members.Contains(n)), set.NextFree(from));
             Assert.Equal(members.Count(n => !members.Contains(n + 1)), set.Runs.Count);
@@ -41,7 +42,7 @@ public sealed class AddressSetTests
     [Fact]
     public void A_set_of_subnets_finds_an_overlap_exactly_if_there_is_one()
     {
-        var (random, set, list) = (new Random(1), SubnetSet.Empty, new List<Ipv4Subnet>());
+        var (random, set, list) = (new SeededRandom(1), SubnetSet.Empty, new List<Ipv4Subnet>());
         for (var step = 0; step < 3_000; step++)
         {
             list.Add(Next());
@@ -57,6 +58,6 @@ public sealed class AddressSetTests
                 Assert.Empty(overlapping);
         }
 
-        Ipv4Subnet Next() => Ipv4Subnet.Around((uint)random.Next(1 << 14), random.Next(200) == 0 ? 0 : random.Next(22, 33));
+        Ipv4Subnet Next() => Ipv4Subnet.Around((uint)random.Below(1 << 14), random.Below(200) == 0 ? 0 : (22 + random.Below(11)));
     }
 }
