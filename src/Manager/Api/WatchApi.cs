@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
@@ -23,6 +24,17 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
     private static readonly TimeSpan RolePollInterval = TimeSpan.FromSeconds(2);
 
     internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", WatchAsync);
+
+    internal static async Task WriteAsync(ChunkedJson json, WatchedChanges line)
+    {
+        json.Writer.WriteStartObject();
+        json.Writer.WriteNumber(nameof(line.Index), line.Index);
+        await json.WriteArrayAsync(nameof(line.Services), line.Services);
+        await json.WriteArrayAsync(nameof(line.Tasks), line.Tasks);
+        await json.WriteArrayAsync(nameof(line.Nodes), line.Nodes);
+        await json.WriteArrayAsync(nameof(line.Gone), line.Gone);
+        json.Writer.WriteEndObject();
+    }
 
     private async Task WatchAsync(ApiRequest request)
     {
@@ -63,7 +75,7 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
             if (update is not null)
             {
                 var isLong = update.Services.Count + update.Tasks.Count + update.Nodes.Count > MaxBufferedObjects;
-                await (isLong ? lines.StreamAsync(update, stop) : lines.WriteAsync(update, stop));
+                await (isLong ? lines.StreamAsync(json => WriteAsync(json, update), stop) : lines.WriteAsync(update, stop));
             }
 
             known = state;

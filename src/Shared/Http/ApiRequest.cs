@@ -137,7 +137,13 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     }
 
     /// <summary>Responds with a JSON array of any length. The items are read while the response is sent.</summary>
-    public Task ReplyListAsync<T>(IEnumerable<T> items) => JsonList.WriteAsync(Http, items, ResponseJson.For<T>(Version));
+    public async Task ReplyListAsync<T>(IEnumerable<T> items)
+    {
+        (Http.Response.StatusCode, Http.Response.ContentType) = (StatusCodes.Status200OK, "application/json");
+        using var json = new ChunkedJson(Http, Version);
+        await json.WriteArrayAsync(null, items);
+        await json.EndResponseAsync();
+    }
 
     /// <summary>Responds with no body.</summary>
     public Task ReplyAsync(int status)

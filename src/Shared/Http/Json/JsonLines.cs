@@ -28,10 +28,11 @@ public sealed class JsonLines
     /// <summary>
     /// Sends a line in many writes, so that it is never in memory as a whole. Only for clients that look for the line's end.
     /// </summary>
-    public async Task StreamAsync<T>(T value, CancellationToken stop)
+    public async Task StreamAsync(Func<ChunkedJson, Task> write, CancellationToken stop)
     {
-        await JsonSerializer.SerializeAsync(http.Response.Body, value, ResponseJson.For<T>(version), stop);
-        await http.Response.Body.WriteAsync("\r\n"u8.ToArray(), stop);
+        using var json = new ChunkedJson(http, version);
+        await write(json);
+        await json.EndLineAsync();
         await http.Response.Body.FlushAsync(stop);
     }
 

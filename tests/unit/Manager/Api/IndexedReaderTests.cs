@@ -2,6 +2,7 @@ using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Shared.Http;
@@ -91,14 +92,15 @@ public sealed class IndexedReaderTests
     }
 
     [Fact]
-    public async Task A_long_line_of_a_watch_is_one_json_value()
+    public async Task A_long_line_of_a_watch_has_the_text_of_a_short_one()
     {
         var router = ApiCall.Router();
         var view = new ManagersView(new("self"), null, []);
-        router.Map("GET", "/line", async request => await (await request.LinesAsync())
-            .StreamAsync(WatchPlan.First(new(State, new(null, ApiFilters.None, null), view.Self, view)), request.Stop));
+        var line = WatchPlan.First(new(State, new(ApiFilters.None, ApiFilters.None, ApiFilters.None), view.Self, view))
+            with { Gone = ["x"] };
+        router.Map("GET", "/line", async r => await (await r.LinesAsync()).StreamAsync(json => WatchApi.WriteAsync(json, line), r.Stop));
         var call = await ApiCall.SendAsync(router, "GET", "/line");
-        Assert.Equal(Many + 2, call.Json.GetProperty("Tasks").GetArrayLength());
+        Assert.Equal(ResponseJson.Write(line, ApiVersion.Newest), call.Bytes[..^2]);
         Assert.Equal(call.Text.Length - 1, call.Text.IndexOf('\n', StringComparison.Ordinal));
     }
 }
