@@ -11,11 +11,12 @@ public sealed class IdleDetector(long burst)
     private long collected;
 
     /// <summary>True once after each burst, at the first idle period that follows.</summary>
-    public bool HasBurstEnded(long allocated)
+    /// <param name="live">The heap after the last collection. A burst has to be a quarter of it to be worth another one.</param>
+    public bool HasBurstEnded(long allocated, long live = 0)
     {
         var quiet = allocated - before < IdleThreshold;
         before = allocated;
-        if (!quiet || allocated - collected < burst)
+        if (!quiet || allocated - collected < Math.Max(burst, live / 4))
             return false;
         collected = allocated;
         return true;

@@ -15,16 +15,32 @@ public static class IdleMemoryTrimmer
     /// </summary>
     public const long ShimBurst = 1 << 20;
 
+    /// <summary>
+    /// A larger heap is first collected in the background, and left at that if it stays large: compacting a million tasks would stop a
+    /// manager for seconds.
+    /// </summary>
+    private const long MaxBlockingHeap = 64 << 20;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     /// <summary>Checks every two seconds until cancelled.</summary>
     public static async Task RunAsync(long burst, TimeProvider time, CancellationToken stop)
     {
         var detector = new IdleDetector(burst);
+        var live = 0L;
         using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop))
         {
-            if (!detector.HasBurstEnded(GC.GetTotalAllocatedBytes()))
+            if (!detector.HasBurstEnded(GC.GetTotalAllocatedBytes(), live))
+                continue;
+            if (GC.GetTotalMemory(forceFullCollection: false) > MaxBlockingHeap)
+            {
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+                await timer.WaitForNextTickAsync(stop);
+            }
+
+            live = GC.GetTotalMemory(forceFullCollection: false);
+            if (live > MaxBlockingHeap)
                 continue;
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             CurrentProcess.TrimHeap();

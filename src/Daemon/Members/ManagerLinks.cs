@@ -87,8 +87,7 @@ internal sealed class ManagerLinks : IDisposable
     {
         if (ClusterEndpoints.Parse(peer.Address) is null)
             return null;
-        var channel = new RpcChannel(
-            new() { Connect = Connect(peer), ConnectTimeout = ConnectTimeout, KeepAlive = TimeSpan.FromSeconds(3), Time = time });
+        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(Connect(peer), time));
         return new(DispatcherRpc.Client(channel), channel);
     }
 

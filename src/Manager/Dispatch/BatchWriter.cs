@@ -18,22 +18,35 @@ internal sealed class BatchWriter<T>(
     Cluster cluster, Func<ImmutableArray<T>, Command> entry, Func<T, long> bytes, Func<RpcException> notLeading)
 {
     /// <summary>Apply runs in Raft's loop, so this limits how long an entry delays other writes.</summary>
-    internal const int MaxOperations = 1000;
+    internal const int MaxOperations = 400;
 
-    private const int MaxBytes = 512_000;
+    private const int MaxBytes = 204_800;
 
     /// <summary>A node has one request at a time. Senders that wait for a full mailbox would all be woken for each request.</summary>
     private readonly Mailbox<Request> requests = new(1 << 15, OverflowPolicy.Wait);
+
+    private int waiting;
+
+    /// <summary>More operations wait than the next few entries take.</summary>
+    internal bool IsBehind => Volatile.Read(ref waiting) > 4 * MaxOperations;
 
     /// <summary>Completes when the operations are stored, with those for which Apply threw.</summary>
     /// <exception cref="ClusterUnavailableException">As <see cref="Cluster.ProposeAsync"/>.</exception>
     internal async Task<IReadOnlyList<T>> WriteAsync(IReadOnlyList<T> operations, CancellationToken stop)
     {
         var request = new Request(operations, [.. operations.Select(o => Math.Max(bytes(o), MaxBytes / MaxOperations))]);
-        await requests.SendAsync(request, stop);
-        using var cancel = stop.UnsafeRegister(static (r, token) => ((Request)r!).TrySetCanceled(token), request);
-        await request.Task;
-        return request.Faulty;
+        Interlocked.Add(ref waiting, operations.Count);
+        try
+        {
+            await requests.SendAsync(request, stop);
+            using var cancel = stop.UnsafeRegister(static (r, token) => ((Request)r!).TrySetCanceled(token), request);
+            await request.Task;
+            return request.Faulty;
+        }
+        finally
+        {
+            Interlocked.Add(ref waiting, -operations.Count);
+        }
     }
 
     internal async Task RunAsync(CancellationToken stop)

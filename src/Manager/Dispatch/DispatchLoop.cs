@@ -11,7 +11,8 @@ namespace Orchestrator.Manager.Dispatch;
 /// The one loop of a term that follows the state and makes the messages of all sessions. A session asks for its next messages when it has
 /// sent the last ones, and sleeps until there are some. Sessions serialise and send on their own, so a slow node delays no other.
 /// </summary>
-internal sealed class DispatchLoop(Cluster cluster, TimeProvider time, ILogger log)
+/// <param name="areReportsBehind">See <see cref="SendQueue.IsPaused"/>.</param>
+internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind, TimeProvider time, ILogger log)
 {
     private const int FeedsPerTurn = 64;
 
@@ -90,6 +91,7 @@ internal sealed class DispatchLoop(Cluster cluster, TimeProvider time, ILogger l
                 stop.ThrowIfCancellationRequested();
             }
 
+            dispatch.Queue.IsPaused = areReportsBehind();
             var served = 0;
             for (; served < FeedsPerTurn && dispatch.Queue.Take(Now) is { } feed; served++)
                 Serve(byFeed[feed]);

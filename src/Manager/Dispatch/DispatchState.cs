@@ -76,6 +76,7 @@ internal sealed class DispatchState
                     yield return count;
             }
 
+            Queue.CountChanges(count, now);
             foreach (var task in relocated.Where(node => node.Networks.Count > 0).SelectMany(node => state.Tasks.OnNode(node.Id)))
                 Map.SetTask(state, task.ServiceId, task.Id, task);
             if (before.Swarm is null)

@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>The dependencies of a dispatcher.</summary>
 /// <param name="Leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
 /// <param name="Ids">Makes the ids of sessions.</param>
-/// <param name="Jitter">In [0, 1): spreads the nodes' heartbeats over half a period.</param>
+/// <param name="Jitter">In [0, 1): shortens each heartbeat period by up to a tenth, so that nodes drift apart.</param>
 internal sealed record DispatcherOptions(Func<string?> Leader, IdSource Ids, Func<double> Jitter);
 
 /// <summary>
@@ -51,7 +51,7 @@ internal sealed class Dispatcher : IDispatcher
     internal async Task RunAsync(CancellationToken stop)
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var loop = dispatch = new(cluster, time, log);
+        var loop = dispatch = new(cluster, () => reports.IsBehind, time, log);
         sessions.Begin(term.Token);
         Task[] loops =
         [
@@ -113,7 +113,7 @@ internal sealed class Dispatcher : IDispatcher
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
         return Task.FromResult(
-            new HeartbeatReply { Period = period * (1 - (options.Jitter() / 2)), Time = time.GetUtcNow(), Spread = Spread });
+            new HeartbeatReply { Period = period * (1 - (options.Jitter() / 10)), Time = time.GetUtcNow(), Spread = Spread });
     }
 
     public async Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop)

@@ -11,12 +11,12 @@ internal static class ReportRule
     /// <exception cref="RpcException">It reports on another node's task, which orch's agents never do.</exception>
     internal static TaskStatusReport Own(ClusterState state, TaskStatusReport report)
     {
+        if (report.Updates.All(u => state.Tasks.Find(u.TaskId)?.NodeId == report.NodeId))
+            return report;
         if (report.Updates.FirstOrDefault(
             u => state.Tasks.TryGetValue(u.TaskId, out var task) && task.NodeId != report.NodeId) is { } foreign)
             throw new RpcException(RpcStatus.PermissionDenied,
                 $"task {foreign.TaskId} is not on node {report.NodeId}: a node can report only on its own tasks");
-        return report.Updates.All(u => state.Tasks.ContainsKey(u.TaskId))
-            ? report
-            : report with { Updates = [.. report.Updates.Where(u => state.Tasks.ContainsKey(u.TaskId))] };
+        return report with { Updates = [.. report.Updates.Where(u => state.Tasks.ContainsKey(u.TaskId))] };
     }
 }

@@ -19,6 +19,9 @@ internal sealed class ReportWriter(Cluster cluster, Func<RpcException> notLeadin
         cluster, updates => Command(updates, time.GetUtcNow()),
         u => UpdateBytes + (u.Update.Status.Message?.Length ?? 0) + (u.Update.Status.Err?.Length ?? 0), notLeading);
 
+    /// <summary>See <see cref="BatchWriter{T}.IsBehind"/>.</summary>
+    internal bool IsBehind => writer.IsBehind;
+
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
 
     /// <summary>Completes when the report is stored. After an error the agent repeats it, with growing delays.</summary>

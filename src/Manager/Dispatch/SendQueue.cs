@@ -6,11 +6,19 @@ namespace Orchestrator.Manager.Dispatch;
 /// </summary>
 internal sealed class SendQueue
 {
-    /// <summary>The rate of ordinary messages. As many are sent without delay after an idle second.</summary>
+    /// <summary>The highest rate of ordinary messages. As many are sent without delay after an idle second.</summary>
     internal const int MessagesPerSecond = 1000;
 
     /// <summary>This many urgent messages count as one ordinary message, and go ahead of it.</summary>
     private const int UrgentWeight = 4;
+
+    /// <summary>
+    /// The rate is divided by one for every so many tasks that change in a second, up to <see cref="MaxSlowdown"/>. More tasks are about to
+    /// follow for the same nodes then, and the leader needs its processors for them.
+    /// </summary>
+    private const int ChangesPerSlowdown = 250;
+
+    private const int MaxSlowdown = 8;
 
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
 
@@ -21,24 +29,42 @@ internal sealed class SendQueue
     private readonly Queue<NodeFeed> urgent = [];
     private readonly Queue<NodeFeed> ordinary = [];
     private TimeSpan paidUntil;
+    private TimeSpan lastTake;
+    private (long Second, int Count, int Before) changes;
     private int urgentInSuccession;
 
+    /// <summary>
+    /// Back-pressure: ordinary messages wait while the nodes' reports on earlier ones are not stored yet. More would only let these time out.
+    /// </summary>
+    internal bool IsPaused { get; set; }
+
     /// <summary>The time from which more feeds are served; null if none waits.</summary>
-    internal TimeSpan? WakeAt => urgent.Count + ordinary.Count == 0 ? null : paidUntil - Burst + MinPause;
+    internal TimeSpan? WakeAt => urgent.Count + ordinary.Count == 0 ? null
+        : (paidUntil - Burst > lastTake ? paidUntil - Burst : lastTake) + MinPause;
 
     internal void Add(NodeFeed feed) => (feed.IsUrgent ? urgent : ordinary).Enqueue(feed);
+
+    internal void CountChanges(int tasks, TimeSpan now)
+    {
+        var second = (long)now.TotalSeconds;
+        changes = second == changes.Second ? changes with { Count = changes.Count + tasks }
+            : (second, tasks, second == changes.Second + 1 ? changes.Count : 0);
+    }
 
     /// <summary>Null if no feed waits, or if the rate allows no message now.</summary>
     internal NodeFeed? Take(TimeSpan now)
     {
-        while (paidUntil - now < Burst && urgent.Count + ordinary.Count > 0)
+        lastTake = now;
+        CountChanges(0, now);
+        while (paidUntil - now < Burst && (urgent.Count > 0 || (ordinary.Count > 0 && !IsPaused)))
         {
-            var takesUrgent = urgent.Count > 0 && (ordinary.Count == 0 || urgentInSuccession < UrgentWeight);
+            var takesUrgent = urgent.Count > 0 && (ordinary.Count == 0 || IsPaused || urgentInSuccession < UrgentWeight);
             urgentInSuccession = takesUrgent ? urgentInSuccession + 1 : 0;
             var feed = (takesUrgent ? urgent : ordinary).Dequeue();
             if (!feed.IsReady || !feed.IsMarked || feed.Node.Feed != feed)
                 continue;
-            paidUntil = (paidUntil > now ? paidUntil : now) + (Burst / MessagesPerSecond / (feed.IsUrgent ? UrgentWeight : 1));
+            var weight = feed.IsUrgent ? 1.0 / UrgentWeight : Math.Clamp(changes.Before / ChangesPerSlowdown, 1, MaxSlowdown);
+            paidUntil = (paidUntil > now ? paidUntil : now) + (Burst / MessagesPerSecond * weight);
             return feed;
         }
 

@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Leadership;
 internal static class TurnLimits
 {
     /// <summary>The most tasks that each stage of a turn changes. A task counts more than once if its step has long texts.</summary>
-    internal const int MaxTasks = 1000;
+    internal const int MaxTasks = 400;
 
     /// <summary>The most slots that a turn plans. Most of them need nothing: a task has only reported its state.</summary>
     internal const int MaxSlots = 4 * MaxTasks;

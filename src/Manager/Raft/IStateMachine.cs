@@ -12,6 +12,9 @@ internal interface IStateMachine
     /// <summary>After how many entries a snapshot is taken; null: the state does not say.</summary>
     ulong? SnapshotInterval => null;
 
+    /// <summary>Multiplies the election timeout.</summary>
+    int ElectionFactor => 1;
+
     /// <summary>Takes an immutable view of the state after the last applied entry; cheap, because the loop waits for it.</summary>
     ISnapshot Capture();
 

@@ -50,6 +50,12 @@ internal sealed class Cluster : ICluster, IStateMachine
 
     public ulong? SnapshotInterval => current.Swarm?.Spec.Raft.SnapshotInterval;
 
+    /// <summary>
+    /// A large cluster's managers pause longer, for the garbage collector above all. And a needless election costs it more: every node
+    /// connects again, which takes far longer than the added timeout.
+    /// </summary>
+    public int ElectionFactor => Math.Min(1 + Math.Max(current.Nodes.Count / 500, current.Tasks.Count / 100_000), 4);
+
     /// <summary>The entries since this process began that were refused because Apply threw.</summary>
     internal long Faults => Interlocked.Read(ref faults);
 
@@ -160,7 +166,7 @@ internal sealed class Cluster : ICluster, IStateMachine
                 return await partWriter.WriteAsync(UniqueId(number), EntryCodec.CommandText(entry), command.At, stop);
         }
 
-        var waiter = new Waiter(json is null ? null : command);
+        var waiter = new Waiter(json is not null || command is Turn or ReportTasks ? command : null);
         waiting[number] = waiter;
         try
         {
@@ -241,8 +247,10 @@ internal sealed class Cluster : ICluster, IStateMachine
 
     private sealed record CachedRules(BTreeMap<NodeId, Node> Managers, ImmutableArray<MemberStatus> Statuses, int Rules);
 
-    /// <param name="asRead">The command as read from the entry's JSON. Null if the entry was written from a command object, which may hold
-    /// more than its JSON.</param>
+    /// <param name="asRead">
+    /// The command, if the entry need not be parsed for it. A client's command object may hold more than its JSON, so it is parsed. Turns
+    /// and reports, which are most of the log, hold nothing else.
+    /// </param>
     private sealed class Waiter(Command? asRead) : TaskCompletionSource<Outcome>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         internal Command? AsRead { get; } = asRead;

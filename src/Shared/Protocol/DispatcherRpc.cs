@@ -41,6 +41,13 @@ public static class DispatcherRpc
             (request, call) => Require(current, request.NodeId, call).FindNetworkAsync(request, call.Stop))
         .MapUnary(Attach, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).AttachAsync(request, call.Stop));
 
+    /// <summary>
+    /// The options of a node's channel to a manager. Heartbeats find a manager that is gone, at a rate that follows the cluster's size.
+    /// Probes of idle connections would not, and neither would a short timeout for connecting: the search for the leader has its own.
+    /// </summary>
+    public static RpcChannelOptions ChannelOptions(RpcConnect connect, TimeProvider time) =>
+        new() { Connect = connect, Time = time, ConnectTimeout = TimeSpan.FromSeconds(15), KeepAlive = TimeSpan.FromSeconds(30) };
+
     /// <summary>The client.</summary>
     public static IDispatcher Client(RpcChannel channel) => new Caller(channel);
 

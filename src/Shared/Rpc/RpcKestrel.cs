@@ -18,7 +18,9 @@ public static class RpcKestrel
         limits.Http2.MaxStreamsPerConnection = 10_000;
         limits.Http2.InitialStreamWindowSize = 1 << 20;
         limits.Http2.InitialConnectionWindowSize = 4 << 20;
-        limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(10);
+
+        // Longer than the heartbeat period of ten thousand nodes, each of which would otherwise be probed between its heartbeats.
+        limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
         limits.Http2.KeepAlivePingTimeout = TimeSpan.FromSeconds(10);
         options.AddServerHeader = false;
 

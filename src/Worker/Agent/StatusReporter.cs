@@ -8,13 +8,19 @@ namespace Orchestrator.Worker.Agent;
 
 /// <summary>
 /// Reports task states to the manager. It sends one report at a time, and changes during that go with the next one, only the newest state
-/// of each task: no delay when idle, no flood when busy. A state that was not acknowledged is sent again, even if its task has left this
+/// of each task: no delay of a result, no flood when busy. A state that was not acknowledged is sent again, even if its task has left this
 /// node: the manager forgets a task only after the report of its end, and ignores reports of tasks that it has forgotten.
 /// </summary>
 internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions options, TimeProvider time, ILogger log)
 {
     /// <summary>The maximum number of updates in one report, because the size of a message is limited.</summary>
     private const int MaxBatchSize = 1000;
+
+    /// <summary>
+    /// Most tasks run within this time, and are reported once. The states before would each cost the managers a log entry, and the report
+    /// that matters would wait behind them.
+    /// </summary>
+    private static readonly TimeSpan TransientDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly Mailbox<Message> inbox = new(4096, OverflowPolicy.Wait);
     private readonly Dictionary<TaskId, ServiceTaskStatus> pending = [];
@@ -34,6 +40,9 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
             Drain();
             while (session is { } id && pending.Count > 0)
             {
+                await HoldAsync(stop);
+                if (session != id)
+                    continue;
                 var sent = pending.Take(MaxBatchSize).ToArray();
                 try
                 {
@@ -54,6 +63,13 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
         }
         while (await inbox.Reader.WaitToReadAsync(stop));
     }
+
+    /// <summary>The task is on its way and nothing is wrong. No start or stop of another task waits for these states.</summary>
+    private static bool IsTransient(ServiceTaskStatus status) =>
+        status is { State: <= TaskState.Starting, Err: null, ContainerStatus: null, NextAttempt: null };
+
+    /// <summary>Waits while all pending states are transient, for <see cref="TransientDelay"/> at most.</summary>
+    private Task HoldAsync(CancellationToken stop) => WaitWhileAsync(() => pending.Values.All(IsTransient), TransientDelay, stop);
 
     private async Task ReportAsync(string id, KeyValuePair<TaskId, ServiceTaskStatus>[] sent, CancellationToken stop)
     {
@@ -98,15 +114,20 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
     };
 
     /// <summary>Waits until the delay is over or there is another session, through which everything can be sent at once.</summary>
-    private async Task PauseAsync(string failed, TimeSpan delay, CancellationToken stop)
+    private Task PauseAsync(string failed, TimeSpan delay, CancellationToken stop) => WaitWhileAsync(() => session == failed, delay, stop);
+
+    private async Task WaitWhileAsync(Func<bool> condition, TimeSpan delay, CancellationToken stop)
     {
+        Drain();
+        if (!condition())
+            return;
         using var over = new CancellationTokenSource(delay, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
         try
         {
             do
                 Drain();
-            while (session == failed && await inbox.Reader.WaitToReadAsync(either.Token));
+            while (condition() && await inbox.Reader.WaitToReadAsync(either.Token));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

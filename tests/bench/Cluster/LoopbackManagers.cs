@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Bench.Services;
@@ -51,7 +52,14 @@ internal sealed class LoopbackManagers : IAsyncDisposable
         while (Leader == killed)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, stop);
-            Leader = FindLeader(await ReadStatusAsync((killed + 1) % 3, stop)) ?? killed;
+            try
+            {
+                Leader = FindLeader(await ReadStatusAsync((killed + 1) % 3, stop)) ?? killed;
+            }
+            catch (HttpRequestException failure) when (failure.StatusCode == HttpStatusCode.ServiceUnavailable)
+            {
+                // The election is not over.
+            }
         }
 
         return killed;

@@ -10,7 +10,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
           --replicas N       replicas of each service, at most 100000 (1000; with --day 100, on average)
           --networked SHARE  the share of services, from 0 to 1, that have an overlay network (0; with --day 0.3)
           --published SHARE  the share of services that have a network and a published port (0; with --day 0.05)
-          --reports N        reports of a starting task: 1 running; 2 preparing, running; 3 accepted, starting, running (2)
+          --reports N        reports of a starting task: 1 running; 2 preparing, running; 3 accepted, starting, running (1)
           --start-rate N     tasks that are created each second (as many as the managers accept)
           --churn SECONDS    the time for which tasks end and nodes leave, after all tasks run (0)
           --end-rate N       tasks that fail each second of that time, and are replaced (100)
@@ -27,7 +27,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
     internal int? Replicas { get; init; }
     internal double? Networked { get; init; }
     internal double? Published { get; init; }
-    internal int Reports { get; init; } = 2;
+    internal int Reports { get; init; } = 1;
     internal double StartRate { get; init; } = double.PositiveInfinity;
     internal TimeSpan Churn { get; init; }
     internal double EndRate { get; init; } = 100;

@@ -12,6 +12,8 @@ internal sealed class ScaleRun(LoopbackManagers managers, Fleet fleet, ScaleOpti
     /// <summary>A slow cluster gets fewer rounds, but at least five.</summary>
     private static readonly TimeSpan MaxRoundsTime = TimeSpan.FromSeconds(8);
 
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(12);
+
     private readonly Workload workload = new(managers, options.Networked ?? 0, options.Published ?? 0);
     private readonly AgentContext agents = fleet.Context;
 
@@ -45,6 +47,10 @@ internal sealed class ScaleRun(LoopbackManagers managers, Fleet fleet, ScaleOpti
             Console.WriteLine($"terms begun by elections: {(await ReadManagersAsync()).Max(m => m.Term) - term}");
         }
 
+        // An idle manager collects its garbage. The leader is not idle: it gets heartbeats.
+        await Task.Delay(Rest, TimeProvider.System, stop);
+        var follower = (await ReadManagersAsync()).Where((_, n) => n != managers.Leader).MinBy(m => m.Heap)!;
+        Console.WriteLine($"a follower at rest: heap {follower.Heap / 1e6:F0} MB, {follower.Heap / created:F0} B a task, with the nodes");
         await LeaderChange.RunAsync(managers, fleet, stop);
         return true;
     }

@@ -32,4 +32,12 @@ public sealed class IdleDetectorTests
             periods++;
         Assert.Equal(Burst / (IdleDetector.IdleThreshold / 2), periods);
     }
+
+    [Fact]
+    public void A_large_heap_is_collected_only_after_a_burst_of_a_quarter_of_it()
+    {
+        const long live = 1 << 30;
+
+        Assert.Equal([false, false, false, true], new long[] { 200, 200, 300, 300 }.Select(mib => detector.HasBurstEnded(mib << 20, live)));
+    }
 }

@@ -6,6 +6,7 @@ internal sealed partial class RaftCore
     private readonly Dictionary<PeerId, bool> votes = [];
     private bool campaignIsTransfer;
     private int electionElapsed;
+    private int ticksSinceCounted;
     private int timeout;
 
     /// <summary>

@@ -63,9 +63,11 @@ internal sealed partial class RaftCore
         || broadcastDue || arrival.HasStaged || reads.HasOutput || MayConfirm || written.Term != Term || written.Vote != vote;
 
     /// <summary>Time passes by one tick.</summary>
-    internal void Tick()
+    /// <param name="electionFactor">Multiplies the election timeout. Heartbeats keep their rate, so voters need not agree on it.</param>
+    internal void Tick(int electionFactor = 1)
     {
-        electionElapsed++;
+        if (++ticksSinceCounted >= electionFactor)
+            (electionElapsed, ticksSinceCounted) = (electionElapsed + 1, 0);
         replication.Tick();
         reads.Repeat();
         if (Role == Role.Leader)

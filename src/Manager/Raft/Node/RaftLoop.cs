@@ -58,7 +58,7 @@ internal sealed class RaftLoop
             case NodeMessage.Tick:
                 // Ticks that piled up during a long turn count once: the peers had no heartbeat to respond to in that time.
                 if (!hasTicked)
-                    core.Tick();
+                    core.Tick(dependencies.Machine.ElectionFactor);
                 hasTicked = true;
                 break;
             case NodeMessage.ApplyMore:

@@ -90,9 +90,9 @@ public sealed class BTreeMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue> w
     internal BTreeMap<TKey, TValue> SetItem(TKey key, TValue value, EditBatch? batch = null)
     {
         if (root is null)
-            return new(new([key], [value], null, batch), 1);
+            return new(new(new(key), [value], null, batch), 1);
         var (node, right) = root.Set(key, value, batch, out var isAdded);
-        return new(right is null ? node : new([node.Keys[0], right.Keys[0]], null, [node, right], batch), isAdded ? Count + 1 : Count);
+        return new(right is null ? node : new(new(node.Keys[0], right.Keys[0]), null, [node, right], batch), isAdded ? Count + 1 : Count);
     }
 
     /// <summary>Returns this instance if it lacks the key.</summary>
@@ -118,6 +118,7 @@ public sealed class BTreeMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue> w
         var (old, now) = (new BTreeCursor<TKey, TValue>(before), new BTreeCursor<TKey, TValue>(after));
         while (!old.IsAtEnd || !now.IsAtEnd)
         {
+            old.SkipShared(now);
             var (oldTree, nowTree) = (old.Subtree, now.Subtree);
             if (oldTree != nowTree)
             {
@@ -127,7 +128,7 @@ public sealed class BTreeMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue> w
 
             var isShared = oldTree is not null;
             var order = isShared ? 0 : old.IsAtEnd ? 1 : now.IsAtEnd ? -1 : Order(old.Key, now.Key);
-            if (order != 0 || !(isShared || IsSame(old.Value, now.Value)))
+            if (order != 0 || !(isShared || BTreeCursor<TKey, TValue>.IsSame(old.Value, now.Value)))
                 yield return new(order <= 0 ? old.Key : now.Key, order <= 0 ? old.Value : default, order >= 0 ? now.Value : default);
             if (order <= 0)
                 old.Skip();
@@ -136,8 +137,5 @@ public sealed class BTreeMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue> w
         }
     }
 
-    private static int Order(TKey a, TKey b) => BTreeNode<TKey, TValue>.Compare(a, b);
-
-    private static bool IsSame(TValue a, TValue b) =>
-        typeof(TValue).IsValueType ? EqualityComparer<TValue>.Default.Equals(a, b) : ReferenceEquals(a, b);
+    private static int Order(TKey a, TKey b) => BTreeKeys<TKey>.Compare(a, b);
 }

@@ -13,18 +13,16 @@ internal sealed class EditBatch;
 /// Nodes are freed when they are empty and never merged. That is as good in practice as merging, and much simpler (Johnson and Shasha,
 /// "B-trees with inserts and deletes: why free-at-empty is better than merge-at-half").
 /// </remarks>
-internal sealed class BTreeNode<TKey, TValue>(TKey[] keys, TValue[]? values, BTreeNode<TKey, TValue>[]? children, EditBatch? owner)
+internal sealed class BTreeNode<TKey, TValue>(
+    BTreeKeys<TKey> keys, TValue[]? values, BTreeNode<TKey, TValue>[]? children, EditBatch? owner)
     where TKey : IComparable<TKey>
 {
     private const int MaxKeys = 32;
 
     private readonly EditBatch? owner = owner;
 
-    /// <summary>
-    /// Ascending. In a branch, a key is above all keys of the children before its own; the first one is not used. The array is never
-    /// changed, so copies of a node share it.
-    /// </summary>
-    internal TKey[] Keys { get; } = keys;
+    /// <summary>In a branch, a key is above all keys of the children before its own; the first one is not used.</summary>
+    internal BTreeKeys<TKey> Keys { get; } = keys;
 
     internal TValue[]? Values { get; } = values;
     internal BTreeNode<TKey, TValue>[]? Children { get; } = children;
@@ -32,17 +30,13 @@ internal sealed class BTreeNode<TKey, TValue>(TKey[] keys, TValue[]? values, BTr
     /// <summary>0 for a leaf. All leaves of a tree have the same depth.</summary>
     internal int Height { get; } = children is null ? 0 : children[0].Height + 1;
 
-    /// <summary>Strings are ordered ordinally: every manager must enumerate in the same order.</summary>
-    internal static int Compare(TKey a, TKey b) =>
-        typeof(TKey) == typeof(string) ? string.CompareOrdinal((string)(object)a, (string)(object)b) : a.CompareTo(b);
-
     /// <summary>The key's position in a leaf, or the complement of the position at which it would be inserted.</summary>
-    internal int Find(TKey key) => Search(key, 0);
+    internal int Find(TKey key) => Keys.Search(key, 0);
 
     /// <summary>The position of the child of a branch that can hold the key.</summary>
     internal int FindChild(TKey key)
     {
-        var at = Search(key, 1);
+        var at = Keys.Search(key, 1);
         return at >= 0 ? at : ~at - 1;
     }
 
@@ -54,7 +48,7 @@ internal sealed class BTreeNode<TKey, TValue>(TKey[] keys, TValue[]? values, BTr
             var found = Find(key);
             isAdded = found < 0;
             if (isAdded)
-                return Split(Insert(Keys, ~found, key), Insert(Values!, ~found, value), null, ~found, batch);
+                return Split(Keys.Insert(~found, key), Values!.Inserting(~found, value), null, ~found, batch);
             var leaf = Writable(batch);
             leaf.Values![found] = value;
             return (leaf, null);
@@ -64,9 +58,9 @@ internal sealed class BTreeNode<TKey, TValue>(TKey[] keys, TValue[]? values, BTr
         var (child, right) = Children[at].Set(key, value, batch, out isAdded);
         if (right is null)
             return (WithChild(at, child, batch), null);
-        var wider = Insert(Children, at + 1, right);
+        var wider = Children.Inserting(at + 1, right);
         wider[at] = child;
-        return Split(Insert(Keys, at + 1, right.Keys[0]), null, wider, at + 1, batch);
+        return Split(Keys.Insert(at + 1, right.Keys[0]), null, wider, at + 1, batch);
     }
 
     /// <summary>Returns the node without the key, which it must have; null if it is empty then.</summary>
@@ -77,36 +71,17 @@ internal sealed class BTreeNode<TKey, TValue>(TKey[] keys, TValue[]? values, BTr
             return WithChild(at, child, batch);
         return Keys.Length == 1
             ? null
-            : new(Without(Keys, at), Values is null ? null : Without(Values, at), Children is null ? null : Without(Children, at), batch);
+            : new(Keys.RemoveAt(at), Values is null ? null : Values.Without(at), Children is null ? null : Children.Without(at), batch);
     }
 
     /// <summary>A key that is appended begins a node of its own, so that ascending keys, such as slots, fill their nodes.</summary>
     private static (BTreeNode<TKey, TValue>, BTreeNode<TKey, TValue>?) Split(
-        TKey[] keys, TValue[]? values, BTreeNode<TKey, TValue>[]? children, int inserted, EditBatch? batch)
+        BTreeKeys<TKey> keys, TValue[]? values, BTreeNode<TKey, TValue>[]? children, int inserted, EditBatch? batch)
     {
         if (keys.Length <= MaxKeys)
             return (new(keys, values, children, batch), null);
         var cut = inserted == MaxKeys ? MaxKeys : MaxKeys / 2;
         return (new(keys[..cut], values?[..cut], children?[..cut], batch), new(keys[cut..], values?[cut..], children?[cut..], batch));
-    }
-
-    private static T[] Insert<T>(T[] items, int at, T item) => [.. items.AsSpan(0, at), item, .. items.AsSpan(at)];
-
-    private static T[] Without<T>(T[] items, int at) => [.. items.AsSpan(0, at), .. items.AsSpan(at + 1)];
-
-    private int Search(TKey key, int low)
-    {
-        var high = Keys.Length - 1;
-        while (low <= high)
-        {
-            var middle = (low + high) >>> 1;
-            var order = Compare(Keys[middle], key);
-            if (order == 0)
-                return middle;
-            (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);
-        }
-
-        return ~low;
     }
 
     private BTreeNode<TKey, TValue> WithChild(int at, BTreeNode<TKey, TValue> child, EditBatch? batch)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -39,18 +40,21 @@ internal sealed record ServiceTasks
         var tasks = Replace(old, before, after);
         if (tasks.IsEmpty && Slots.Count == 1)
             return null;
-        var templates = Templates;
         var counts = Counts;
+        var templates = after is not null && Find(Templates.AsSpan(), after) < 0
+            ? [.. Templates, new(after.Spec, after.JobIteration?.Index, default, 0, 0)]
+            : Templates.AsSpan().ToArray();
         if (before is not null)
-            (templates, counts) = (CountTask(templates, before, -1), counts.Add(before, -1));
+            counts = CountTask(counts, templates, before, -1);
         if (after is not null)
-            (templates, counts) = (CountTask(templates, after, 1), counts.Add(after, 1));
-        templates = CountSlot(CountSlot(templates, old, -1), tasks, 1).RemoveAll(t => t.Tasks.All == 0);
+            counts = CountTask(counts, templates, after, 1);
+        CountSlot(templates, old, -1);
+        CountSlot(templates, tasks, 1);
         return new()
         {
             Slots = tasks.IsEmpty ? Slots.Remove(slot, batch) : Slots.SetItem(slot, tasks, batch),
             Counts = counts,
-            Templates = templates,
+            Templates = ImmutableCollectionsMarshal.AsImmutableArray(templates).RemoveAll(static t => t.Tasks.All == 0),
             LiveByNode = Count(LiveByNode, static t => t.IsLive && t.OccupiesNode ? t.NodeId : null, before, after, batch),
             ByNetwork = CountNetworks(before, after, batch),
             PreparedSlots =
@@ -85,25 +89,24 @@ internal sealed record ServiceTasks
         return now is { } entered ? counts.AddCount(entered, 1, batch) : counts;
     }
 
-    private static ImmutableArray<TemplateCounts> CountTask(ImmutableArray<TemplateCounts> templates, ServiceTask task, int sign) =>
-        Find(templates, task) is var at and >= 0
-            ? templates.SetItem(at, templates[at] with { Tasks = templates[at].Tasks.Add(task, sign) })
-            : templates.Add(new(task.Spec, task.JobIteration?.Index, default(TaskCounts).Add(task, sign), 0, 0));
-
-    private static ImmutableArray<TemplateCounts> CountSlot(
-        ImmutableArray<TemplateCounts> templates, ImmutableArray<ServiceTask> slot, int sign)
+    /// <summary>Counts the task for its template, and returns the service's counts with it.</summary>
+    private static TaskCounts CountTask(TaskCounts counts, Span<TemplateCounts> templates, ServiceTask task, int sign)
     {
-        if (slot is not [.., var newest])
-            return templates;
-        var at = Find(templates, newest);
-        var completed = newest.Status.State == TaskState.Complete ? sign : 0;
-        var done = RestartRule.IsDone(newest) && !slot.Any(static t => t.IsLive) ? sign : 0;
-        var old = templates[at];
-        return templates.SetItem(
-            at, old with { Slots = old.Slots + sign, CompletedSlots = old.CompletedSlots + completed, DoneSlots = old.DoneSlots + done });
+        ref var template = ref templates[Find(templates, task)];
+        template = template with { Tasks = template.Tasks.Add(task, sign) };
+        return counts.Add(task, sign);
     }
 
-    private static int Find(ImmutableArray<TemplateCounts> templates, ServiceTask task)
+    private static void CountSlot(Span<TemplateCounts> templates, ImmutableArray<ServiceTask> slot, int sign)
+    {
+        if (slot is not [.., var newest])
+            return;
+        ref var template = ref templates[Find(templates, newest)];
+        var completed = newest.Status.State == TaskState.Complete ? sign : 0;
+        template = template with { Slots = template.Slots + sign, CompletedSlots = template.CompletedSlots + completed };
+    }
+
+    private static int Find(ReadOnlySpan<TemplateCounts> templates, ServiceTask task)
     {
         var at = templates.Length - 1;
         while (at >= 0 && !(ReferenceEquals(templates[at].Template, task.Spec) && templates[at].JobIteration == task.JobIteration?.Index))

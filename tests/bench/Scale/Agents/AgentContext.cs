@@ -11,7 +11,7 @@ internal sealed class AgentContext(ScaleOptions options) : IDisposable
     private long running;
     private long sessions;
 
-    /// <summary>The states that a starting task reports. A real agent skips those that pass while a report is under way.</summary>
+    /// <summary>The states that a starting task reports. A real agent skips those that pass within a quarter of a second.</summary>
     internal TaskState[] StartStates { get; } = options.Reports switch
     {
         1 => [TaskState.Running],

@@ -49,12 +49,8 @@ internal sealed class ManagerConnections : IDisposable
     private DispatcherLink Dial(ManagerPeer peer)
     {
         var expected = new PeerExpectation(NodeRole.Manager, string.IsNullOrEmpty(peer.NodeId.Value) ? null : peer.NodeId);
-        var channel = new RpcChannel(new()
-        {
-            Connect = MutualTls.Client(ConnectAsync, credentials, TimeProvider.System, expected),
-            ConnectTimeout = TimeSpan.FromSeconds(2),
-            KeepAlive = TimeSpan.FromSeconds(3),
-        });
+        var channel = new RpcChannel(
+            DispatcherRpc.ChannelOptions(MutualTls.Client(ConnectAsync, credentials, TimeProvider.System, expected), TimeProvider.System));
         return new(DispatcherRpc.Client(channel), channel);
 
         async ValueTask<Stream> ConnectAsync(CancellationToken stop)

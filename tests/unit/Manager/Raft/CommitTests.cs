@@ -30,6 +30,21 @@ public sealed class CommitTests
         Assert.Equal(2ul, core.Log.Commit);
     }
 
+    [Theory]
+    [InlineData(1, 10)]
+    [InlineData(4, 40)]
+    public void The_election_factor_multiplies_the_ticks_before_a_campaign(int factor, int ticks)
+    {
+        var core = new RaftCore(new() { Self = new(1), Voters = [new(1), new(2), new(3)] }, new() { ElectionTicks = 10 }, () => 0);
+        for (var i = 1; i < ticks; i++)
+            core.Tick(factor);
+        Assert.Equal(Role.Follower, core.Role);
+
+        core.Tick(factor);
+
+        Assert.NotEqual(Role.Follower, core.Role);
+    }
+
     [Fact]
     public void A_leaders_own_entry_counts_only_when_its_disk_has_it()
     {

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.State.Tables;
@@ -59,6 +60,16 @@ public sealed class BTreeMapTests
     [Fact]
     public void Texts_are_ordered_by_their_code_units_whatever_the_culture() => Assert.Equal(
         ["B", "a", "ä"], BTreeMap<string, int>.Empty.SetItem("ä", 1).SetItem("a", 1).SetItem("B", 1).Keys);
+
+    [Fact]
+    public void Ids_are_in_ordinal_order_whatever_their_prefixes_are()
+    {
+        string[] texts = ["", "a", "a\0", "ab", "abcd", "abcd1", "abcd2", "abce", "a\u00ffz", "a\u0100b", "a\u0101a", "b", "\u4e00"];
+        var map = texts.Reverse().Aggregate(BTreeMap<TaskId, int>.Empty, (all, text) => all.SetItem(new(text), 1));
+
+        Assert.Equal(texts, map.Keys.Select(id => id.Value));
+        Assert.All(texts, text => Assert.True(map.ContainsKey(new(text))));
+    }
 
     private sealed record Key(int Number, int[] Compared) : IComparable<Key>
     {
