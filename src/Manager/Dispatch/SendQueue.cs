@@ -34,7 +34,7 @@ internal sealed class SendQueue
     private int urgentInSuccession;
 
     /// <summary>
-    /// Back-pressure: ordinary messages wait while the nodes' reports on earlier ones are not stored yet. More would only let these time out.
+    /// Back-pressure: ordinary messages wait while the nodes' reports on earlier ones are not stored yet, or these would time out.
     /// </summary>
     internal bool IsPaused { get; set; }
 

@@ -9,6 +9,9 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Applies the commands that create, place, update and delete tasks.</summary>
 internal static class TaskSteps
 {
+    /// <summary>As JSON reads it, so that the leader, which does not parse its own turns, stores the same as the others.</summary>
+    private static readonly NodeId NoNode = new("");
+
     internal static void Create(Draft draft, CreateTasks command)
     {
         foreach (var plan in command.Tasks)
@@ -26,7 +29,7 @@ internal static class TaskSteps
                 Name = TaskName(service.Spec.Name, plan),
                 SpecVersion = service.SpecVersion,
                 Slot = plan.Slot,
-                NodeId = plan.Slot == 0 ? draft.Nodes.GetValueOrDefault(plan.NodeId)?.Id ?? plan.NodeId : plan.NodeId,
+                NodeId = plan.NodeId.Value is { Length: > 0 } ? draft.Nodes.GetValueOrDefault(plan.NodeId)?.Id ?? plan.NodeId : NoNode,
                 DesiredState = plan.DesiredState,
                 NotBefore = plan.NotBefore,
                 Replaces = plan.Replaces,

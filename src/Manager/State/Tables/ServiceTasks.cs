@@ -103,7 +103,11 @@ internal sealed record ServiceTasks
             return;
         ref var template = ref templates[Find(templates, newest)];
         var completed = newest.Status.State == TaskState.Complete ? sign : 0;
-        template = template with { Slots = template.Slots + sign, CompletedSlots = template.CompletedSlots + completed };
+        var done = RestartRule.IsDone(newest) && !slot.Any(static t => t.IsLive) ? sign : 0;
+        template = template with
+        {
+            Slots = template.Slots + sign, CompletedSlots = template.CompletedSlots + completed, DoneSlots = template.DoneSlots + done,
+        };
     }
 
     private static int Find(ReadOnlySpan<TemplateCounts> templates, ServiceTask task)

@@ -47,8 +47,8 @@ public sealed class BatchWriterTests : IDisposable
     }
 
     [Theory]
-    [InlineData(100, 25)]
-    [InlineData(1, 2500)]
+    [InlineData(100, 10)]
+    [InlineData(1, 1000)]
     public async Task Reports_share_entries_of_a_limited_size(int nodes, int updates)
     {
         var writer = new ReportWriter(cluster, sessions.NotLeading, clock, NullLogger.Instance);
@@ -57,7 +57,7 @@ public sealed class BatchWriterTests : IDisposable
             new() { NodeId = node, SessionId = "s", Updates = [.. Enumerable.Repeat(update, updates)] }, default))]);
         var loop = writer.RunAsync(term.Token);
         await stored;
-        Assert.Equal([1000, 1000, 500], entries.Cast<ReportTasks>().Select(entry => entry.Nodes.Sum(node => node.Updates.Count)));
+        Assert.Equal([400, 400, 200], entries.Cast<ReportTasks>().Select(entry => entry.Nodes.Sum(node => node.Updates.Count)));
         await StopAsync(loop);
     }
 

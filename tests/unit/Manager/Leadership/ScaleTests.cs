@@ -78,7 +78,7 @@ public sealed class ScaleTests
         Turn();
         Turn();
         Assert.Equal(2 * TurnLimits.MaxTasks, scene.State.Tasks.Count);
-        Assert.All(scene.State.Services.Keys, id => Assert.InRange(scene.State.Tasks.IndexFor(id).Counts.All, 500, 1000));
+        Assert.All(scene.State.Services.Keys, id => Assert.InRange(scene.State.Tasks.IndexFor(id).Counts.All, 200, 400));
 
         var small = scene.Create(Scene.Spec("small"));
         Turn();
@@ -168,7 +168,7 @@ public sealed class ScaleTests
     private void Run()
     {
         for (var turns = 0; Turn() is not null; turns++)
-            Assert.InRange(turns, 0, 200);
+            Assert.InRange(turns, 0, 500);
     }
 
     private void ReportRunning() => Report(scene.State.Tasks.Scan(), TaskState.Running);
