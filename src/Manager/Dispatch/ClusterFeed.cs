@@ -15,7 +15,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private RegistrySetup? registry;
     private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
 
-    /// <summary>Returns the message with the changes since the last call; null if there are none.</summary>
+    /// <summary>Adds the changes since the last call to the message. Returns null if nothing has changed.</summary>
     internal Assignments? AddChanges(Assignments message)
     {
         var state = dispatch.Map.State;

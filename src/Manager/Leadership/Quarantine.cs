@@ -35,7 +35,7 @@ internal sealed class Quarantine(LoopWork work)
         });
     }
 
-    /// <summary>Whether the service is left out. When that ends, the queue gets the keys that were dropped meanwhile.</summary>
+    /// <summary>Whether the service is in quarantine. When the quarantine ends, the queue gets the service's keys again.</summary>
     internal bool Holds(ServiceId service, WorkQueue queue, DateTimeOffset now)
     {
         if (!held.TryGetValue(service, out var hold))

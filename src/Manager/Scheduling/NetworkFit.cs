@@ -12,7 +12,7 @@ internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> isC
     private HashSet<(NodeId, NetworkId)> Attached =>
         field ??= [.. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId))];
 
-    /// <summary>The network's subnets that overlap a range of any host. Usually there is none.</summary>
+    /// <summary>The network's subnets that overlap a range of any host. The list is usually empty.</summary>
     internal List<Ipv4Subnet> FindContested(Network network) =>
     [
         .. network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()

@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.Scheduling;
 
 /// <summary>
 /// Everything that the scheduler reads of a pending task. In one state, tasks of equal groups pass on the same nodes, and get the same
-/// explanation if there is none.
+/// explanation if no node passes.
 /// </summary>
 internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
 {

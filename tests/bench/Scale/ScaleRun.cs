@@ -130,7 +130,7 @@ internal sealed class ScaleRun(LoopbackManagers managers, Fleet fleet, ScaleOpti
             times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
             await managers.Api.DeleteAsync($"services/{service.Name}").WaitAsync(stop);
             await fleet.UntilAsync(a => a.Running <= created, stop);
-            await Task.Delay(TimeSpan.FromMilliseconds(times[^1]), TimeProvider.System, stop); // the managers delete the task meanwhile
+            await Task.Delay(TimeSpan.FromMilliseconds(times[^1]), TimeProvider.System, stop); // lets the managers delete the task
         }
 
         return BenchReport.Median(times);

@@ -13,7 +13,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// </remarks>
 internal static class OversizedEntries
 {
-    /// <summary>The position of the first such entry that cannot have been committed; null if there is none.</summary>
+    /// <summary>The position of the first oversized entry that cannot have been committed; null if no entry qualifies.</summary>
     /// <param name="initial">The members at the start of the log, if there is no snapshot that names them.</param>
     internal static int? FindUncommitted(JournalContents stored, PeerId self, Membership initial)
     {

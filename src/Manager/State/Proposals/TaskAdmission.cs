@@ -21,7 +21,7 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     internal static long Asked(ClusterState state) =>
         state.ServiceIndex.Slots + ((long)state.ServiceIndex.Global.Count * state.Nodes.Count);
 
-    /// <summary>The problem of a command that asks for too many tasks; null if it fits, or asks for no more than before.</summary>
+    /// <summary>The problem of a command that asks for too many tasks; null if the tasks fit, or their sum does not grow.</summary>
     internal static Problem? Check(ClusterState state, Command command) => Check(state, Growth(state, command), 0);
 
     /// <summary>The sentence for the operator of a cluster that is over its limit; null if it is not.</summary>

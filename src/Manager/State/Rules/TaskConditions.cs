@@ -10,7 +10,7 @@ internal static class TaskConditions
         /// <summary>It is meant to run, now or after a delay.</summary>
         internal bool IsLive => task.DesiredState <= TaskState.Running;
 
-        /// <summary>It runs, is meant to run and is healthy. An unhealthy task gets no more connections before it is stopped.</summary>
+        /// <summary>The task runs, is meant to run and is healthy. Nodes send no new connections to an unhealthy task.</summary>
         internal bool IsServing => task is { Status: { State: TaskState.Running, Err: null }, DesiredState: TaskState.Running };
 
         /// <summary>It has a node and has not ended there, so it holds its reservations and host ports.</summary>

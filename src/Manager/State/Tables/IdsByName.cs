@@ -7,7 +7,7 @@ internal sealed record IdsByName
 
     internal static IdsByName Empty { get; } = new();
 
-    /// <summary>The id of the object with this name; null if there is none.</summary>
+    /// <summary>The id of the object with this name; null if no object has the name.</summary>
     internal string? Find(string name) =>
         Entries.From(new(name, "")).FirstOrDefault().Key is var first && first.Name == name ? first.Id : null;
 

@@ -75,10 +75,6 @@ public sealed record TaskTable
     /// <summary>The tasks that differ from those of another table. The cost follows their number.</summary>
     internal IEnumerable<EntryChange<TaskId, ServiceTask>> ChangesSince(TaskTable earlier) => Counted(ById.ChangesSince(earlier.ById));
 
-    /// <summary>As <see cref="ChangesSince(TaskTable)"/>, for the tasks on one node.</summary>
-    internal IEnumerable<EntryChange<TaskId, ServiceTask>> ChangesSince(TaskTable earlier, NodeId node) =>
-        Counted(IndexFor(node).Tasks.ChangesSince(earlier.IndexFor(node).Tasks));
-
     internal TaskTable SetItems(IEnumerable<ServiceTask> tasks) => Edit(tasks.Select(t => KeyValuePair.Create(t.Id, (ServiceTask?)t)));
 
     /// <summary>Returns the table with each task set, or removed if it is null. This is the only place that changes the indexes.</summary>

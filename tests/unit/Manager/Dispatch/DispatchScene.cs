@@ -72,7 +72,7 @@ internal sealed class SceneSession(DispatchScene scene, NodeFeed feed)
     /// <summary>The messages of the last <see cref="Next"/> that had any, as they were sent.</summary>
     internal IReadOnlyList<Assignments> Parts { get; private set; } = [];
 
-    /// <summary>The last of the next messages, as the agent gets it; null if there are none.</summary>
+    /// <summary>Takes the pending messages and returns the last one as the agent gets it; null if no message is pending.</summary>
     internal Assignments? Next()
     {
         scene.Advance();

@@ -117,7 +117,7 @@ internal static class ReferenceEndpoints
         return addresses;
     }
 
-    /// <summary>The task runs, is meant to run and is healthy. An unhealthy task gets no more connections before it is stopped.</summary>
+    /// <summary>The task runs, is meant to run and is healthy. Nodes send no new connections to an unhealthy task.</summary>
     private static bool Serves(ServiceTask task) =>
         task is { Status: { State: TaskState.Running, Err: null }, DesiredState: TaskState.Running };
 
