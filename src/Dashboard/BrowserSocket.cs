@@ -59,8 +59,7 @@ internal static class BrowserSocket
             while (await output.ReadAsync(chunk, stop) is > 0 and var count)
                 await browser.Output.WriteAsync(chunk.AsMemory(0, count), stop);
         }
-        catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or WebSocketException
-            or NotSupportedException) // thrown by a stream whose WebSocket has been closed
+        catch (Exception gone) when (gone is IOException or OperationCanceledException or ObjectDisposedException or WebSocketException)
         {
             // The browser has left, or the daemon's connection broke. Either ends the session, and the page begins another one.
         }

@@ -19,17 +19,17 @@ public sealed class WebSocketClient : IAsyncDisposable
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
     private readonly WebSocket socket;
-    private readonly CancellationTokenSource over = new();
+    private readonly CancellationTokenSource over;
     private readonly TimeProvider time;
     private readonly Task receiving;
 
-    private WebSocketClient(HijackedConnection taken, TimeProvider time)
+    internal WebSocketClient(HijackedConnection taken, TimeProvider time)
     {
         this.time = time;
+        over = new(Timeout.InfiniteTimeSpan, time);
         socket = WebSocket.CreateFromStream(new DuplexStream(new Pipes(taken)), new WebSocketCreationOptions { IsServer = true });
         var input = new Pipe();
-        Connection = new HijackedConnection(
-            input.Reader, PipeWriter.Create(WebSocketStream.Create(socket, WebSocketMessageType.Binary)), taken.Stopping);
+        Connection = new HijackedConnection(input.Reader, PipeWriter.Create(new MessageStream(socket, over)), taken.Stopping);
         receiving = ReceiveAsync(input.Writer);
     }
 
@@ -106,6 +106,24 @@ public sealed class WebSocketClient : IAsyncDisposable
         Justification = "RFC 6455 prescribes SHA-1 here, where it protects nothing.")]
     private static string Accept(string key) =>
         Convert.ToBase64String(SHA1.HashData(Encoding.ASCII.GetBytes(key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")));
+
+    /// <summary>
+    /// Sends each write as a message. A cancelled send would abort the WebSocket, and with it the closing handshake. So a send that has
+    /// begun gets <see cref="CloseTimeout"/> to end.
+    /// </summary>
+    private sealed class MessageStream(WebSocket socket, CancellationTokenSource abort) : AsyncForwardStream
+    {
+        public override bool CanWrite => true;
+
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await using var cancel = cancellationToken.Register(() => abort.CancelAfter(CloseTimeout));
+            await socket.SendAsync(buffer, WebSocketMessageType.Binary, endOfMessage: true, abort.Token);
+        }
+
+        public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 
     private sealed class Pipes(HijackedConnection taken) : IDuplexPipe
     {
