@@ -15,6 +15,9 @@ internal static class LeaderCostBench
     private const int Rounds = 10;
     private const string Service = "spread";
 
+    /// <summary>The tasks that start at the same time. All hosts share one machine, on which more would starve the managers.</summary>
+    private const int Step = 10;
+
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(15);
 
@@ -41,8 +44,9 @@ internal static class LeaderCostBench
             ["Name"] = Service, ["Driver"] = "overlay",
             ["IPAM"] = new JsonObject { ["Config"] = new JsonArray(new JsonObject { ["Subnet"] = "10.128.0.0/16" }) },
         });
-        await api.PostAsync("services/create", Spec(tasks));
-        await AwaitRunningAsync(api, tasks);
+        await api.PostAsync("services/create", Spec(0));
+        for (var replicas = 0; replicas < tasks;)
+            await ScaleAsync(api, replicas = Math.Min(replicas + Step, tasks));
         Console.WriteLine($"{binary}: {tasks} tasks run after {clock.Elapsed.TotalSeconds:F0} s");
         await Task.Delay(Settling, TimeProvider.System);
 
@@ -51,9 +55,7 @@ internal static class LeaderCostBench
         {
             for (var replicas = tasks + 1; replicas <= tasks + Rounds; replicas++)
             {
-                var version = (await api.GetAsync($"services/{Service}"))["Version"]!["Index"]!.GetValue<ulong>();
-                await api.PostAsync($"services/{Service}/update?version={version}", Spec(replicas));
-                await AwaitRunningAsync(api, replicas);
+                await ScaleAsync(api, replicas);
                 await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System); // the other hosts get and confirm the new backend
             }
         });
@@ -70,8 +72,10 @@ internal static class LeaderCostBench
         }
     }
 
-    private static async Task AwaitRunningAsync(EngineDriver api, int replicas)
+    private static async Task ScaleAsync(EngineDriver api, int replicas)
     {
+        var version = (await api.GetAsync($"services/{Service}"))["Version"]!["Index"]!.GetValue<ulong>();
+        await api.PostAsync($"services/{Service}/update?version={version}", Spec(replicas));
         using var limit = new CancellationTokenSource(BenchLab.Timeout, TimeProvider.System);
         while ((await api.GetAsync("services?status=true")).AsArray().Sum(s => s!["ServiceStatus"]!["RunningTasks"]!.GetValue<int>())
             < replicas)
