@@ -87,7 +87,7 @@ internal sealed class ManagerLinks : IDisposable
     {
         if (ClusterEndpoints.Parse(peer.Address) is null)
             return null;
-        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(Connect(peer), time));
+        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(Connect(peer), credentials.Current, time));
         return new(DispatcherRpc.Client(channel), channel);
     }
 

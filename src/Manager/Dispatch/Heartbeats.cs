@@ -9,8 +9,11 @@ internal sealed class Heartbeats
     /// <summary>A node is down after this many periods without a heartbeat.</summary>
     internal const int MaxMissed = 3;
 
-    /// <summary>The maximum number of heartbeats that a leader should get in a second, from all nodes together.</summary>
-    internal const int MaxPerSecond = 500;
+    /// <summary>
+    /// The maximum number of heartbeats that a leader should get in a second, from all nodes together. New sessions after a change of
+    /// leader come at the same rate, and their TLS handshakes then take most of a CPU.
+    /// </summary>
+    internal const int MaxPerSecond = 100;
 
     /// <summary>
     /// The longest time that a node needs to find a new leader after the period in which it notices that the old one is gone: 2 s in which

@@ -27,10 +27,11 @@ public static class TlsEndpoint
     {
         var handshake = begin();
         var plain = connection.Transport;
-        var tls = new SslStream(TlsTransport.Create(connection), leaveInnerStreamOpen: true);
+        var transport = new HandshakeStream(TlsTransport.Create(connection));
+        var tls = new SslStream(transport, leaveInnerStreamOpen: true);
         await using (tls)
         {
-            if (!await HandshakeAsync(tls, handshake, connection, time, log))
+            if (!await HandshakeAsync(stop => transport.AuthenticateAsync(tls, handshake.Options, stop), connection, time, log))
                 return;
             connection.Features.Set<ITlsConnectionFeature>(new Tls(tls));
             connection.Features.Set<ITlsApplicationProtocolFeature>(new Alpn(tls.NegotiatedApplicationProtocol));
@@ -55,13 +56,13 @@ public static class TlsEndpoint
     });
 
     private static async Task<bool> HandshakeAsync(
-        SslStream tls, TlsHandshake handshake, ConnectionContext connection, TimeProvider time, ILogger log)
+        Func<CancellationToken, Task> handshake, ConnectionContext connection, TimeProvider time, ILogger log)
     {
         using var timeout = new CancellationTokenSource(Timeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.ConnectionClosed);
         try
         {
-            await tls.AuthenticateAsServerAsync(handshake.Options, both.Token);
+            await handshake(both.Token);
             return true;
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException or OperationCanceledException

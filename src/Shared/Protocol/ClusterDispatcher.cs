@@ -135,6 +135,8 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
                     if (await done.EndAsync() is not { } failure)
                         return found = done;
                     await done.DisposeAsync();
+                    if (failure.Status is RpcStatus.Unauthenticated)
+                        Drop(done.Peer.Address); // the node may have renewed its certificate since it opened the connection
                     if (failure.Status is RpcStatus.NotFound or RpcStatus.PermissionDenied or RpcStatus.Unauthenticated
                         or RpcStatus.InvalidArgument)
                         throw failure;

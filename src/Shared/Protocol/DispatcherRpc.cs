@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Shared.Protocol;
 
@@ -45,8 +46,15 @@ public static class DispatcherRpc
     /// The options of a node's channel to a manager. Heartbeats find a manager that is gone, at a rate that follows the cluster's size.
     /// Probes of idle connections would not, and neither would a short timeout for connecting: the search for the leader has its own.
     /// </summary>
-    public static RpcChannelOptions ChannelOptions(RpcConnect connect, TimeProvider time) =>
-        new() { Connect = connect, Time = time, ConnectTimeout = TimeSpan.FromSeconds(15), KeepAlive = TimeSpan.FromSeconds(30) };
+    /// <param name="own">A connection is used as long as this certificate allows: a new one costs the leader a handshake.</param>
+    public static RpcChannelOptions ChannelOptions(RpcConnect connect, NodeCredentials own, TimeProvider time) => new()
+    {
+        Connect = connect,
+        Time = time,
+        ConnectTimeout = TimeSpan.FromSeconds(15),
+        KeepAlive = RpcKestrel.KeepAlive,
+        MaxConnectionAge = (own.Validity.Ends - own.Validity.Begins) / 6,
+    };
 
     /// <summary>The client.</summary>
     public static IDispatcher Client(RpcChannel channel) => new Caller(channel);

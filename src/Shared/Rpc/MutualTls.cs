@@ -135,10 +135,11 @@ public static class MutualTls
     private static async ValueTask<Stream> HandshakeAsync(
         RpcConnect transport, SslClientAuthenticationOptions options, CancellationToken stop)
     {
-        var tls = new SslStream(await transport(stop), leaveInnerStreamOpen: false);
+        var connection = new HandshakeStream(await transport(stop));
+        var tls = new SslStream(connection, leaveInnerStreamOpen: false);
         try
         {
-            await tls.AuthenticateAsClientAsync(options, stop);
+            await connection.AuthenticateAsync(tls, options, stop);
             return tls;
         }
         catch

@@ -25,6 +25,12 @@ public sealed record RpcChannelOptions
     /// <summary>The idle time after which a connection with open calls is probed, and also the timeout of the probe.</summary>
     public TimeSpan KeepAlive { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// The age from which a connection takes no new calls. It must be less than a fifth of the certificate's lifetime: nodes renew theirs
+    /// before the last fifth, so no call begins on a connection whose certificate has expired. The default suits the shortest certificate.
+    /// </summary>
+    public TimeSpan MaxConnectionAge { get; init; } = TimeSpan.FromMinutes(10);
+
     /// <summary>The connection cannot be opened a second time, so all calls use it as long as it lasts.</summary>
     public bool HasOneConnection { get; init; }
 }
@@ -56,10 +62,7 @@ public sealed class RpcChannel : IDisposable
             KeepAlivePingTimeout = options.KeepAlive,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             InitialHttp2StreamWindowSize = 1 << 20,
-
-            // Shorter than a fifth of the shortest certificate's lifetime. Nodes renew their certificates before the last fifth, so no call
-            // begins on a connection whose certificate has expired.
-            PooledConnectionLifetime = options.HasOneConnection ? Timeout.InfiniteTimeSpan : TimeSpan.FromMinutes(10),
+            PooledConnectionLifetime = options.HasOneConnection ? Timeout.InfiniteTimeSpan : options.MaxConnectionAge,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             UseProxy = false,
             UseCookies = false,

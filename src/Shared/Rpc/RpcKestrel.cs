@@ -6,6 +6,12 @@ namespace Orchestrator.Shared.Rpc;
 public static class RpcKestrel
 {
     /// <summary>
+    /// The idle time after which a connection is probed. It is longer than the heartbeat period of ten thousand nodes, each of which would
+    /// otherwise be probed between its heartbeats.
+    /// </summary>
+    internal static readonly TimeSpan KeepAlive = TimeSpan.FromMinutes(2);
+
+    /// <summary>
     /// Removes the limits that would abort slow, long or many streams. The size of requests is limited for each message
     /// (<see cref="RpcMethod{TRequest,TResponse}.MaxMessageBytes"/>).
     /// </summary>
@@ -18,9 +24,7 @@ public static class RpcKestrel
         limits.Http2.MaxStreamsPerConnection = 10_000;
         limits.Http2.InitialStreamWindowSize = 1 << 20;
         limits.Http2.InitialConnectionWindowSize = 4 << 20;
-
-        // Longer than the heartbeat period of ten thousand nodes, each of which would otherwise be probed between its heartbeats.
-        limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
+        limits.Http2.KeepAlivePingDelay = KeepAlive;
         limits.Http2.KeepAlivePingTimeout = TimeSpan.FromSeconds(10);
         options.AddServerHeader = false;
 

@@ -49,8 +49,8 @@ internal sealed class ManagerConnections : IDisposable
     private DispatcherLink Dial(ManagerPeer peer)
     {
         var expected = new PeerExpectation(NodeRole.Manager, string.IsNullOrEmpty(peer.NodeId.Value) ? null : peer.NodeId);
-        var channel = new RpcChannel(
-            DispatcherRpc.ChannelOptions(MutualTls.Client(ConnectAsync, credentials, TimeProvider.System, expected), TimeProvider.System));
+        var connect = MutualTls.Client(ConnectAsync, credentials, TimeProvider.System, expected);
+        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(connect, credentials.Current, TimeProvider.System));
         return new(DispatcherRpc.Client(channel), channel);
 
         async ValueTask<Stream> ConnectAsync(CancellationToken stop)

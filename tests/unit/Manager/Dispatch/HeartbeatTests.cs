@@ -23,9 +23,9 @@ public sealed class HeartbeatTests
 
     [Theory]
     [InlineData(1, 1)]
-    [InlineData(500, 1)]
-    [InlineData(1000, 2)]
-    [InlineData(10_000, 20)]
+    [InlineData(100, 1)]
+    [InlineData(1000, 10)]
+    [InlineData(10_000, 100)]
     public void The_period_grows_so_that_the_leader_is_asked_no_more_than_so_often(int nodes, double seconds) =>
         Assert.Equal(TimeSpan.FromSeconds(seconds), Heartbeats.Period(Second, nodes));
 
@@ -56,8 +56,8 @@ public sealed class HeartbeatTests
     [Fact]
     public void Only_a_large_cluster_spreads_its_search_for_a_leader_and_has_time_for_it()
     {
-        Assert.Equal((TimeSpan.Zero, Second * 6), (Heartbeats.Spread(500), Heartbeats.Grace(Second, 500)));
-        Assert.Equal((Second * 20, Second * 84), (Heartbeats.Spread(10_000), Heartbeats.Grace(Second * 20, 10_000)));
+        Assert.Equal((TimeSpan.Zero, Second * 6), (Heartbeats.Spread(100), Heartbeats.Grace(Second, 100)));
+        Assert.Equal((Second * 100, Second * 404), (Heartbeats.Spread(10_000), Heartbeats.Grace(Second * 100, 10_000)));
     }
 
     [Fact]
