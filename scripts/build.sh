@@ -57,9 +57,8 @@ publish() {
         options=(-p:PublishAot=false --self-contained false)
     fi
     rm -rf "$out"
-    # A user who wants to run orch need not wait for the analyzers. ./test has run them already, and a build without them would make its next run
-    # compile everything again.
-    [ -n "${ORCH_ANALYZED-}" ] || options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
+    # The analyzers are left to ./test.
+    options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
     # Each kind has its own folder for the compiler's files, so that both can be built at the same time.
     if ! compile publish "$root/src/Cli/Cli.csproj" -o "$out" -p:ArtifactsPath="$root/build/$1.parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
         cat "$log" >&2

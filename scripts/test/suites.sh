@@ -49,9 +49,9 @@ prepare() {
         procps skopeo umoci docker-registry zstd iptables dbus-daemon xz-utils bzip2 lzip ncompress
 }
 
-# Builds all projects with the analyzers, into the directory of the release build, which finds them compiled there.
+# Builds all projects with the analyzers.
 build_solution() {
-    parts="$root/build/release.parts"
+    parts="$root/build/solution.parts"
     build_projects Orchestrator.sln
 }
 
