@@ -52,6 +52,7 @@ internal static class ManagerMetrics
         to.Gauge("orch_raft_last_index", "The last entry of this manager's log", log.Last);
         to.Gauge("orch_raft_commit_index", "The last entry that is durable on a majority, as far as this manager knows", log.Committed);
         to.Gauge("orch_raft_applied_index", "The last entry that this manager's state contains", log.Applied);
+        to.Gauge("orch_raft_log_bytes", "The size of the entries that this manager holds in memory until its next snapshot", log.Bytes);
         to.Histogram("swarm_raft_transaction_latency_seconds", "Raft transaction latency.", raft.Status.Proposals);
         to.Histogram("orch_raft_append_seconds",
             "The time until votes and entries are durable in this manager's journal, with the wait for earlier ones", raft.Status.Appends);

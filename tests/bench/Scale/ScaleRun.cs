@@ -50,7 +50,9 @@ internal sealed class ScaleRun(LoopbackManagers managers, Fleet fleet, ScaleOpti
         // An idle manager collects its garbage. The leader is not idle: it gets heartbeats.
         await Task.Delay(Rest, TimeProvider.System, stop);
         var follower = (await ReadManagersAsync()).Where((_, n) => n != managers.Leader).MinBy(m => m.Heap)!;
-        Console.WriteLine($"a follower at rest: heap {follower.Heap / 1e6:F0} MB, {follower.Heap / created:F0} B a task, with the nodes");
+        Console.WriteLine(
+            $"a follower at rest: heap {follower.Heap / 1e6:F0} MB with the nodes, of which Raft's log is {follower.LogBytes / 1e6:F0} MB; "
+            + $"{follower.Heap / created:F0} B a task, {(follower.Heap - follower.LogBytes) / created:F0} B without the log");
         await LeaderChange.RunAsync(managers, fleet, stop);
         return true;
     }

@@ -34,6 +34,7 @@ internal sealed class RaftLog
             entries.AddRange(stored.Skip(1));
         }
 
+        Bytes = entries.Sum(e => (long)e.Data.Length);
         Commit = Math.Max(commit, snapshot.Index);
         Applied = snapshot.Index;
         Stable = Last;
@@ -54,6 +55,9 @@ internal sealed class RaftLog
     /// <summary>The members at an index that is not below the snapshot's.</summary>
     internal Membership MembershipAt(ulong index) => memberships.FindLast(m => m.Index <= index).Membership
         ?? throw new ArgumentOutOfRangeException(nameof(index), index, $"the snapshot is at {Snapshot.Index}");
+
+    /// <summary>The size of the entries' data, all of which is in memory.</summary>
+    internal long Bytes { get; private set; }
 
     internal ulong First => offset.Index + 1;
 
@@ -87,6 +91,7 @@ internal sealed class RaftLog
             throw new InvalidOperationException($"entry {entry.Index} does not follow {Last}");
         RaftInvariant.Assert(entry.Term >= LastTerm, "the terms in a log never decrease");
         entries.Add(entry);
+        Bytes += entry.Data.Length;
         if (entry.Kind == EntryKind.Membership)
             memberships.Add((entry.Index, Membership.Decode(entry.Data.Span)));
     }
@@ -197,7 +202,7 @@ internal sealed class RaftLog
     /// <summary>Replaces the whole log by the snapshot.</summary>
     internal void Restore(SnapshotMeta snapshot)
     {
-        entries.Clear();
+        Remove(0, entries.Count);
         Snapshot = snapshot;
         offset = (snapshot.Index, snapshot.Term);
         Commit = Applied = snapshot.Index;
@@ -220,7 +225,7 @@ internal sealed class RaftLog
         if (through <= offset.Index)
             return;
         var mark = At(through);
-        entries.RemoveRange(0, (int)(through - offset.Index));
+        Remove(0, (int)(through - offset.Index));
         offset = (mark.Index, mark.Term);
     }
 
@@ -230,7 +235,7 @@ internal sealed class RaftLog
     {
         if (from <= Commit)
             throw new InvalidOperationException($"entry {from} conflicts, but {Commit} is committed");
-        entries.RemoveRange((int)(from - First), (int)(Last + 1 - from));
+        Remove((int)(from - First), (int)(Last + 1 - from));
         memberships.RemoveAll(m => m.Index >= from); // a membership that is not committed can still be replaced
         Stable = Math.Min(Stable, from - 1);
         unwritten = Math.Min(unwritten, from);
@@ -239,5 +244,12 @@ internal sealed class RaftLog
             var (ticket, last) = writing.Dequeue();
             writing.Enqueue((ticket, Math.Min(last, from - 1)));
         }
+    }
+
+    private void Remove(int from, int count)
+    {
+        for (var at = from; at < from + count; at++)
+            Bytes -= entries[at].Data.Length;
+        entries.RemoveRange(from, count);
     }
 }

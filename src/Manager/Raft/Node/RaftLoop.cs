@@ -239,7 +239,7 @@ internal sealed class RaftLoop
     {
         callers.KeepProposalsOf(core.Role == Role.Leader ? core.Term : null);
         links.Publish();
-        raftStatus.Log = new(core.Log.Last, core.Log.Commit, machine.Applied);
+        raftStatus.Log = new(core.Log.Last, core.Log.Commit, machine.Applied, core.Log.Bytes);
         var before = raftStatus.Leadership.Current;
         var isUpToDate = core.HasAppliedOwnTerm && !machine.IsRestoring && core.Log.TermAt(machine.Applied) == core.Term;
         var status = new LeadershipStatus(core.Term, core.Leader.IsNone ? null : core.Leader, isUpToDate);

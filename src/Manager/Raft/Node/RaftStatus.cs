@@ -5,7 +5,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// <summary>Raft's status: the values of the voter's loop that any thread can read and watch.</summary>
 internal sealed class RaftStatus
 {
-    private volatile LogProgress log = new(0, 0, 0);
+    private volatile LogProgress log = new(0, 0, 0, 0);
 
     internal LatestValue<LeadershipStatus> Leadership { get; } = new(LeadershipStatus.Unknown);
 
@@ -25,4 +25,5 @@ internal sealed class RaftStatus
 /// <param name="Last">The index of the log's last entry.</param>
 /// <param name="Committed">The last entry that is known to be durable on a majority.</param>
 /// <param name="Applied">The last entry that the state contains.</param>
-internal sealed record LogProgress(ulong Last, ulong Committed, ulong Applied);
+/// <param name="Bytes">The size of the entries that the log holds.</param>
+internal sealed record LogProgress(ulong Last, ulong Committed, ulong Applied, long Bytes);

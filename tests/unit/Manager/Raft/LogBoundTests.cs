@@ -36,6 +36,18 @@ public sealed class LogBoundTests
         Assert.Equal(0ul, log.StartOfTail(10, maxEntries: 50, maxBytes: 1000));
     }
 
+    [Fact]
+    public void The_size_of_the_log_follows_its_entries()
+    {
+        var log = new RaftLog(SnapshotMeta.None, [Command(1, new byte[100])], 1, Three);
+        log.Append(Command(2, new byte[20]));
+        Assert.Equal(120, log.Bytes);
+        log.Merge([new(2, 2, EntryKind.Command, new byte[3])]);
+        Assert.Equal(103, log.Bytes);
+        log.Restore(new(5, 2, Three));
+        Assert.Equal(0, log.Bytes);
+    }
+
     [Theory]
     [InlineData(10)]
     [InlineData(RaftMethods.MaxMessageBytes + 1)]
