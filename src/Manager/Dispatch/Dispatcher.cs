@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>The dependencies of a dispatcher.</summary>
 /// <param name="Leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
 /// <param name="Ids">Makes the ids of sessions.</param>
-/// <param name="Jitter">In [0, 1): shortens each heartbeat period by up to a tenth, so that nodes drift apart.</param>
+/// <param name="Jitter">Returns random numbers in [0, 1).</param>
 internal sealed record DispatcherOptions(Func<string?> Leader, IdSource Ids, Func<double> Jitter);
 
 /// <summary>
@@ -112,8 +112,8 @@ internal sealed class Dispatcher : IDispatcher
         var session = sessions.Get(request.NodeId, request.SessionId);
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
-        return Task.FromResult(
-            new HeartbeatReply { Period = period * (1 - (options.Jitter() / 10)), Time = time.GetUtcNow(), Spread = Spread });
+        var delay = Heartbeats.NextDelay(sessions.Now, period, options.Jitter());
+        return Task.FromResult(new HeartbeatReply { Period = delay, Time = time.GetUtcNow(), Spread = Spread });
     }
 
     public async Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop)

@@ -21,6 +21,9 @@ internal sealed class Heartbeats
     /// </summary>
     private static readonly TimeSpan LeaderSearchTime = TimeSpan.FromSeconds(4);
 
+    /// <summary>Heartbeats are due at multiples of this time: waking an idle leader costs far more than one more heartbeat.</summary>
+    private static readonly TimeSpan CoalescingInterval = TimeSpan.FromMilliseconds(500);
+
     // All stored times are less the time in which this manager did not run, so that extending them all costs nothing.
     private readonly Dictionary<NodeId, TimeSpan> deadlines = [];
     private readonly SortedSet<(TimeSpan Deadline, NodeId Node)> byDeadline = [];
@@ -37,6 +40,17 @@ internal sealed class Heartbeats
     {
         var min = TimeSpan.FromSeconds((double)nodes / MaxPerSecond);
         return wanted > min ? wanted : min;
+    }
+
+    /// <summary>The time until a node's next heartbeat: about one period, and at most a twentieth more.</summary>
+    /// <param name="jitter">In [0, 1): shortens the period by up to a tenth, so that the nodes of a large cluster drift apart.</param>
+    internal static TimeSpan NextDelay(TimeSpan now, TimeSpan period, double jitter)
+    {
+        var interval = Math.Max(1, Math.Min(CoalescingInterval.Ticks, period.Ticks / 2));
+        var wanted = now + (period * (1 - (jitter / 10)));
+        var nearest = (wanted.Ticks + (interval / 2)) / interval;
+        var latest = (now + period + (period / 20)).Ticks / interval; // a node's timer may fire a little early
+        return TimeSpan.FromTicks(Math.Min(nearest, latest) * interval) - now;
     }
 
     /// <summary>

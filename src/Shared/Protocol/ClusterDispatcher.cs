@@ -101,12 +101,16 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     private SessionAttempt Current() => current ?? throw new RpcException(RpcStatus.Unavailable, "this node has no session with a manager");
 
     /// <summary>Asks managers until one sends its first message.</summary>
-    /// <param name="spread">Extends the timeouts: a handshake that is given up has cost a busy leader as much as one that succeeds.</param>
+    /// <param name="spread">Extends delays and timeouts: an attempt that is given up costs a busy leader as much as any other.</param>
     private async Task<SessionAttempt> FindAsync(SessionRequest request, TimeSpan spread, CancellationToken stop)
     {
         var timeout = options.Timeout + spread;
         var began = options.Time.GetTimestamp();
-        var order = new DialOrder(managers, lost, options.HedgeDelay + (spread / 10), options.RetryBackoff, options.Jitter);
+        var retry = options.RetryBackoff with
+        {
+            Max = options.RetryBackoff.Max + (spread / 5), First = options.RetryBackoff.First + (spread / 10),
+        };
+        var order = new DialOrder(managers, lost, options.HedgeDelay + (spread / 5), retry, options.Jitter);
         var reasons = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var silences = new Dictionary<string, int>(StringComparer.Ordinal);
         var asked = new List<SessionAttempt>();

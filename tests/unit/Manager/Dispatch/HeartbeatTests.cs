@@ -32,6 +32,19 @@ public sealed class HeartbeatTests
     [Fact]
     public void A_longer_period_that_was_asked_for_stays() => Assert.Equal(Second * 5, Heartbeats.Period(Second * 5, 100));
 
+    [Theory]
+    [InlineData(10.003, 1, 0.99, 11)]
+    [InlineData(9.997, 1, 0.99, 11)]
+    [InlineData(10.4, 1, 0, 11)]
+    [InlineData(10.6, 1, 0.5, 11.5)]
+    [InlineData(10.01, 0.1, 0.5, 10.1)]
+    [InlineData(10.2, 100, 0.5, 105)]
+    public void Heartbeats_are_due_together_after_about_one_period(double now, double period, double jitter, double due)
+    {
+        var delay = Heartbeats.NextDelay(Second * now, Second * period, jitter);
+        Assert.Equal(due, now + delay.TotalSeconds, precision: 6);
+    }
+
     [Fact]
     public void A_manager_that_stood_still_blames_nobody()
     {
