@@ -22,11 +22,11 @@ public sealed record DnsListen
     /// <summary>The networks whose names the container may see.</summary>
     public required ImmutableArray<string> Networks { get; init; }
 
-    /// <summary>The resolvers for all other names; empty: the host's.</summary>
+    /// <summary>The resolvers for all other names, as the container reaches them; empty: the host's.</summary>
     public ImmutableArray<IPAddress> Upstreams { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>
-    /// Whether to forward queries for other names. False if the container is on internal networks only: a query could leak data from them.
+    /// Whether queries may be sent from the host. False if the container is on internal networks only: a query could leak data from them.
     /// </summary>
     public bool Forward { get; init; } = true;
 }
@@ -50,6 +50,9 @@ public sealed record DnsNetwork(string Id, ImmutableArray<DnsName> Names)
 {
     /// <summary>The name with which <c>NAME.NETWORK</c> asks this network alone; empty: it cannot be asked so.</summary>
     public string Name { get => field ?? ""; init; } = "";
+
+    /// <summary>It has only the names that some containers see differently, and takes no part in reverse queries.</summary>
+    public bool IsView { get; init; }
 }
 
 /// <summary>A name on one network, with the addresses that the embedded DNS server returns for it.</summary>

@@ -10,7 +10,9 @@ namespace Orchestrator.Runtime.Network;
 public static class DnsRules
 {
     private const string Table = "orch-dns";
-    private static readonly IPNetwork Resolver = new(new IPAddress([127, 0, 0, 11]), 32);
+
+    /// <summary>The address of the embedded resolver in every container.</summary>
+    public static IPAddress Address { get; } = new([127, 0, 0, 11]);
 
     /// <summary>
     /// The rules for a namespace that has none yet. They delete nothing, because a deletion ends with a grace period of 15 ms, and closing
@@ -48,10 +50,10 @@ public static class DnsRules
         {
             batch.AddRule("output", rule =>
             {
-                rule.DestinationIn(Resolver);
+                rule.DestinationIn(new IPNetwork(Address, 32));
                 rule.Protocol(protocol);
                 rule.DestinationPort(53);
-                rule.RewriteTo(Resolver.BaseAddress, port);
+                rule.RewriteTo(Address, port);
             });
         }
     }

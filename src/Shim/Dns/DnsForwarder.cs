@@ -1,34 +1,31 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Linux;
+using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Ports;
 
 namespace Orchestrator.Shim.Dns;
 
 /// <summary>
-/// Forwards DNS queries to upstream resolvers, one after the other, from the host's network namespace, where a resolver on the host's
-/// loopback can be reached, too. Queries and responses pass unchanged, EDNS included. Each query has its own socket, and so a random source
-/// port.
+/// Forwards DNS queries to upstream resolvers, one after the other. Queries and responses pass unchanged, EDNS included. Each query has
+/// its own socket, and so a random source port.
 /// </summary>
-internal sealed class DnsForwarder(HostSockets host, ResolvConf usual, TimeProvider time)
+internal sealed class DnsForwarder(HostSockets host, ContainerSockets containers, ResolvConf usual, TimeProvider time)
 {
     private const int DnsPort = 53;
     private const int MaxDatagramSize = 65535;
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
-
-    /// <summary>The host's own resolvers.</summary>
-    internal ImmutableArray<IPAddress> HostServers => usual.Servers;
 
     /// <summary>
     /// Returns the first useful response. If there is none, returns the first failure that a resolver sent; null when no resolver
     /// responded.
     /// </summary>
     internal async Task<ReadOnlyMemory<byte>?> AskAsync(
-        ImmutableArray<IPAddress> servers, ReadOnlyMemory<byte> request, DnsQuery query, SocketType transport, CancellationToken stop)
+        DnsListen listen, ReadOnlyMemory<byte> request, DnsQuery query, SocketType transport, CancellationToken stop)
     {
         ReadOnlyMemory<byte>? failure = null;
-        foreach (var server in servers)
+        foreach (var server in UpstreamPlan.Plan(listen, usual.Servers))
         {
             using var timeout = new CancellationTokenSource(QueryTimeout, time);
             using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
@@ -43,7 +40,7 @@ internal sealed class DnsForwarder(HostSockets host, ResolvConf usual, TimeProvi
                     return response;
                 failure ??= response;
             }
-            catch (Exception error) when (error is SocketException or IOException
+            catch (Exception error) when (error is SocketException or IOException or LinuxException
                 || (error is OperationCanceledException && !stop.IsCancellationRequested))
             {
                 // The next resolver may work. If none does, the client gets a server failure.
@@ -53,11 +50,15 @@ internal sealed class DnsForwarder(HostSockets host, ResolvConf usual, TimeProvi
         return failure;
     }
 
+    private Task<Socket> CreateSocketAsync(DnsUpstream server, SocketType type) => server.NetnsPath is { } path
+        ? containers.CreateAsync(path, server.Address.AddressFamily, type)
+        : host.CreateAsync(server.Address.AddressFamily, type);
+
     private async Task<ReadOnlyMemory<byte>> AskDatagramAsync(
-        IPAddress server, ReadOnlyMemory<byte> request, DnsQuery query, CancellationToken stop)
+        DnsUpstream server, ReadOnlyMemory<byte> request, DnsQuery query, CancellationToken stop)
     {
-        using var socket = await host.CreateAsync(server.AddressFamily, SocketType.Dgram);
-        await socket.ConnectAsync(new IPEndPoint(server, DnsPort), stop);
+        using var socket = await CreateSocketAsync(server, SocketType.Dgram);
+        await socket.ConnectAsync(new IPEndPoint(server.Address, DnsPort), stop);
         await socket.SendAsync(request, stop);
         var buffer = new byte[Math.Max(4096, query.EdnsSize ?? 0)];
         while (true)
@@ -69,10 +70,10 @@ internal sealed class DnsForwarder(HostSockets host, ResolvConf usual, TimeProvi
         }
     }
 
-    private async Task<ReadOnlyMemory<byte>> AskStreamAsync(IPAddress server, ReadOnlyMemory<byte> request, CancellationToken stop)
+    private async Task<ReadOnlyMemory<byte>> AskStreamAsync(DnsUpstream server, ReadOnlyMemory<byte> request, CancellationToken stop)
     {
-        using var socket = await host.CreateAsync(server.AddressFamily, SocketType.Stream);
-        await socket.ConnectAsync(new IPEndPoint(server, DnsPort), stop);
+        using var socket = await CreateSocketAsync(server, SocketType.Stream);
+        await socket.ConnectAsync(new IPEndPoint(server.Address, DnsPort), stop);
         await using var stream = new NetworkStream(socket);
         var framed = new byte[request.Length + 2];
         BinaryPrimitives.WriteUInt16BigEndian(framed, (ushort)request.Length);

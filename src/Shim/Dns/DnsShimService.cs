@@ -17,10 +17,9 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     private const int LowestPort = 32768;
     private const int HighestPort = 60999;
     private const int PortAttempts = 16;
-    private static readonly IPAddress Resolver = new([127, 0, 0, 11]);
 
     private readonly SemaphoreSlim turn = new(1, 1);
-    private readonly NamespaceThread thread = new("orch names");
+    private readonly ContainerSockets containers = new();
     private readonly Dictionary<string, SandboxResolver> resolvers = new(StringComparer.Ordinal);
     private readonly HostSockets host;
     private readonly DnsForwarder forwarder;
@@ -31,7 +30,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     internal DnsShimService(string? hostNetnsPath, string resolvConfPath, TimeProvider time, ILogger<DnsShimService> log)
     {
         host = new HostSockets(hostNetnsPath);
-        forwarder = new DnsForwarder(host, new(resolvConfPath), time);
+        forwarder = new DnsForwarder(host, containers, new(resolvConfPath), time);
         this.time = time;
         this.log = log;
     }
@@ -80,7 +79,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     {
         foreach (var id in resolvers.Keys.ToList())
             await ForgetAsync(id);
-        thread.Dispose();
+        containers.Dispose();
         host.Dispose();
         turn.Dispose();
     }
@@ -88,7 +87,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     private async Task<int> ListenAsync(DnsListen listen)
     {
         await ForgetAsync(listen.SandboxId);
-        var sockets = await thread.RunAsync(() => Bind(listen));
+        var sockets = await containers.RunAsync(listen.NetnsPath, () => Bind(listen));
         resolvers.Add(listen.SandboxId, new SandboxResolver(listen, sockets, () => index, forwarder, new(time, log)));
         return sockets.Port;
     }
@@ -121,26 +120,10 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     }
 
     /// <summary>
-    /// Binds both sockets to one port in the container's network namespace. If another process has taken the port, uses another
+    /// Binds both sockets to one port in the calling thread's network namespace. If another process has taken the port, uses another
     /// one and redirects queries to it.
     /// </summary>
     private static ResolverSockets Bind(DnsListen listen)
-    {
-        // The thread returns afterwards, because it would otherwise keep the last container's namespace and links alive.
-        using var home = Namespaces.OpenCurrent();
-        using var ns = Namespaces.Open(listen.NetnsPath);
-        Namespaces.EnterNetwork(ns);
-        try
-        {
-            return BindHere(listen);
-        }
-        finally
-        {
-            Namespaces.EnterNetwork(home);
-        }
-    }
-
-    private static ResolverSockets BindHere(DnsListen listen)
     {
         var port = listen.Port;
         for (var attempt = 1; ; attempt++)
@@ -149,8 +132,8 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
             var streams = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             try
             {
-                datagrams.Bind(new IPEndPoint(Resolver, port));
-                streams.Bind(new IPEndPoint(Resolver, port));
+                datagrams.Bind(new IPEndPoint(DnsRules.Address, port));
+                streams.Bind(new IPEndPoint(DnsRules.Address, port));
                 streams.Listen();
                 if (port != listen.Port)
                     DnsRules.Redirect(port);

@@ -134,8 +134,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
     private async Task<ReadOnlyMemory<byte>> ForwardAsync(byte[] request, SocketType transport)
     {
         DnsCodec.TryReadQuery(request, out var query, out _);
-        var servers = !Listen.Forward ? [] : Listen.Upstreams.IsEmpty ? forwarder.HostServers : Listen.Upstreams;
-        if (await forwarder.AskAsync(servers, request, query, transport, stop.Token) is { } response)
+        if (await forwarder.AskAsync(Listen, request, query, transport, stop.Token) is { } response)
             return response;
         var failure = new byte[DnsCodec.HeaderLength + request.Length];
         return failure.AsMemory(0, DnsCodec.WriteEmpty(request, query, DnsResponseCode.ServerFailure, failure));

@@ -63,6 +63,26 @@ public sealed class NamesTests
     }
 
     [Fact]
+    public async Task A_container_s_own_dns_server_is_asked_from_its_network()
+    {
+        await using var world = await NetworkWorld.CreateAsync();
+        await world.NetworkAsync("inner", "10.78.0.0/24", "10.78.0.1", isInternal: true);
+        var server = await world.ContainerAsync("server", "inner");
+        var (client, alone) = (await AttachAsync("client", $"{server.Endpoints[0].Address}"), await AttachAsync("alone", "127.0.0.1"));
+        foreach (var (asking, serving) in new[] { (client, server), (alone, alone) })
+        {
+            using var sockets = new HostSockets(serving.NetnsPath);
+            using var upstream = await sockets.BindAsync(PortProtocol.Udp, IPAddress.Any, 53);
+            var responding = RespondOnceAsync(upstream);
+            Assert.Equal(["192.0.2.99"], await AskAsync(asking.NetnsPath, "nas.example"));
+            await responding;
+        }
+
+        Task<Sandbox> AttachAsync(string id, string dns) => world.Networks.AttachAsync(
+            new SandboxRequest { Id = id, Hostname = id, Endpoints = [new() { NetworkId = "inner" }], DnsServers = [dns] }, default);
+    }
+
+    [Fact]
     public async Task A_long_answer_is_cut_and_comes_whole_by_tcp()
     {
         await using var world = await NetworkWorld.CreateAsync();

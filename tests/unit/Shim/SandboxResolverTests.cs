@@ -18,6 +18,7 @@ public sealed class SandboxResolverTests
         var index = new NameIndex(new DnsTable([new("net", [new("web", [IPAddress.Parse("10.0.0.7")])])]));
         var failures = 0;
         using var host = new HostSockets(null);
+        using var containers = new ContainerSockets();
         var (datagrams, streams) = (new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp),
             new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         datagrams.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -27,7 +28,7 @@ public sealed class SandboxResolverTests
         await using var resolver = new SandboxResolver(
             listen, new(0, datagrams, streams), () =>
                 Interlocked.Increment(ref failures) <= 6 ? throw new InvalidTimeZoneException("injected") : index,
-            new DnsForwarder(host, new("/dev/null"), TimeProvider.System), new(TimeProvider.System, log));
+            new DnsForwarder(host, containers, new("/dev/null"), TimeProvider.System), new(TimeProvider.System, log));
 
         using var client = new UdpClient();
         client.Connect((IPEndPoint)datagrams.LocalEndPoint!);
