@@ -70,6 +70,7 @@ internal sealed class ImageApi(EngineDependencies parts)
             new PruneOptions
             {
                 Needed = parts.ServiceImages(),
+                Claimed = () => parts.Containers.Claims.Images,
                 All = filters.Boolean("dangling") is false,
                 Until = filters["until"] is [var text]
                     ? ApiTimes.Parse(text, now) ?? throw new ApiException(400, $"invalid filter 'until={text}'")

@@ -85,7 +85,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
     {
         var filters = request.Filters("all", "label", "label!");
         var (removed, bytes) = await parts.Volumes.PruneAsync(
-            filters.Boolean("all") ?? false, new VolumeFilter { Labels = filters["label"], NotLabels = filters["label!"] }, request.Stop);
+            filters.Boolean("all") ?? false, new VolumeFilter { Labels = filters["label"], NotLabels = filters["label!"] },
+            parts.Containers.Claims.HasVolume, request.Stop);
         parts.Events.Publish("volume", "prune", "", new Dictionary<string, string>(StringComparer.Ordinal) { ["reclaimed"] = $"{bytes}" });
         await request.ReplyAsync(new VolumePruneReply { VolumesDeleted = removed, SpaceReclaimed = bytes });
     }

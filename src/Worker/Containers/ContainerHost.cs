@@ -39,6 +39,8 @@ public sealed class ContainerHost : IAsyncDisposable
 
     internal ContainerMetrics Metrics => services.Metrics;
 
+    internal TaskClaims Claims { get; } = new();
+
     /// <summary>Additional programs in running containers.</summary>
     internal ExecService Execs { get; }
 

@@ -27,14 +27,17 @@ internal sealed class ImageRemoval(ImageStorage content)
             if ((!which.All && !dangling) || !content.HoldersOf(image.Id).IsEmpty || needed.Contains(image.Id)
                 || image.Created > which.Until || !which.Matches(image))
                 continue;
-            removed.AddRange(await Task.Run(() => Carry(state => PlanPrune(state, image.Id)), stop));
+            removed.AddRange(await Task.Run(() => Carry(state => PlanPrune(state, image.Id, which)), stop));
         }
         return new(removed.ToImmutable(), await Task.Run(content.Collect, stop));
     }
 
-    // A container may have been created, or the image removed, since the list was read.
-    private RemovalPlan? PlanPrune(CatalogState state, string id) =>
-        state.Images.ContainsKey(id) && content.HoldersOf(id).IsEmpty ? new(id, state.NamesOf(id), Delete: true) : null;
+    // A container may have been created, or the image removed, since the list was read. Claims are read first: a claim ends after its
+    // container has become a holder.
+    private RemovalPlan? PlanPrune(CatalogState state, string id, PruneOptions which) =>
+        state.Images.ContainsKey(id) && !which.Claimed().Any(name => content.Find(name)?.Id == id) && content.HoldersOf(id).IsEmpty
+            ? new(id, state.NamesOf(id), Delete: true)
+            : null;
 
     private RemovalPlan Plan(CatalogState state, string reference, RemoveOptions how)
     {

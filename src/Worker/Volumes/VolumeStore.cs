@@ -198,13 +198,15 @@ public sealed class VolumeStore(VolumeStoreOptions options)
 
     /// <summary>Removes volumes that no container uses, and returns how many bytes were freed.</summary>
     /// <param name="named">Whether volumes with a name given by the user are removed as well; otherwise only anonymous ones.</param>
-    internal async Task<(IReadOnlyList<string> Removed, long Bytes)> PruneAsync(bool named, VolumeFilter filter, CancellationToken stop)
+    /// <param name="isClaimed">Whether a task that is about to start needs the volume.</param>
+    internal async Task<(IReadOnlyList<string> Removed, long Bytes)> PruneAsync(
+        bool named, VolumeFilter filter, Func<string, bool> isClaimed, CancellationToken stop)
     {
         var (removed, bytes) = (new List<string>(), 0L);
         foreach (var name in VolumePrunePlan.Build(List(), named, filter))
         {
             var size = await SizeAsync(name, stop);
-            if (!await RemoveUnusedAsync(name, stop))
+            if (isClaimed(name) || !await RemoveUnusedAsync(name, stop))
                 continue;
             removed.Add(name);
             bytes += size;

@@ -87,6 +87,15 @@ public sealed class RemovalTests
     }
 
     [Fact]
+    public async Task Prune_leaves_an_image_that_a_task_has_claimed()
+    {
+        using var store = await StoreFixture.StartAsync();
+        var id = await store.LoadAsync(TestImages.Archive("app:1", new(), [TestImages.TextFile("v", "1")]));
+        await store.Store.PruneAsync(new() { All = true, Claimed = () => ["Not A Name", "app:1"] }, default);
+        Assert.Equal(id, Assert.Single(await store.Store.ListAsync(default)).Id);
+    }
+
+    [Fact]
     public async Task A_short_id_that_fits_two_images_is_refused()
     {
         using var store = await StoreFixture.StartAsync();

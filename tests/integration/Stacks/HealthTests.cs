@@ -53,6 +53,28 @@ public sealed class HealthTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_prune_takes_nothing_from_a_task_that_waits_for_its_start()
+    {
+        await DeployAsync("app", """
+            services:
+              job:
+                image: busybox:latest
+                command: ["false"]
+                volumes: ["data:/data"]
+                deploy: { restart_policy: { delay: 1h } }
+            volumes: { data: {} }
+            """, detach: true);
+        await Shell.EventuallyAsync("the next task to be prepared", () => host.OrchAsync("service", "ps", "app_job"),
+            r => r.Output.Contains("Failed", StringComparison.Ordinal) && r.Output.Split("Ready").Length == 3);
+        var prepared = (await host.OrchAsync("ps", "-aq", "--filter", "status=created")).Succeeded().Output;
+        Assert.NotEmpty(prepared);
+        (await host.OrchAsync("system", "prune", "--all", "--volumes", "--force")).Succeeded();
+        (await host.OrchAsync("volume", "prune", "--all", "--force")).Succeeded();
+        Assert.Equal(prepared, (await host.OrchAsync("ps", "-aq")).Succeeded().Output);
+        (await host.OrchAsync("inspect", "busybox:latest", "app_data", "app_default")).Succeeded();
+    }
+
+    [Fact]
     public async Task A_stack_whose_health_never_comes_says_which_probe_printed_what()
     {
         var ran = await StackAsync("sick", """

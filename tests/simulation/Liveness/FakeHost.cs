@@ -92,6 +92,11 @@ internal sealed class FakeHost : ITaskExecutor
     public Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop) =>
         images.Has(task.Task) ? Task.CompletedTask : images.FetchAsync(task.Task, () => RegistryAuth.Anonymous, report, stop);
 
+    public void EndClaim(TaskAssignment task)
+    {
+        // Nobody prunes in the simulation.
+    }
+
     public Task PrepareAsync(TaskAssignment task, CancellationToken stop) => PauseAsync(50, stop);
 
     public async Task<TaskStart> StartAsync(TaskAssignment task, CancellationToken stop)

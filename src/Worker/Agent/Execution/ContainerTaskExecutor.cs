@@ -81,6 +81,7 @@ internal sealed class ContainerTaskExecutor(
     /// <remarks>The service's registry credentials are not stored on disk, so a download waits until the manager has sent them.</remarks>
     public async Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop)
     {
+        Claim(task);
         try
         {
             if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null || images.Has(task.Task))
@@ -93,6 +94,16 @@ internal sealed class ContainerTaskExecutor(
             throw new TaskFailedException(e.Message, e); // an invalid name
         }
     }
+
+    /// <summary>Keeps prunes from the task's image and volumes, until <see cref="EndClaim"/>.</summary>
+    private void Claim(TaskAssignment task)
+    {
+        var request = TaskContainerPlan.Build(task, NodeHostname);
+        var volumes = request.HostConfig!.Mounts.Where(mount => mount.Type == "volume").Select(mount => mount.Source).OfType<string>();
+        containers.Claims.Add(task.Task.Id, request.Image ?? "", [.. volumes]);
+    }
+
+    public void EndClaim(TaskAssignment task) => containers.Claims.Remove(task.Task.Id);
 
     public async Task PrepareAsync(TaskAssignment task, CancellationToken stop)
     {

@@ -37,6 +37,9 @@ internal interface ITaskExecutor
     /// <exception cref="TaskFailedException">The image cannot be downloaded.</exception>
     Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop);
 
+    /// <summary>Lets prunes remove the task's image and volumes again. They are kept from <see cref="FetchImageAsync"/> on.</summary>
+    void EndClaim(TaskAssignment task);
+
     /// <summary>Creates the task's container unless it exists.</summary>
     /// <exception cref="TaskFailedException">The container cannot be created on this host.</exception>
     Task PrepareAsync(TaskAssignment task, CancellationToken stop);

@@ -47,6 +47,24 @@ internal sealed partial class TaskRunner
             await inbox.SendAsync(new Message { Image = new(wait) }, ends.Token);
     }
 
+    private async Task PrepareAsync(CancellationToken stop)
+    {
+        try
+        {
+            if (!await FetchImageAsync(stop))
+                return;
+            await AttemptAsync(async () =>
+            {
+                await services.Executor.PrepareAsync(assignment, stop);
+                await ReportAsync(TaskState.Ready, "prepared", stop);
+            }, stop);
+        }
+        finally
+        {
+            services.Executor.EndClaim(assignment);
+        }
+    }
+
     /// <summary>A separate method, so that its await resumes in the loop's context, which the simulation needs.</summary>
     private async Task NextMessageAsync(CancellationToken stop) => await inbox.Reader.WaitToReadAsync(stop);
 

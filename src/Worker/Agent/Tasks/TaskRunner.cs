@@ -124,13 +124,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 await ReportAsync(TaskState.Preparing, "preparing", stop);
                 break;
             case TaskAction.Prepare:
-                if (!await FetchImageAsync(stop))
-                    break;
-                await AttemptAsync(async () =>
-                {
-                    await services.Executor.PrepareAsync(assignment, stop);
-                    await ReportAsync(TaskState.Ready, "prepared", stop);
-                }, stop);
+                await PrepareAsync(stop);
                 break;
             case TaskAction.BeginStarting:
                 await ReportAsync(TaskState.Starting, "starting", stop);

@@ -83,6 +83,25 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
+    public async Task A_task_claims_its_image_and_volumes_for_as_long_as_it_waits_for_its_container()
+    {
+        await using var node = new TestNode();
+        var registry = new TaskCompletionSource();
+        node.RegistryGate = registry.Task;
+        var task = TestNode.Assign(1).Task;
+        var container = new ContainerSpec
+        {
+            Image = "missing:1", Mounts = [new() { Type = "volume", Source = "data-{{.Task.Slot}}", Target = "/data" }],
+        };
+        node.Manager.Send(complete: true, [new() { Task = task with { Spec = new() { ContainerSpec = container } } }]);
+        await FakeHost.UntilAsync(() => !node.Shown.IsEmpty, "the registry is asked");
+        var claims = node.Host.Containers.Claims;
+        Assert.Equal(("missing:1", true), (Assert.Single(claims.Images), claims.HasVolume("data-1")));
+        registry.SetResult();
+        await FakeHost.UntilAsync(() => !claims.Images.Any(), "the rejected task claims nothing");
+    }
+
+    [Fact]
     public async Task Endpoints_are_applied_before_a_task_is_stopped()
     {
         await using var node = new TestNode();

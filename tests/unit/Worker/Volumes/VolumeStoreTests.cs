@@ -127,12 +127,21 @@ public sealed class VolumeStoreTests : IDisposable
         await store.HoldAsync(Named("used"), "c1", None);
         var anonymous = (await store.CreateAsync(new VolumeCreateRequest(), None)).Volume.Name;
         File.WriteAllText(Path.Combine(store.MountpointOf(anonymous), "f"), "12345");
-        var (removed, bytes) = await store.PruneAsync(named: false, new VolumeFilter(), None);
+        var (removed, bytes) = await store.PruneAsync(named: false, new VolumeFilter(), _ => false, None);
         Assert.Equal([anonymous], removed);
         Assert.Equal(5, bytes);
-        (removed, _) = await store.PruneAsync(named: true, new VolumeFilter { NotLabels = ["keep=yes"] }, None);
+        (removed, _) = await store.PruneAsync(named: true, new VolumeFilter { NotLabels = ["keep=yes"] }, _ => false, None);
         Assert.Equal(["named"], removed);
         Assert.Equal(["labelled", "used"], store.List().Select(v => v.Volume.Name));
+    }
+
+    [Fact]
+    public async Task Prune_leaves_a_volume_that_a_task_has_claimed()
+    {
+        var store = Start();
+        await store.CreateAsync(Named("claimed"), None);
+        await store.CreateAsync(Named("free"), None);
+        Assert.Equal(["free"], (await store.PruneAsync(named: true, new VolumeFilter(), name => name == "claimed", None)).Removed);
     }
 
     [Theory]
