@@ -37,10 +37,11 @@ internal sealed class ListeningPorts
     /// <param name="Level">2: the task runs and listens, 1: it runs, 0: it has ended.</param>
     private sealed record Rank(int Level, DateTimeOffset RunningSince, TaskId Id) : IComparable<Rank>
     {
-        /// <summary>Null for a task that never ran, and for one without networks: nodes do not report its ports.</summary>
-        internal static Rank? From(ServiceTask? task) => task is { RunningSince: { } since, Spec.Networks.Count: > 0 }
-            ? new(task.Status.State != TaskState.Running ? 0 : task.Status.Listens.Count > 0 ? 2 : 1, since, task.Id)
-            : null;
+        /// <summary>Null for a task that never ran, and for one that has neither networks nor reported ports.</summary>
+        internal static Rank? From(ServiceTask? task) =>
+            task is { RunningSince: { } since } and ({ Spec.Networks.Count: > 0 } or { Status.Listens.Count: > 0 })
+                ? new(task.Status.State != TaskState.Running ? 0 : task.Status.Listens.Count > 0 ? 2 : 1, since, task.Id)
+                : null;
 
         public int CompareTo(Rank? other) => Level != other!.Level ? Level.CompareTo(other.Level)
             : RunningSince != other.RunningSince ? RunningSince.CompareTo(other.RunningSince)

@@ -142,7 +142,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         Task = task is { IsLive: false, Status.State: TaskState.Running } && dispatch.Stops.Holds(task.Id)
             ? task with { DesiredState = TaskState.Running }
             : task,
-        OthersListen = task.Spec.Networks.Count > 0 && task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
+        OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };
 }

@@ -108,6 +108,8 @@ public sealed record ServiceTaskStatus
     public string? GivenUp { get; init; }
     /// <summary>Whether the container has been started and its <c>post_start</c> hooks have not ended yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsHooks { get; init; }
+    /// <summary>Whether the task has no health check, and is starting only because its program has not opened its ports yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool AwaitsListener { get; init; }
     /// <summary>Whether the task was rejected because its host uses the addresses of one of its networks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
     /// <summary>

@@ -95,6 +95,7 @@ internal sealed record AgentOptions
     /// <summary>
     /// The maximum time for which a started task without a health check gets no traffic while its program neither listens nor uses any CPU.
     /// If no program ever listens on a published port, this delays an update for each task.
+    /// It is also the maximum time that a task waits for a further port after its program has opened one.
     /// </summary>
     public TimeSpan IdleListenTimeout
     {

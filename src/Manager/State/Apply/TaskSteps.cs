@@ -130,7 +130,9 @@ internal static class TaskSteps
     {
         foreach (var report in command.Nodes)
         {
-            foreach (var update in report.Updates)
+            foreach (var update in report.Updates.Select(u => u.Status.AwaitsListener && !draft.Has(ClusterCapabilities.ListenerStatus)
+                ? u with { Status = u.Status with { AwaitsListener = false } }
+                : u))
             {
                 if (draft.FindTask(update.TaskId) is not { } task || task.NodeId != report.NodeId
                     || task.Status.State.IsTerminal() || update.Status.State < task.Status.State || task.Status.State < TaskState.Assigned)

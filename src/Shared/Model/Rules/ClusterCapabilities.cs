@@ -135,6 +135,12 @@ public static class ClusterCapabilities
         StoredMembers = ["(kind=part-add)", "(kind=parts-apply)", "(kind=parts-discard)", "snapshot.CommandPart"],
     });
 
+    /// <summary>A task's status tells the wait for a listener from the wait for a health check, which also holds back names.</summary>
+    public static ClusterCapability ListenerStatus { get; } = Add(new("a task that waits for a listener", Release11, Managers)
+    {
+        StoredMembers = ["Status.AwaitsListener"],
+    });
+
     /// <summary>A stack deploy that only states or drops the update order is stored.</summary>
     public static ClusterCapability ExplicitUpdateOrder { get; } = Add(new("an explicit update order", Release11, Managers));
 

@@ -263,7 +263,8 @@ internal sealed class ContainerTaskExecutor(
         var name = TaskContainerPlan.NameOf(task.Task);
         if (containers.TryFind(name) is not { } found)
             return null;
-        if (task.Task.Spec.Networks.Count > 0 && await ReadListeningPortsAsync(task, stop) is { IsEmpty: false } ports)
+        if (task.Task.NetworksAttachments.Count + task.Task.HostPorts.Count > 0
+            && await ReadListeningPortsAsync(task, stop) is { IsEmpty: false } ports)
             listened[task.Task.ServiceId] = ports;
         try
         {

@@ -41,12 +41,35 @@ internal static class ReadinessPlan
     ];
 
     /// <summary>
-    /// Whether clients reach the task by its service's name or address alone. Nothing says which ports they connect to, but the service's
-    /// other tasks listen on them.
+    /// Whether only the service's other tasks can show which ports the program will open: clients reach it by its service's name alone, or
+    /// the service publishes several ports.
     /// </summary>
     /// <param name="table">Null: no manager has sent it yet.</param>
-    internal static bool IsInternalOnly(ServiceTask task, EndpointTable? table) =>
-        HasClients(task) && task.Spec.Networks.Count > 0 && (table is null || Published(task, table).IsEmpty);
+    internal static bool NeedsSiblingPorts(ServiceTask task, EndpointTable? table) =>
+        HasClients(task) && (table is null || Published(task, table).Count switch
+        {
+            0 => task.Spec.Networks.Count > 0,
+            1 => false,
+            _ => true,
+        });
+
+    /// <summary>
+    /// The ports that the task still waits for. Once one published port is open, the others count only if the service's other tasks have
+    /// opened them: many a service publishes a port that its program never opens.
+    /// </summary>
+    /// <param name="siblings">The ports on which the service's other tasks listen.</param>
+    internal static ImmutableHashSet<ContainerPort> Missing(
+        ImmutableHashSet<ContainerPort> published, ImmutableHashSet<ContainerPort> siblings, ImmutableHashSet<ContainerPort> open) =>
+        (published.IsEmpty ? siblings : published.Overlaps(open) ? published.Intersect(siblings) : published).Except(open);
+
+    /// <summary>The number of open ports that clients may use.</summary>
+    internal static int CountOpen(ImmutableHashSet<ContainerPort> published, ImmutableHashSet<ContainerPort> open) =>
+        (published.IsEmpty ? StablePorts(open) : published.Intersect(open)).Count;
+
+    /// <summary>Whether a program that has opened a port may still open another one. A new version may have dropped it.</summary>
+    /// <param name="lastOpened">The value of <paramref name="waited"/> when it last opened one; null: none is open.</param>
+    internal static bool MayOpenMore(TimeSpan waited, TimeSpan? lastOpened, AgentOptions options) =>
+        lastOpened is not { } opened || waited - opened < options.IdleListenTimeout;
 
     /// <summary>The ports as a task's status has them: in order, and not so many that they would fill the log.</summary>
     internal static IReadOnlyList<string> Reported(ImmutableHashSet<ContainerPort> listened) =>

@@ -14,7 +14,7 @@ internal sealed record ReadinessUpdate(string? WaitReason, IReadOnlyList<string>
 
 /// <summary>Checks a started task until its program listens on the ports that clients will use.</summary>
 /// <param name="task">A task with a started container and no health check.</param>
-/// <param name="expectedPorts">The ports to wait for if the service publishes none.</param>
+/// <param name="expectedPorts">The ports on which the service's other tasks listen, if they matter.</param>
 /// <param name="before">How long an earlier daemon has already waited.</param>
 internal sealed class ReadinessProbe(
     TaskRunnerServices services, TaskAssignment task, ImmutableHashSet<ContainerPort> expectedPorts, TimeSpan before)
@@ -25,6 +25,8 @@ internal sealed class ReadinessProbe(
     private readonly long began = services.Time.GetTimestamp();
     private TimeSpan cpuTime;
     private TimeSpan lastBusy;
+    private TimeSpan? lastOpened;
+    private int openCount;
 
     private TimeSpan Waited => before + services.Time.GetElapsedTime(began);
 
@@ -34,12 +36,12 @@ internal sealed class ReadinessProbe(
     {
         if (!ReadinessPlan.HasClients(task.Task))
             return null;
-        var expectedPorts = ReadinessPlan.IsInternalOnly(task.Task, services.Endpoints())
+        var expectedPorts = ReadinessPlan.NeedsSiblingPorts(task.Task, services.Endpoints())
             ? await ExpectedPortsAsync(services, task, stop)
             : [];
         var age = services.Time.GetUtcNow() - started;
         var watch = new ReadinessProbe(services, task, expectedPorts, age > TimeSpan.Zero ? age : TimeSpan.Zero);
-        return watch.Awaited() is { IsEmpty: true } ? null : watch;
+        return watch.Published() is { IsEmpty: true } && expectedPorts.IsEmpty ? null : watch;
     }
 
     /// <summary>
@@ -59,8 +61,12 @@ internal sealed class ReadinessProbe(
         string? reported = null;
         while (await services.Executor.ReadListeningPortsAsync(task, stop) is { } listened)
         {
-            var missing = Awaited()?.Except(listened);
-            if (missing is not { IsEmpty: true } && await MayStillListenAsync(stop))
+            var published = Published();
+            var missing = published is null ? null : ReadinessPlan.Missing(published, expectedPorts, listened);
+            if (published is not null && ReadinessPlan.CountOpen(published, listened) is var count && count > openCount)
+                (openCount, lastOpened) = (count, Waited);
+            if (missing is not { IsEmpty: true } && ReadinessPlan.MayOpenMore(Waited, lastOpened, services.Options)
+                && await MayStillListenAsync(stop))
             {
                 if (missing is not null && Waited >= ReportDelay && ReadinessPlan.WaitMessage(missing) is var waits && waits != reported)
                     yield return new(reported = waits, []);
@@ -84,8 +90,6 @@ internal sealed class ReadinessProbe(
     }
 
     /// <summary>Read at every check, because the service's ports may change during the wait. Null: no manager has sent them yet.</summary>
-    private ImmutableHashSet<ContainerPort>? Awaited() =>
-        services.Endpoints() is { } table
-            ? ReadinessPlan.Published(task.Task, table) is { IsEmpty: false } published ? published : expectedPorts
-            : null;
+    private ImmutableHashSet<ContainerPort>? Published() =>
+        services.Endpoints() is { } table ? ReadinessPlan.Published(task.Task, table) : null;
 }

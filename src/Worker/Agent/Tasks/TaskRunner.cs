@@ -140,10 +140,14 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                         ? await ReadinessProbe.BeginAsync(services, assignment, start.At, stop)
                         : null;
                     if (listening is null || hookState != HookState.Done)
+                    {
                         await ReportStartAsync(start.Container, stop);
-                    else
-                        // Reported only if the wait takes long.
-                        status = Status(TaskState.Starting, "starting") with { ContainerStatus = start.Container };
+                        return;
+                    }
+
+                    // The container is reported only if the wait takes long: services that depend on this one start when it is.
+                    await ReportAsync(TaskState.Starting, "starting", stop);
+                    status = status with { ContainerStatus = start.Container };
                 }, stop);
                 break;
             case TaskAction.Watch:
@@ -331,6 +335,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         Message = message,
         ContainerStatus = status.ContainerStatus,
         RunsHooks = state == TaskState.Starting && hookState != HookState.Done,
+        AwaitsListener = state == TaskState.Starting && hookState == HookState.Done && listening is not null,
         Listens = listens,
     };
 

@@ -52,6 +52,13 @@ public sealed class ListeningPortsTests
         Assert.Empty(scene.Tasks[0].Status.Listens);
     }
 
+    [Fact]
+    public void The_state_has_no_wait_for_a_listener_while_a_manager_would_drop_it()
+    {
+        scene.Report(scene.Tasks[0], new() { State = TaskState.Starting, AwaitsListener = true }, rules: 7);
+        Assert.False(scene.Tasks[0].Status.AwaitsListener);
+    }
+
     private void Runs(int task, params string[] ports)
     {
         scene.Advance(1);

@@ -24,10 +24,27 @@ public sealed partial class NodeAgentTests
             "it says so");
         Assert.Equal((TaskState.Starting, true),
             (node.Manager.States[TestNode.Id(1)], node.Manager.Last[TestNode.Id(1)].ContainerStatus is not null));
+        Assert.True(node.Manager.Last[TestNode.Id(1)].AwaitsListener);
         node.Host.Networks.Listened = _ => [Http];
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
         Assert.Null(node.Manager.Last[TestNode.Id(1)].Err);
+        Assert.False(node.Manager.Last[TestNode.Id(1)].AwaitsListener);
         Assert.NotNull(node.Manager.Last[TestNode.Id(1)].ContainerStatus);
+    }
+
+    [Fact]
+    public async Task A_published_port_is_waited_for_beside_an_open_one_only_if_other_tasks_have_opened_it()
+    {
+        await using var node = new TestNode();
+        var http = TestNode.Table(1).Ports[0];
+        var table = new EndpointTable { Version = 1, Ports = [http, http with { Protocol = "udp" }, http with { TargetPort = 81 }] };
+        node.Host.Networks.Listened = _ => [Http];
+        node.Manager.Send(complete: true, [TestNode.Assign(1) with { OthersListen = ["80/tcp", "81/tcp", "9000/tcp"] }], table);
+        await FakeHost.UntilAsync(
+            () => node.Manager.Last.GetValueOrDefault(TestNode.Id(1))?.Err == "waiting for a program to listen on port 81/tcp", "it waits");
+        node.Host.Networks.Listened = _ => [Http, new(PortProtocol.Tcp, 81)];
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
+        Assert.Equal(["80/tcp", "81/tcp"], node.Manager.Last[TestNode.Id(1)].Listens);
     }
 
     [Fact]

@@ -71,6 +71,25 @@ public sealed class ReadinessPlanTests
         Assert.Equal(mayBegin, ReadinessPlan.MayStillListen(TimeSpan.FromSeconds(waited), TimeSpan.FromSeconds(computed), options));
     }
 
+    [Theory]
+    [InlineData("25/tcp 25/udp", "", "", "25/tcp, 25/udp")]
+    [InlineData("25/tcp 25/udp", "", "9000/tcp", "25/tcp, 25/udp")]
+    [InlineData("25/tcp 25/udp", "", "25/tcp", "")]
+    [InlineData("25/tcp 25/udp", "25/tcp 9000/tcp", "25/tcp", "")]
+    [InlineData("80/tcp 9000/tcp", "80/tcp 9000/tcp", "9000/tcp", "80/tcp")]
+    [InlineData("", "80/tcp 9000/tcp", "9000/tcp", "80/tcp")]
+    public void Once_a_port_is_open_only_those_of_other_tasks_are_missing(string published, string siblings, string open, string missing) =>
+        Assert.Equal(missing, ReadinessPlan.List(ReadinessPlan.Missing(
+            ReadinessPlan.Read(published.Split(' ')), ReadinessPlan.Read(siblings.Split(' ')), ReadinessPlan.Read(open.Split(' ')))));
+
+    [Theory]
+    [InlineData(100, null, true)]
+    [InlineData(39, 30, true)]
+    [InlineData(40, 30, false)]
+    public void A_further_port_is_waited_for_ten_seconds_after_the_last_one(int waited, int? opened, bool waits) => Assert.Equal(
+        waits, ReadinessPlan.MayOpenMore(TimeSpan.FromSeconds(waited), opened is { } at ? TimeSpan.FromSeconds(at) : null,
+            new() { Node = new("n"), Description = new(), Jitter = () => 0 }));
+
     private static PublishedEndpoint Port(string service, string protocol, int target, int published = 8080) =>
         new() { ServiceId = new(service), ServiceName = service, Protocol = protocol, PublishedPort = published, TargetPort = target };
 }
