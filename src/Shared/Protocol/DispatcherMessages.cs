@@ -163,7 +163,7 @@ public sealed record VirtualEndpoint
     public IReadOnlyList<string> Backends { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>A name on a network: a service, <c>tasks.NAME</c>, an alias, or a task's own name.</summary>
+/// <summary>A name on a network: a service, <c>tasks.NAME</c>, an alias, or a task's own name or hostname.</summary>
 public sealed record NamedEndpoint
 {
     [JsonPropertyName("NetworkID")] public required NetworkId NetworkId { get; init; }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
 /// <summary>The part of a <see cref="BackendPool"/> for the nodes of one range. It is immutable, and they share it.</summary>
-/// <param name="Backends">The addresses of the serving tasks, in ordinal order.</param>
+/// <param name="Backends">The addresses of the backends, in ordinal order.</param>
 /// <param name="Routes">For published ports: the locations of the tasks, in <see cref="TableOrder"/>.</param>
 /// <param name="Hosts">The nodes of those tasks.</param>
 internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyList<RemoteEndpoint> Routes, IReadOnlyList<NodeEntry> Hosts);
@@ -40,11 +40,14 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
 
     internal void Invalidate(HashRange range) => subsets.Remove(range);
 
+    internal bool LeadsTo(PlacedTask? task) => task is not null && (Address is null ? task.IsPortBackend : task.IsBackend);
+
     /// <summary>
-    /// Whether the nodes that publish the service's ports get a route to the task. In a large cluster only while it runs: a service is not
-    /// divided before its tasks serve, and until then every node would get every task.
+    /// Whether the nodes that publish the service's ports get a route to the task. In a large cluster only while it runs or is a backend:
+    /// a service is not divided before its tasks serve, and until then every node would get every task.
     /// </summary>
-    internal static bool IsRouted(PlacedTask? task, bool isLarge) => task is { Peer: not null } && (task.IsRunning || !isLarge);
+    internal static bool IsRouted(PlacedTask? task, bool isLarge) =>
+        task is { Peer: not null } && (task.IsRunning || task.IsPortBackend || !isLarge);
 
     internal BackendSubset SubsetFor(NodeEntry node, ClusterState state, bool isLarge)
     {
@@ -54,7 +57,7 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
         var tasks = Service.Tasks.In(range).ToList();
         var routed = Address is null ? tasks.FindAll(task => IsRouted(task, isLarge)) : [];
         return subsets[range] = new(
-            [.. tasks.Where(task => task.IsServing).SelectMany(task => Backends(task, state)).Select(PlacedTask.Plain).Distinct()
+            [.. tasks.Where(LeadsTo).SelectMany(task => Backends(task, state)).Select(PlacedTask.Plain).Distinct()
                 .Order(StringComparer.Ordinal)],
             [.. routed.SelectMany(Routes).Order(TableOrder.Endpoints)],
             [.. routed.Select(task => task.Node).Distinct()]);

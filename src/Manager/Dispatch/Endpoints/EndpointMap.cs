@@ -68,7 +68,7 @@ internal sealed class EndpointMap
     /// <param name="task">Null if the task was deleted.</param>
     internal void SetTask(ClusterState state, ServiceId service, TaskId id, ServiceTask? task)
     {
-        var placed = PlacedTask.From(task, Nodes);
+        var placed = PlacedTask.From(state, task, Nodes, FindEndpoints(service)?.Tasks.Find(id.Value));
         if (!services.ContainsKey(service))
         {
             if (placed is null)
@@ -105,8 +105,13 @@ internal sealed class EndpointMap
         var network = Edit(attachment.Container.NetworkId);
         if (location.Address is { } peer)
             network.CountLocation(address, peer, sign);
-        foreach (var name in location.IsUp ? attachment.Container.Aliases : [])
-            network.CountName(name, address, sign);
+        foreach (var name in attachment.Container.Aliases)
+        {
+            if (location.IsUp)
+                network.CountName(name, address, sign);
+            else if (location.IsSilent)
+                network.CountStandbyName(name, address, sign);
+        }
     }
 
     internal void Publish(ClusterState state)
@@ -132,6 +137,7 @@ internal sealed class EndpointMap
 
         foreach (var service in editedServices)
         {
+            service.ChooseBackends();
             if (redefined.Remove(service))
                 pools.Replace(service);
             pools.Update(service);

@@ -13,12 +13,18 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
 {
     internal bool IsUp => State is not (null or NodeState.Down);
 
+    /// <summary>The node is down because its heartbeats have stopped. Its containers may still run.</summary>
+    internal bool IsSilent { get; private init; }
+
     /// <summary>The node may send clients to tasks on other nodes.</summary>
     internal bool IsConnected => State == NodeState.Ready && Address is not null;
 
     internal static NodeLocation From(Node? node) => node is null
         ? default
-        : new(node.Status.State, DataAddress(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node));
+        : new(node.Status.State, DataAddress(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
+        {
+            IsSilent = node.Status is { State: NodeState.Down, SilentSince: not null },
+        };
 
     private static string? DataAddress(Node node) =>
         AddressText.TryRead(node.DataPathAddr ?? node.Status.Addr, out var address) && address.AddressFamily == AddressFamily.InterNetwork

@@ -1,30 +1,95 @@
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
+/// <summary>The phases of a task that is meant to run. They decide which names and pools list it. A task is in one at a time.</summary>
+[Flags]
+internal enum TaskPhases
+{
+    /// <summary>It is only prepared, has to stop, or has failed. It has no names.</summary>
+    None = 0,
+
+    /// <summary>It is about to start, or waits for its hooks or its health check.</summary>
+    Starting = 1,
+
+    /// <summary>As <see cref="Starting"/>, and its hostname is a name of its service. Its peers can only reach it by that name.</summary>
+    StartingAsService = 2,
+
+    /// <summary>It was started and has no health check, and its program has not opened its ports yet.</summary>
+    AwaitsListener = 4,
+
+    /// <summary>It served when its node fell silent. It still does if only the daemon is away.</summary>
+    Silent = 8,
+
+    Serving = 16,
+
+    AnyStarting = Starting | StartingAsService | AwaitsListener,
+}
+
 /// <summary>The properties of a task that tables depend on. A change of the task that leaves them equal concerns no other node.</summary>
 /// <remarks>
-/// A task is listed from its placement until its container is gone, whatever its state, so that its first and its last packet get through.
-/// The tasks of a silent node stay listed, but do not serve: the node may have lost only its connection to the managers.
+/// A task's location is listed from its placement until its container is gone, whatever its state, so that its first and its last packet
+/// get through.
 /// </remarks>
-/// <param name="Name">The task's own name; null if it has none.</param>
 /// <param name="Peer">The data address of its node.</param>
-/// <param name="HasNames">False for a task that is only on the ingress network.</param>
-internal sealed record PlacedTask(
-    TaskId Id, string? Name, NodeEntry Node, string? Peer, IReadOnlyList<NetworkAttachment> Attachments, bool HasNames, bool IsRunning,
-    bool IsServing)
+internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IReadOnlyList<NetworkAttachment> Attachments, TaskPhases Phase)
 {
     internal uint Hash { get; } = HashRange.Hash(Id.Value);
 
+    /// <summary>The task's own name; null if it has none.</summary>
+    internal string? Name { get; private init; }
+
+    /// <summary>Null while it is not known.</summary>
+    internal string? Hostname { get; private init; }
+
+    /// <summary>False for a task that is only on the ingress network.</summary>
+    internal bool HasNames { get; private init; }
+
+    internal bool IsRunning { get; private init; }
+
+    /// <summary>The service's name leads to the task. <see cref="ServiceBackends"/> decides it from the phases of all tasks.</summary>
+    internal bool IsBackend { get; init; }
+
+    /// <summary>Published ports lead to it too. They never lead to a task whose health check has not passed.</summary>
+    internal bool IsPortBackend => IsBackend && Phase != TaskPhases.StartingAsService;
+
     /// <summary>Null if no table lists the task.</summary>
-    internal static PlacedTask? From(ServiceTask? task, NodeDirectory nodes) =>
-        task is { NetworksAttachments.Count: > 0, Status.State: >= TaskState.Assigned, IsGone: false }
-        && nodes.Find(task.NodeId) is { Location.State: not null } node
-            ? new(task.Id, task.Name, node, node.Location.Address, task.NetworksAttachments, task.Spec.Networks.Count > 0,
-                task.Status.State == TaskState.Running, task.IsServing && node.Location.IsUp)
-            : null;
+    /// <param name="known">Its former entry. A container keeps its hostname when the values in the template change.</param>
+    internal static PlacedTask? From(ClusterState state, ServiceTask? task, NodeDirectory nodes, PlacedTask? known)
+    {
+        if (task is not { NetworksAttachments.Count: > 0, Status.State: >= TaskState.Assigned, IsGone: false }
+            || nodes.Find(task.NodeId) is not { Location.State: not null } node)
+            return null;
+        var hasNames = task.Spec.Networks.Count > 0;
+        var hostname = hasNames ? known?.Hostname ?? TaskHostname.Find(state, task) : null;
+        return new(task.Id, node, node.Location.Address, task.NetworksAttachments, PhaseOf(task, node.Location, hostname))
+        {
+            Name = task.Name, Hostname = hostname, HasNames = hasNames, IsRunning = task.Status.State == TaskState.Running,
+        };
+    }
 
     /// <summary>The address without its prefix length.</summary>
     internal static string Plain(string cidr) => cidr.IndexOf('/', StringComparison.Ordinal) is >= 0 and var end ? cidr[..end] : cidr;
+
+    /// <remarks>
+    /// A task counts as starting from the message that lets its node start it. A report of the start would come too late for a program
+    /// that looks up its own name first.
+    /// </remarks>
+    private static TaskPhases PhaseOf(ServiceTask task, NodeLocation node, string? hostname)
+    {
+        if (task.IsServing)
+            return node.IsUp ? TaskPhases.Serving : node.IsSilent ? TaskPhases.Silent : TaskPhases.None;
+        if (task.DesiredState != TaskState.Running || !node.IsUp)
+            return TaskPhases.None;
+        return task.Status switch
+        {
+            { State: TaskState.Starting, AwaitsListener: true } => TaskPhases.AwaitsListener,
+            { State: TaskState.Starting } when task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName)
+                .Contains(hostname, StringComparer.OrdinalIgnoreCase) => TaskPhases.StartingAsService,
+            { State: TaskState.Starting } or { State: < TaskState.Starting, Err: null } => TaskPhases.Starting,
+            _ => TaskPhases.None,
+        };
+    }
 }

@@ -32,7 +32,7 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
         var slots = map.State.Tasks.IndexFor(service.Id).Slots.Count;
         foreach (var pool in service.Pools)
         {
-            var bits = HashRange.BitsFor(slots, service.Serving, pool.Clients.Count);
+            var bits = HashRange.BitsFor(slots, service.Backends, pool.Clients.Count);
             if (bits == pool.Bits)
             {
                 UpdateSubsets(pool);
@@ -50,9 +50,9 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
         service.Changes = [];
     }
 
-    /// <summary>The networks on which the names of a serving task have changed.</summary>
+    /// <summary>The networks on which the names of a backend have changed.</summary>
     private static IEnumerable<NetworkId> NamedNetworks(ServiceBackends service) => service.Changes
-        .Where(change => change.Before is { IsServing: true, HasNames: true })
+        .Where(change => change.Before is { IsBackend: true, HasNames: true })
         .SelectMany(change => change.Before!.Attachments, (_, attachment) => attachment.NetworkId).Distinct();
 
     private void UpdateSubsets(BackendPool pool)
@@ -60,7 +60,7 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
         var losesBackend = new Dictionary<HashRange, bool>();
         foreach (var (before, after) in pool.Service.Changes)
         {
-            var (served, serves) = (before is { IsServing: true }, after is { IsServing: true });
+            var (served, serves) = (pool.LeadsTo(before), pool.LeadsTo(after));
             var (wasRouted, isRouted) = (IsRouted(before), IsRouted(after));
             var hasMoved = before?.Peer != after?.Peer || !ReferenceEquals(before?.Attachments, after?.Attachments);
             if (served == serves && wasRouted == isRouted && !(hasMoved && (serves || isRouted)))
@@ -86,7 +86,7 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
 
     private void Add(BackendPool pool)
     {
-        pool.Divide(HashRange.BitsFor(map.State.Tasks.IndexFor(pool.Service.Id).Slots.Count, pool.Service.Serving, pool.Clients.Count));
+        pool.Divide(HashRange.BitsFor(map.State.Tasks.IndexFor(pool.Service.Id).Slots.Count, pool.Service.Backends, pool.Clients.Count));
         pool.Service.Pools.Add(pool);
         Listing(pool).Add(pool);
         Mark(pool, HashRange.All);

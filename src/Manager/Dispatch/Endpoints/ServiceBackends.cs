@@ -7,6 +7,14 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// <param name="edit">Returns a network's rows for an edit.</param>
 internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpoints> edit)
 {
+    /// <summary>In a larger service no starting task is a backend: its pools are not divided before tasks serve.</summary>
+    internal const int MaxTasksForStartingBackends = 64;
+
+    private readonly Dictionary<TaskPhases, int> counts = [];
+
+    /// <summary>The phases in which a task is a backend, as of the last <see cref="ChooseBackends"/>.</summary>
+    private TaskPhases backendPhases = TaskPhases.Serving;
+
     /// <summary>Null if the service is being removed: its tasks then have no names.</summary>
     private Service? service;
 
@@ -14,7 +22,9 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
 
     internal HashOrderedSet<PlacedTask> Tasks { get; } = new();
 
-    internal int Serving { get; private set; }
+    internal int Serving => Count(TaskPhases.Serving);
+
+    internal int Backends { get; private set; }
 
     internal List<BackendPool> Pools { get; } = [];
 
@@ -39,17 +49,22 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
         // The names of the tasks depend on these alone, so that scaling or updating a service does not pass over its tasks.
         var renamed = next?.Spec.Name == service?.Spec.Name && VirtualAddressesOf(next).SequenceEqual(VirtualAddresses)
             ? []
-            : Tasks.All.Where(task => task.IsServing).ToList();
-        Count(-1);
+            : Tasks.All.Where(task => task.Phase != TaskPhases.None).ToList();
+        CountService(-1);
         service = next;
-        Count(1);
+        CountService(1);
         Changes.AddRange(renamed.Select(task => ((PlacedTask?)task, (PlacedTask?)task)));
 
-        void Count(int sign)
+        void CountService(int sign)
         {
             // A service's names exist even while no task serves: a look-up then finds a name without addresses, and not "no such name".
             foreach (var config in service?.Spec.TaskTemplate.Networks ?? [])
-                CountServiceNames(edit(new(config.Target)), config.Aliases, [""], sign);
+            {
+                var (network, names) = (edit(new(config.Target)), config.Aliases.Append(service!.Spec.Name).ToList());
+                CountRows(network, "", names, ServiceAddresses(network, [""]), sign);
+                CountRows(network, TaskNames.Prefix, names, [""], sign);
+            }
+
             renamed.ForEach(task => CountNames(task, sign));
         }
     }
@@ -58,6 +73,8 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
     internal void SetTask(TaskId id, PlacedTask? after)
     {
         var before = Tasks.Find(id.Value);
+        if (after is not null)
+            after = after with { IsBackend = (after.Phase & backendPhases) != TaskPhases.None };
         if (before == after)
             return;
         Tasks.Set(id.Value, after);
@@ -65,6 +82,24 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
         CountTask(after, 1);
         Changes.Add((before, after));
     }
+
+    /// <summary>
+    /// Ends a batch of edits. While no task serves, clients would be refused, so the tasks that may respond all the same are backends:
+    /// those of silent nodes, or else those that may have opened some of their ports, such as a port for peers.
+    /// </summary>
+    internal void ChooseBackends()
+    {
+        var phases = Serving > 0 ? TaskPhases.Serving : TaskPhases.Serving | TaskPhases.Silent;
+        if (Serving == 0 && Tasks.Count <= MaxTasksForStartingBackends)
+            phases |= TaskPhases.StartingAsService | (Count(TaskPhases.Silent) == 0 ? TaskPhases.AwaitsListener : TaskPhases.None);
+        (var changed, backendPhases) = (phases ^ backendPhases, phases);
+        if (!counts.Any(count => count.Value > 0 && changed.HasFlag(count.Key)))
+            return;
+        foreach (var task in Tasks.All.Where(task => (task.Phase & changed) != TaskPhases.None).ToList())
+            SetTask(task.Id, task);
+    }
+
+    private int Count(TaskPhases phase) => counts.GetValueOrDefault(phase);
 
     private static IReadOnlyList<VirtualEndpoint> VirtualAddressesOf(Service? service) =>
     [
@@ -83,33 +118,49 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
             }
         }
 
-        if (task is not { IsServing: true })
+        if (task is null or { Phase: TaskPhases.None })
             return;
-        Serving += sign;
+        counts[task.Phase] = Count(task.Phase) + sign;
+        Backends += task.IsBackend ? sign : 0;
         CountNames(task, sign);
     }
 
     /// <summary>Uses the task's own attachments: during an update they differ from the service's.</summary>
     private void CountNames(PlacedTask task, int sign)
     {
+        var isInTasks = task.Phase is TaskPhases.Serving or TaskPhases.AwaitsListener
+            || task is { Phase: TaskPhases.Silent, IsBackend: true };
         foreach (var attachment in service is not null && task.HasNames ? task.Attachments : [])
         {
             var network = edit(attachment.NetworkId);
             var addresses = attachment.Addresses.Select(PlacedTask.Plain).DefaultIfEmpty("").ToList();
-            CountServiceNames(network, attachment.Aliases, addresses, sign);
+            var names = attachment.Aliases.Append(service!.Spec.Name).ToList();
+            if (task.IsBackend)
+                CountRows(network, "", names, ServiceAddresses(network, addresses), sign);
+            if (isInTasks)
+                CountRows(network, TaskNames.Prefix, names, addresses, sign);
+            if (TaskPhases.AnyStarting.HasFlag(task.Phase))
+                CountRows(network, TaskNames.StartingPrefix, names, addresses, sign);
             if (task.Name is { } own)
-                addresses.ForEach(address => network.CountName(own, address, sign));
+                CountRows(network, "", [own], addresses, sign);
+
+            // A name of the service keeps its virtual address: clients such as nginx look it up only once.
+            if (task.Hostname is not { } hostname || names.Contains(hostname, StringComparer.OrdinalIgnoreCase))
+                continue;
+            if (task.Phase == TaskPhases.Serving)
+                CountRows(network, "", [hostname], addresses, sign);
+            else
+                addresses.ForEach(address => network.CountStandbyName(hostname, address, sign));
         }
     }
 
-    /// <summary>A service has its name and its aliases. Its tasks have each of these with the prefix <c>tasks.</c>, as in Swarm.</summary>
-    private void CountServiceNames(NetworkEndpoints network, IReadOnlyList<string> aliases, List<string> tasks, int sign)
+    /// <summary>The addresses of the service's name: its virtual address on the network, or else those of its tasks.</summary>
+    private List<string> ServiceAddresses(NetworkEndpoints network, List<string> tasks) =>
+        VirtualAddresses.Where(v => v.NetworkId == network.Id).Select(v => v.Address).ToList() is { Count: > 0 } own ? own : tasks;
+
+    private static void CountRows(NetworkEndpoints network, string prefix, List<string> names, List<string> addresses, int sign)
     {
-        var own = VirtualAddresses.Where(v => v.NetworkId == network.Id).Select(v => v.Address).ToList();
-        foreach (var name in aliases.Append(service!.Spec.Name))
-        {
-            (own.Count > 0 ? own : tasks).ForEach(address => network.CountName(name, address, sign));
-            tasks.ForEach(address => network.CountName("tasks." + name, address, sign));
-        }
+        foreach (var name in names)
+            addresses.ForEach(address => network.CountName(prefix + name, address, sign));
     }
 }

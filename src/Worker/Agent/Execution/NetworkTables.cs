@@ -76,7 +76,7 @@ internal static class NetworkTables
     internal static ImmutableHashSet<string> DnsAddresses(EndpointTable? table) =>
         table is null
             ? []
-            : [.. table.Names.Where(n => !n.Name.StartsWith("tasks.", StringComparison.Ordinal)).SelectMany(n => n.Addresses)];
+            : [.. table.Names.Where(n => !n.Name.StartsWith(TaskNames.Prefix, StringComparison.Ordinal)).SelectMany(n => n.Addresses)];
 
     internal static PortProtocol From(string protocol) =>
         protocol switch { "udp" => PortProtocol.Udp, "sctp" => PortProtocol.Sctp, _ => PortProtocol.Tcp };

@@ -92,7 +92,7 @@ public sealed class DifferenceTests
         var (state, at) = (scene.State, scene.Now);
         var (node, service) = (Pick(state.Nodes.Keys), Pick(state.Services.Keys));
         var host = int.Parse(node.Value[5..], null);
-        switch (state.Services.Count == 0 ? 0 : Below(14))
+        switch (state.Services.Count == 0 ? 0 : Below(18))
         {
             case 0 when state.Services.Count < 4: scene.Create(Spec($"s{number}", number, maxReplicas)); break;
             case 1: scene.Update(service, s => Spec(s.Name, number, maxReplicas)); break;
@@ -119,6 +119,11 @@ public sealed class DifferenceTests
                     scene.Do(attach);
                 break;
             case 10: scene.Obey(node); break;
+            case 11: scene.Do(new SetNodeState(node, NodeState.Down, "silent", at) { At = at, Rules = 7 }); break;
+            case 12 or 13:
+                foreach (var started in state.Tasks.OfService(service).Where(t => t.DesiredState == TaskState.Running))
+                    scene.Report(started, new() { State = TaskState.Starting, AwaitsListener = Below(2) == 0 }, rules: 8);
+                break;
             default: scene.Obey(); break;
         }
     }
@@ -130,6 +135,7 @@ public sealed class DifferenceTests
         {
             TaskTemplate = spec.TaskTemplate with
             {
+                ContainerSpec = new() { Image = "web:1", Hostname = Pick([null, name, "shared", "member-{{.Task.Slot}}"]) },
                 Networks = [.. Networks.Where(_ => Below(3) == 0)
                     .Select(n => new NetworkAttachmentConfig { Target = n, Aliases = Below(2) == 0 ? [] : ["shared"] })],
             },

@@ -2,6 +2,8 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
+using NameTable = System.Collections.Generic.Dictionary<
+    (Orchestrator.Shared.Model.NetworkId Network, string Name), System.Collections.Generic.SortedSet<string>>;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
@@ -28,13 +30,10 @@ internal static class ReferenceEndpoints
     {
         var ports = new List<PublishedEndpoint>();
         var virtuals = new List<VirtualEndpoint>();
-        var names = new SortedDictionary<(NetworkId Network, string Name), SortedSet<string>>(
-            Comparer<(NetworkId Network, string Name)>.Create(
-            static (a, b) => a.Network.CompareTo(b.Network) is var order and not 0 ? order : string.CompareOrdinal(a.Name, b.Name)));
-        var byService = state.Tasks.Scan().Where(t => Serves(t) && IsReady(state, t.NodeId)).ToLookup(t => t.ServiceId);
+        var (names, standby) = (new NameTable(), new NameTable());
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
-            var tasks = byService[service.Id].OrderBy(t => t.Slot).ThenBy(t => t.Id).ToList();
+            var tasks = Backends(state, [.. state.Tasks.OfService(service.Id).Where(t => t.NetworksAttachments.Count > 0)]);
             foreach (var port in service.Endpoint.Ports.Where(p => p.PublishMode == "ingress"))
             {
                 ports.Add(new()
@@ -45,12 +44,12 @@ internal static class ReferenceEndpoints
                     PublishedPort = port.PublishedPort,
                     TargetPort = port.TargetPort,
                     HostIp = port.HostIp,
-                    Backends = [.. tasks.Select(t => Plain(Open(state, t).SelectMany(a => a.Addresses).FirstOrDefault()))
-                        .Where(a => a.Length > 0)],
+                    Backends = [.. tasks.Where(t => Serves(t) || t.Status.AwaitsListener)
+                        .Select(t => Plain(Open(state, t).SelectMany(a => a.Addresses).FirstOrDefault())).Where(a => a.Length > 0)],
                 });
             }
 
-            Name(service, tasks, names);
+            Name(state, service, tasks, names, standby);
             virtuals.AddRange(service.Endpoint.VirtualIps.Select(v => new VirtualEndpoint
             {
                 NetworkId = v.NetworkId,
@@ -61,11 +60,15 @@ internal static class ReferenceEndpoints
         }
 
         // A container keeps its names while it runs or is started again by its policy: its node reports when it is gone.
-        foreach (var attachment in state.Attachments.Values.Where(a => a.Given.Address.Length > 0 && IsReady(state, a.NodeId)))
+        foreach (var attachment in state.Attachments.Values.Where(a => a.Given.Address.Length > 0))
         {
-            foreach (var name in attachment.Container.Aliases)
-                Addresses(names, attachment.Container.NetworkId, name).Add(attachment.Given.Address);
+            var isUp = IsReady(state, attachment.NodeId);
+            foreach (var name in isUp || IsSilent(state, attachment.NodeId) ? attachment.Container.Aliases : [])
+                Addresses(isUp ? names : standby, attachment.Container.NetworkId, name).Add(attachment.Given.Address);
         }
+
+        foreach (var (key, addresses) in standby.Where(name => names.GetValueOrDefault(name.Key) is not { Count: > 0 }))
+            names[key] = addresses;
 
         return new()
         {
@@ -76,41 +79,74 @@ internal static class ReferenceEndpoints
         };
     }
 
-    private static void Name(
-        Service service, List<ServiceTask> tasks, SortedDictionary<(NetworkId, string), SortedSet<string>> names)
+    /// <summary>The tasks that the service's name leads to. The clusters of these tests have no large service.</summary>
+    private static List<ServiceTask> Backends(ClusterState state, List<ServiceTask> all)
+    {
+        if (all.FindAll(t => Serves(t) && IsReady(state, t.NodeId)) is { Count: > 0 } serving)
+            return serving;
+        var silent = all.FindAll(t => Serves(t) && IsSilent(state, t.NodeId));
+        var started = all.FindAll(t => IsStarting(state, t) && t.Status.State == TaskState.Starting);
+        return [.. silent, .. started.Where(t => t.Status.AwaitsListener ? silent.Count == 0 : NamesOf(t).Contains(Hostname(t)))];
+    }
+
+    private static void Name(ClusterState state, Service service, List<ServiceTask> backends, NameTable names, NameTable standby)
     {
         // A service's names exist even while no task serves: a look-up then finds a name without addresses, and not "no such name".
         foreach (var config in service.Spec.TaskTemplate.Networks)
-            Name(service, new(config.Target), config.Aliases, [], names);
-
-        foreach (var task in tasks)
         {
+            Add(new(config.Target), "", config.Aliases, Virtual(new(config.Target)) ?? []);
+            Add(new(config.Target), "tasks.", config.Aliases, []);
+        }
+
+        foreach (var task in state.Tasks.OfService(service.Id).Where(t => t.Spec.Networks.Count > 0))
+        {
+            var (isStarting, isUp) = (IsStarting(state, task), Serves(task) && IsReady(state, task.NodeId));
+            if (!isStarting && !isUp && !(Serves(task) && IsSilent(state, task.NodeId)))
+                continue;
+
             // Uses the task's own attachments: during an update they differ from the service's. The ingress network has no names.
-            foreach (var attachment in task.NetworksAttachments.Where(_ => task.Spec.Networks.Count > 0))
+            foreach (var (network, aliases, cidrs) in task.NetworksAttachments.Select(a => (a.NetworkId, a.Aliases, a.Addresses)))
             {
-                var addresses = attachment.Addresses.Select(Plain).ToList();
-                Name(service, attachment.NetworkId, attachment.Aliases, addresses, names);
-                if (task.Name is { } own)
-                    Addresses(names, attachment.NetworkId, own).UnionWith(addresses);
+                var addresses = cidrs.Select(Plain).ToList();
+                if (backends.Contains(task))
+                    Add(network, "", aliases, Virtual(network) ?? addresses);
+                if (isStarting ? task.Status.AwaitsListener : backends.Contains(task))
+                    Add(network, "tasks.", aliases, addresses);
+                if (isStarting)
+                    Add(network, "tasks.starting.", aliases, addresses);
+                Addresses(names, network, task.Name!).UnionWith(addresses);
+                if (Hostname(task) is { } hostname && !aliases.Append(service.Spec.Name).Contains(hostname))
+                    Addresses(isUp ? names : standby, network, hostname).UnionWith(addresses);
             }
         }
-    }
 
-    /// <summary>A service has its name and its aliases. Its tasks have each of these with the prefix <c>tasks.</c>, as in Swarm.</summary>
-    private static void Name(
-        Service service, NetworkId network, IReadOnlyList<string> aliases, List<string> tasks,
-        SortedDictionary<(NetworkId, string), SortedSet<string>> names)
-    {
-        var own = service.Endpoint.VirtualIps.Where(v => v.NetworkId == network).Select(v => Plain(v.Addr)).ToList();
-        foreach (var name in aliases.Append(service.Spec.Name))
+        List<string>? Virtual(NetworkId network) =>
+            service.Endpoint.VirtualIps.FirstOrDefault(v => v.NetworkId == network) is { } own ? [Plain(own.Addr)] : null;
+
+        void Add(NetworkId network, string prefix, IReadOnlyList<string> aliases, List<string> addresses)
         {
-            Addresses(names, network, name).UnionWith(own.Count > 0 ? own : tasks);
-            Addresses(names, network, "tasks." + name).UnionWith(tasks);
+            foreach (var name in aliases.Append(service.Spec.Name))
+                Addresses(names, network, prefix + name).UnionWith(addresses);
         }
     }
 
-    private static SortedSet<string> Addresses(
-        SortedDictionary<(NetworkId, string), SortedSet<string>> names, NetworkId network, string name)
+    private static IEnumerable<string?> NamesOf(ServiceTask task) =>
+        task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName);
+
+    private static string? Hostname(ServiceTask task) => task.Spec.Networks.Count == 0
+        ? null
+        : task.Spec.ContainerSpec!.Hostname?.Replace("{{.Task.Slot}}", $"{task.Slot}", StringComparison.Ordinal);
+
+    private static bool IsStarting(ClusterState state, ServiceTask task) => IsReady(state, task.NodeId) && task is
+    {
+        DesiredState: TaskState.Running,
+        Status: { State: TaskState.Starting } or { State: >= TaskState.Assigned and < TaskState.Starting, Err: null },
+    };
+
+    private static bool IsSilent(ClusterState state, NodeId node) =>
+        state.Nodes.GetValueOrDefault(node)?.Status is { State: NodeState.Down, SilentSince: not null };
+
+    private static SortedSet<string> Addresses(NameTable names, NetworkId network, string name)
     {
         if (!names.TryGetValue((network, name), out var addresses))
             names[(network, name)] = addresses = new(StringComparer.Ordinal);

@@ -1,0 +1,12 @@
+namespace Orchestrator.Shared.Protocol;
+
+/// <summary>The prefixes that turn a service's name or alias into a name for its tasks.</summary>
+public static class TaskNames
+{
+    public const string Prefix = "tasks.";
+
+    /// <summary>
+    /// The tasks that do not serve yet. It begins with <see cref="Prefix"/>, so that nodes of older releases do not take them for backends.
+    /// </summary>
+    public const string StartingPrefix = Prefix + "starting.";
+}
