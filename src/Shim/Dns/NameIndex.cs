@@ -82,7 +82,7 @@ internal sealed class NameIndex
                     StringComparer.OrdinalIgnoreCase),
             // An address has a name of its own (the task's) and shared ones (the service's). The name with the fewest addresses is the most
             // specific. Of a container's names, its own comes first in the table.
-            network.Names.SelectMany(
+            (network.IsView ? [] : network.Names).SelectMany(
                 name => name.Addresses.Select(address => (Address: address, name.Name, Sharers: name.Addresses.Length)))
                 .GroupBy(entry => entry.Address)
                 .ToFrozenDictionary(group => group.Key, group => group.OrderBy(entry => entry.Sharers)

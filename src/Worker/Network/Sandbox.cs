@@ -35,11 +35,14 @@ public sealed record SandboxRequest
     public ImmutableArray<PortRequest> HostPorts { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>
-    /// True for containers that may run on any host: a port on an address that this host does not have is published when the host gets
-    /// the address. Otherwise such a
-    /// port is an error.
+    /// The container belongs to a task. It may run on any host, so a port on an address that this host does not have is published when the
+    /// host gets the address. For other containers such a port is an error.
     /// </summary>
-    public bool MayLackAddresses { get; init; }
+    [JsonPropertyName("mayLackAddresses")]
+    public bool IsTask { get; init; }
+
+    /// <summary>The stack whose names it finds before those of others; null: none.</summary>
+    public string? Stack { get; init; }
 }
 
 /// <summary>One attachment of a container to a network.</summary>

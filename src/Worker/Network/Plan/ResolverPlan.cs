@@ -9,8 +9,6 @@ namespace Orchestrator.Worker.Network.Plan;
 /// <summary>Builds the DNS settings of containers: their resolvers, <c>/etc/resolv.conf</c>, and the names that they can look up.</summary>
 internal static class ResolverPlan
 {
-    private static readonly IPAddress Resolver = new([127, 0, 0, 11]);
-
     /// <summary>The resolver of one container.</summary>
     /// <param name="port">The port to which the container's queries are redirected.</param>
     /// <param name="networks">The host's networks.</param>
@@ -20,11 +18,7 @@ internal static class ResolverPlan
         SandboxId = request.Id,
         NetnsPath = netnsPath,
         Port = port,
-        Networks =
-        [
-            .. request.Endpoints.Where(endpoint => !endpoint.Links.IsEmpty).Select(endpoint => LinkTable(request, endpoint)),
-            .. request.Endpoints.Select(endpoint => endpoint.NetworkId),
-        ],
+        Networks = [.. NameViewPlan.Ids(request), .. request.Endpoints.Select(endpoint => endpoint.NetworkId)],
         Upstreams = [.. request.DnsServers.Select(server => AddressText.TryRead(server, out var address)
             ? address
             : throw new NetworkException($"container {request.Hostname}: DNS server '{server}' is not an address"))],
@@ -35,17 +29,23 @@ internal static class ResolverPlan
     /// <summary>The text of a container's <c>/etc/resolv.conf</c>.</summary>
     /// <param name="host">The host's own. Its search domains and options apply where the container asks for none.</param>
     internal static string ResolvConf(SandboxRequest request, ResolverFile host) =>
-        host.With([], request.DnsSearch, request.DnsOptions).WithResolver(Resolver).ToString();
+        host.With([], request.DnsSearch, request.DnsOptions).WithResolver(DnsRules.Address).ToString();
 
     /// <summary>The names of the services, and the aliases of this host's own containers.</summary>
     internal static DnsTable Names(
         ServiceTable services, IReadOnlyCollection<SandboxFile> containers, IReadOnlyDictionary<string, NetworkState> hosts)
     {
-        var all = services.Names.Select(name => (name.NetworkId, name.Name, name.Addresses)).ToList();
+        // A reverse query gets the first name that an address has for itself. That is the task's name, not its hostname.
+        var all = services.Names.OrderBy(name => !IsTaskName(name.Name)).Select(name => (name.NetworkId, name.Name, name.Addresses))
+            .ToList();
+        var listed = all.Select(name => (name.NetworkId, name.Name)).ToHashSet();
         foreach (var file in containers)
         {
             foreach (var (wanted, endpoint) in file.Request.Endpoints.Zip(file.Sandbox.Endpoints))
-                all.AddRange(wanted.Aliases.Select(alias => (endpoint.NetworkId, alias, ImmutableArray.Create(endpoint.Address))));
+            {
+                all.AddRange(wanted.Aliases.Where(alias => !IsListedHostname(file.Request, endpoint.NetworkId, alias))
+                    .Select(alias => (endpoint.NetworkId, alias, ImmutableArray.Create(endpoint.Address))));
+            }
         }
 
         List<DnsNetwork> networks =
@@ -58,22 +58,14 @@ internal static class ResolverPlan
                 Name = hosts.TryGetValue(network.Key, out var known) ? known.Network.Name : "",
             }),
         ];
-        return new DnsTable([.. networks, .. Links(containers, networks)]);
+        return new DnsTable([.. networks, .. NameViewPlan.Build(networks, containers)]);
+
+        // The managers know whether a task serves, and so which of the tasks with one hostname it should lead to.
+        bool IsListedHostname(SandboxRequest container, string network, string alias) =>
+            container.IsTask && alias == container.Hostname && listed.Contains((network, alias));
     }
 
-    /// <summary>The names that only one container can look up are, for the resolver, a network of that container alone.</summary>
-    private static IEnumerable<DnsNetwork> Links(IEnumerable<SandboxFile> containers, List<DnsNetwork> networks) =>
-        from file in containers
-        from endpoint in file.Request.Endpoints
-        where !endpoint.Links.IsEmpty
-        let known = networks.Find(network => network.Id == endpoint.NetworkId)?.Names ?? []
-        select new DnsNetwork(LinkTable(file.Request, endpoint),
-        [
-            .. from link in endpoint.Links
-               from name in known
-               where name.Name.Equals(link.Name, StringComparison.OrdinalIgnoreCase)
-               select name with { Name = link.Alias },
-        ]);
-
-    private static string LinkTable(SandboxRequest container, EndpointRequest endpoint) => $"{endpoint.NetworkId}/{container.Id}";
+    /// <summary>A task's own name ends with a dot and its id.</summary>
+    private static bool IsTaskName(string name) =>
+        name.LastIndexOf('.') is > 0 and var dot && name.Length - dot - 1 == IdText.ClusterLength;
 }

@@ -24,7 +24,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
     /// <exception cref="NetworkException">A port is taken; the message says by what.</exception>
     internal async Task<ReservedPorts> HoldAsync(SandboxRequest request, CancellationToken stop)
     {
-        var absent = request.MayLackAddresses
+        var absent = request.IsTask
             ? await kernel.Thread.RunAsync(() => request.HostPorts.RemoveAll(port => kernel.Bridges.HasAddress(port.HostIp)))
             : [];
         var ports = request.HostPorts.RemoveRange(absent);

@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+using System.Net;
+using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Network.State;
+
+namespace Orchestrator.Worker.Network.Plan;
+
+/// <summary>
+/// Builds the views of networks: small tables with the names that some containers see differently. A resolver asks a container's own views
+/// first, then those of its stack, then the networks.
+/// </summary>
+internal sealed class NameViewPlan
+{
+    private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
+
+    private readonly Dictionary<string, (string Name, Dictionary<string, DnsName> Names, List<string> WithStarting)> networks;
+
+    private NameViewPlan(IEnumerable<DnsNetwork> all) => networks = all.ToDictionary(
+        network => network.Id,
+        network => (network.Name, network.Names.ToDictionary(name => name.Name, AnyCase),
+            network.Names.Select(name => After(TaskNames.StartingPrefix, name.Name)).OfType<string>().ToList()),
+        StringComparer.Ordinal);
+
+    /// <summary>The ids of the views that the container may have, in the order in which they are asked.</summary>
+    internal static IEnumerable<string> Ids(SandboxRequest container) =>
+        container.Endpoints.Where(endpoint => container.IsTask || !endpoint.Links.IsEmpty).Select(e => OwnId(e.NetworkId, container))
+            .Concat(container.Stack is { } stack ? container.Endpoints.Select(endpoint => StackId(endpoint.NetworkId, stack)) : []);
+
+    /// <summary>The views that have names.</summary>
+    internal static List<DnsNetwork> Build(IEnumerable<DnsNetwork> networks, IEnumerable<SandboxFile> containers)
+    {
+        var (plan, views) = (new NameViewPlan(networks), new List<DnsNetwork>());
+        foreach (var stack in containers.GroupBy(file => file.Request.Stack, StringComparer.Ordinal))
+        {
+            var used = stack.SelectMany(file => file.Request.Endpoints, (_, endpoint) => endpoint.NetworkId)
+                .Where(plan.networks.ContainsKey).Distinct(StringComparer.Ordinal).ToList();
+            var own = used.ToDictionary(id => id, id => plan.NamesOfStack(id, stack.Key), StringComparer.Ordinal);
+            if (stack.Key is { } name)
+                views.AddRange(used.Select(id => plan.View(StackId(id, name), id, own[id].Values.Where(n => IsContested(n.Name)))));
+            views.AddRange(
+                from file in stack
+                from pair in file.Request.Endpoints.Zip(file.Sandbox.Endpoints)
+                let id = pair.First.NetworkId
+                where own.ContainsKey(id)
+                select plan.View(OwnId(id, file.Request), id,
+                    plan.Links(pair.First).Concat(plan.Peers(id, own[id], pair.Second.Address))));
+
+            bool IsContested(string name) => used.Exists(id => plan.networks[id].Names.TryGetValue(name, out var all)
+                && all.Addresses.Length != own[id].GetValueOrDefault(name)?.Addresses.Length);
+        }
+
+        return views.FindAll(view => !view.Names.IsEmpty);
+    }
+
+    private static string OwnId(string network, SandboxRequest container) => $"{network}/{container.Id}";
+
+    private static string StackId(string network, string stack) => $"{network}/stack/{stack}";
+
+    private static string? After(string prefix, string name) =>
+        name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) ? name[prefix.Length..] : null;
+
+    private DnsNetwork View(string id, string network, IEnumerable<DnsName> names) =>
+        new(id, [.. names]) { Name = networks[network].Name, IsView = true };
+
+    /// <summary>The names on the network that lead to the stack's services, without the addresses of others that share them.</summary>
+    /// <remarks>
+    /// The service <c>db</c> of the stack <c>shop</c> is named <c>shop_db</c> and has the alias <c>db</c>. The alias tells it from a
+    /// service of another stack whose name begins with <c>shop_</c>.
+    /// </remarks>
+    private Dictionary<string, DnsName> NamesOfStack(string network, string? stack)
+    {
+        var (names, own, addresses) = (networks[network].Names, new Dictionary<string, DnsName>(AnyCase), new HashSet<IPAddress>());
+        if (stack is null)
+            return own;
+        var stackPrefix = stack + "_";
+        foreach (var service in names.Values.Where(name => name.Name.StartsWith(stackPrefix, StringComparison.Ordinal)))
+        {
+            var alias = service.Name[stackPrefix.Length..];
+            if (!names.TryGetValue(alias, out var shared) || service.Addresses.Except(shared.Addresses).Any())
+                continue;
+
+            // Also without addresses: while the stack's own service is down, another stack's must not take its place.
+            foreach (var prefix in (ReadOnlySpan<string>)["", TaskNames.Prefix, TaskNames.StartingPrefix])
+            {
+                own[prefix + alias] = new(prefix + alias, names.GetValueOrDefault(prefix + service.Name)?.Addresses ?? []);
+                addresses.UnionWith(own[prefix + alias].Addresses);
+            }
+        }
+
+        // Further aliases, and hostnames.
+        foreach (var name in names.Values.Where(name => name.Addresses.Any(addresses.Contains)))
+            own.TryAdd(name.Name, name with { Addresses = [.. name.Addresses.Where(addresses.Contains)] });
+        return own;
+    }
+
+    private IEnumerable<DnsName> Links(EndpointRequest endpoint) =>
+        from link in endpoint.Links
+        let name = networks[endpoint.NetworkId].Names.GetValueOrDefault(link.Name)
+        where name is not null
+        select name with { Name = link.Alias };
+
+    /// <summary>For a service's own tasks, <c>tasks.NAME</c> has the starting ones too: they may need each other to get healthy.</summary>
+    /// <param name="own">The names of the container's stack.</param>
+    private IEnumerable<DnsName> Peers(string network, Dictionary<string, DnsName> own, IPAddress address)
+    {
+        foreach (var service in networks[network].WithStarting)
+        {
+            var (serving, starting) = (Find(TaskNames.Prefix + service), Find(TaskNames.StartingPrefix + service));
+            if (serving.Contains(address) || starting.Contains(address))
+                yield return new(TaskNames.Prefix + service, [.. serving.Union(starting)]);
+        }
+
+        ImmutableArray<IPAddress> Find(string name) =>
+            (own.GetValueOrDefault(name) ?? networks[network].Names.GetValueOrDefault(name))?.Addresses ?? [];
+    }
+}

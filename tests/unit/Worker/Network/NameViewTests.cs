@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Orchestrator.Shim.Dns;
+using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
+
+namespace Orchestrator.Tests.Unit.Worker.Network;
+
+/// <summary>The names as one task's resolver finds them. A row is a network, a name and the last bytes of its addresses.</summary>
+public sealed class NameViewTests
+{
+    private const string TaskName = "web.1.0123456789abcdefghijklmno";
+
+    private static readonly Dictionary<string, NetworkState> NoNetworks = [];
+
+    private static readonly string[] TwoStacks =
+    [
+        "proxy a_db 1", "proxy tasks.a_db 11", "proxy z_db 2", "proxy tasks.z_db 12", "proxy a_b_db 3", "proxy tasks.a_b_db",
+        "proxy db 1 2 3", "proxy tasks.db 11 12", "proxy database 1 2", "proxy primary 11 12", "proxy other 4",
+    ];
+
+    [Theory]
+    [InlineData("a", "db", "1")]
+    [InlineData("z", "DB", "2")]
+    [InlineData("a_b", "db", "3")]
+    [InlineData("z", "tasks.db", "12")]
+    [InlineData("a_b", "tasks.db", "")]
+    [InlineData("z", "database", "2")]
+    [InlineData("z", "primary", "12")]
+    [InlineData("z", "a_db", "1")]
+    [InlineData("z", "other", "4")]
+    [InlineData("third", "db", "1 2 3")]
+    [InlineData(null, "db", "1 2 3")]
+    public void A_stack_s_own_service_comes_first_on_a_shared_network(string? stack, string name, string found) =>
+        Assert.Equal(found, Find(Container(stack, 50, "proxy"), name, TwoStacks));
+
+    [Fact]
+    public void A_stack_s_own_service_comes_before_another_one_on_an_earlier_network() => Assert.Equal(
+        "2", Find(Container("z", 50, "proxy", "own"), "db", "proxy a_db 1", "proxy db 1", "own z_db 2", "own db 2"));
+
+    [Theory]
+    [InlineData(11, "11 12 13")]
+    [InlineData(12, "11 12 13")]
+    [InlineData(50, "11")]
+    public void Only_a_service_s_own_tasks_find_the_starting_ones(byte asker, string found) =>
+        Assert.Equal(found, Find(Container(null, asker, "net"), "tasks.db", "net tasks.db 11", "net tasks.starting.db 12 13"));
+
+    [Fact]
+    public void A_task_does_not_take_another_stack_s_starting_tasks_for_its_peers() => Assert.Equal("12 22", Find(
+        Container("z", 12, "proxy"), "tasks.db",
+        [.. TwoStacks, "proxy tasks.starting.a_db 21", "proxy tasks.starting.z_db 22", "proxy tasks.starting.db 21 22"]));
+
+    [Fact]
+    public void A_task_s_hostname_follows_the_managers_if_they_list_it()
+    {
+        Assert.Equal("9", Find(Container(null, 50, "net"), "box", "net box 9"));
+        Assert.Equal("50", Find(Container(null, 50, "net"), "box"));
+    }
+
+    [Fact]
+    public void A_reverse_query_gets_the_task_s_name()
+    {
+        var file = Container(null, 12, "net");
+        var index = Index(file, ["net member-1 12", "net tasks.starting.web 12", $"net {TaskName} 12"]);
+        Assert.Equal(TaskName, index.FindReverse(ResolverPlan.Listen(file.Request, "", 0, NoNetworks).Networks, "12.0.0.10.in-addr.arpa"));
+    }
+
+    private static string Find(SandboxFile asker, string name, params string[] rows) => string.Join(' ', Index(asker, rows)
+        .Find(ResolverPlan.Listen(asker.Request, "", 0, NoNetworks).Networks, name)!.Value.Select(a => a.GetAddressBytes()[3]));
+
+    private static NameIndex Index(SandboxFile file, string[] rows)
+    {
+        var names = rows.Select(row => row.Split(' '))
+            .Select(words => new ServiceName(words[0], words[1], [.. words[2..].Select(last => IPAddress.Parse($"10.0.0.{last}"))]));
+        return new(ResolverPlan.Names(new() { Version = 1, Names = [.. names] }, [file], NoNetworks));
+    }
+
+    private static SandboxFile Container(string? stack, byte address, params string[] networks) => new(
+        new()
+        {
+            Id = "c1", Hostname = "box", IsTask = true, Stack = stack,
+            Endpoints = [.. networks.Select(id => new EndpointRequest { NetworkId = id, Aliases = ["box"] })],
+        },
+        new()
+        {
+            NetnsPath = "", Ports = [], ResolvConf = "",
+            Endpoints = [.. networks.Select(id => new EndpointInfo
+            {
+                NetworkId = id, InterfaceName = "eth0", Address = new([10, 0, 0, address]), PrefixLength = 24, Mac = PhysicalAddress.None,
+            })],
+        },
+        DnsPort: 0);
+}
