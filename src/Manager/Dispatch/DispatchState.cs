@@ -24,11 +24,13 @@ internal sealed class DispatchState
     {
         Stops = new(nodes, log);
         Map = new(nodes, Stops);
+        Delays = new(Map);
         Registry = new(nodes);
     }
 
     internal EndpointMap Map { get; }
     internal DeferredStops Stops { get; }
+    internal DelayedStops Delays { get; }
     internal RegistryNodes Registry { get; }
     internal ListeningPorts Listening { get; } = new();
     internal SendQueue Queue { get; } = new();
@@ -37,7 +39,7 @@ internal sealed class DispatchState
     internal string? TrustedRoots { get; private set; }
 
     /// <summary>The time at which <see cref="Advance"/> has work even if the state is the same.</summary>
-    internal TimeSpan? WakeAt => Stops.NextDeadline is { } stop && !(Registry.WakeAt < stop) ? stop : Registry.WakeAt;
+    internal TimeSpan? WakeAt => new[] { Stops.NextDeadline, Delays.NextEnd, Registry.WakeAt }.Min();
 
     /// <summary>Begins a session's feed, in place of the node's earlier one.</summary>
     internal NodeFeed Open(string session, SessionRequest request)
@@ -63,6 +65,7 @@ internal sealed class DispatchState
     {
         var before = Map.State;
         Stops.Expire(now);
+        Delays.Expire(now);
         if (!ReferenceEquals(state, before))
         {
             var relocated = FollowNodes(before, state);
@@ -82,8 +85,13 @@ internal sealed class DispatchState
             if (before.Swarm is null)
                 Stops.DeregisterAll();
             Map.Publish(state);
-            foreach (var task in stopping.Where(task => !Stops.Hold(task)))
-                nodes.Find(task.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
+            foreach (var task in stopping)
+            {
+                var (isDeferred, isDelayed) = (Stops.Hold(task), Delays.Hold(task, now));
+                if (!isDeferred && !isDelayed)
+                    nodes.Find(task.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
+            }
+
             relocated.ForEach(nodes.Prune);
         }
 
@@ -159,6 +167,7 @@ internal sealed class DispatchState
         foreach (var (id, old, service) in state.Services.ChangesSince(before.Services))
         {
             Map.SetService(id, service);
+            Delays.SetService(id, service);
             if (!ReferenceEquals(old?.Spec.TaskTemplate, service?.Spec.TaskTemplate) && state.RegistryLogins.ContainsKey(id))
                 logins.Add(id);
         }

@@ -139,7 +139,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     private TaskAssignment Assignment(ClusterState state, ServiceTask task) => new()
     {
         // A node that already knows that the task has to stop ignores this.
-        Task = task is { IsLive: false, Status.State: TaskState.Running } && dispatch.Stops.Holds(task.Id)
+        Task = task is { IsLive: false, Status.State: TaskState.Running } && (dispatch.Stops.Holds(task.Id) || dispatch.Delays.Holds(task))
             ? task with { DesiredState = TaskState.Running }
             : task,
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],

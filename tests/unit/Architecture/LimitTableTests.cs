@@ -33,6 +33,7 @@ public sealed partial class LimitTableTests
         ["EntryLimits.MaxCommandBytes"],
         ["EntryLimits.MaxUndividedBytes"],
         ["PortSet.MaxPorts"],
+        ["DeregistrationDelay.Max"],
         ["TaskTemplate.MaxCharacters"],
         ["SandboxLinks.MaxInterfaces"],
         ["SandboxLinks.MaxBridgePorts"],

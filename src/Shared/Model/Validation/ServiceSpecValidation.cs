@@ -31,6 +31,8 @@ public static class ServiceSpecValidation
         Rollout(found, spec.UpdateConfig, "UpdateConfig");
         Rollout(found, spec.RollbackConfig, "RollbackConfig");
         Endpoint(found, spec);
+        found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",
+            $"the label {DeregistrationDelay.Label} must be a duration of at most {DeregistrationDelay.Max.Minutes}m, such as 20s");
         Dependencies(found, spec);
         found.When(
             spec.Networks.Count > 0
