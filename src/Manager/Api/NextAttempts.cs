@@ -21,7 +21,7 @@ internal sealed class NextAttempts(ClusterState state)
         var slot = state.Tasks.InSlot(task.ServiceId, SlotId.For(task));
         if (slot is not [.., var newest] || newest.Id != task.Id)
             return task;
-        if (RestartRule.WantsAnother(task, slot, task.UpdatedAt))
+        if (RestartRule.WantsAnother(task, slot))
             return At(task, task.UpdatedAt + RestartRule.Delay(task));
         var policy = task.Spec.RestartPolicy ?? new();
         var why = policy.Condition == RestartCondition.None

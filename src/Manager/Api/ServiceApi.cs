@@ -22,6 +22,9 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         router.Map("GET", "/services/{id}", InspectAsync);
         router.Map("DELETE", "/services/{id}", RemoveAsync);
         router.Map("POST", "/services/{id}/update", UpdateAsync);
+        router.Map("POST", "/orch/services/{id}/pause", request => ControlAsync(request, UpdateAction.Pause));
+        router.Map("POST", "/orch/services/{id}/resume", request => ControlAsync(request, UpdateAction.Resume));
+        router.Map("POST", "/orch/services/{id}/promote", request => ControlAsync(request, UpdateAction.Promote));
     }
 
     /// <exception cref="ApiException">A filter has an unknown value.</exception>
@@ -125,6 +128,13 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     /// <summary>The request's credentials, bound to the image's registry; null if it has none: the service then keeps its own.</summary>
     private static RegistryAuth? Credentials(ApiRequest request, ServiceSpec spec) =>
         request.RegistryCredentials() is { IsEmpty: false } given ? given.BoundTo(RegistryLogin.ImageOf(spec.TaskTemplate)) : null;
+
+    private async Task ControlAsync(ApiRequest request, UpdateAction action)
+    {
+        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        await access.ProposeAsync(new ControlUpdate(service.Id, action) { At = access.Now }, request);
+        await request.ReplyAsync(204);
+    }
 
     private async Task RemoveAsync(ApiRequest request)
     {

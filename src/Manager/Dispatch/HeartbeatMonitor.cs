@@ -52,7 +52,7 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
     /// </summary>
     private async Task<bool> DownAsync(IReadOnlyList<NodeId> nodes, CancellationToken stop)
     {
-        var at = time.GetUtcNow();
+        var at = cluster.Clock.Now(time);
         var heard = at - (sessions.Period * Heartbeats.MaxMissed);
         try
         {

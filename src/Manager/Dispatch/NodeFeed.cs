@@ -143,6 +143,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             ? task with { DesiredState = TaskState.Running }
             : task,
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
+        StopGracePeriod = task.IsLive ? null : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };
 }

@@ -16,7 +16,7 @@ internal sealed class ReportWriter(Cluster cluster, Func<RpcException> notLeadin
     private const int UpdateBytes = 300;
 
     private readonly BatchWriter<NodeUpdate> writer = new(
-        cluster, updates => Command(updates, time.GetUtcNow()),
+        cluster, updates => Command(updates, cluster.Clock.Now(time)),
         u => UpdateBytes + (u.Update.Status.Message?.Length ?? 0) + (u.Update.Status.Err?.Length ?? 0), notLeading);
 
     /// <summary>See <see cref="BatchWriter{T}.IsBehind"/>.</summary>

@@ -39,12 +39,13 @@ internal sealed class ControlLoop
         // Secrets and configs need no plan of their own: they exist before the services that use them.
         var waiter = new StateWaiter(cluster, StateParts.Members | StateParts.Work, time);
         var queue = new WorkQueue();
+        var leadsSince = cluster.Clock.BeginTerm(cluster.Current, time);
         try
         {
             while (true)
             {
                 stop.ThrowIfCancellationRequested();
-                var (state, now) = (cluster.Current, time.GetUtcNow());
+                var (state, now) = (cluster.Current with { LeadsSince = leadsSince }, cluster.Clock.Now(time));
                 var decision = ControlTurn.Plan(queue, state, now, ids, quarantine);
                 if (decision.Commands.Count > 0)
                 {

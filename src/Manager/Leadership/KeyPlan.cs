@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -27,13 +28,14 @@ internal static class KeyPlan
         foreach (var change in after.Tasks.ChangesSince(before.Tasks))
             AddTask(keys, after, change.Before, change.After);
         foreach (var change in after.Services.ChangesSince(before.Services))
-            AddService(keys, change.Key, change.Before, change.After);
+            AddService(keys, after, change.Key, change.Before, change.After);
         foreach (var change in after.Nodes.ChangesSince(before.Nodes))
             AddNode(keys, after, change.Key);
         foreach (var change in after.Networks.ChangesSince(before.Networks))
             AddNetwork(keys, after, change.Key);
         foreach (var dependent in Dependents(before, after).DistinctBy(s => s.Id))
             AddDependent(keys, before, after, dependent);
+        AddEvictions(keys, after);
         if (!ReferenceEquals(before.LeavingNetworks, after.LeavingNetworks))
             keys.AddRange(WorkKey.Networks, Addresses);
         if (!ReferenceEquals(before.Attachments, after.Attachments))
@@ -61,6 +63,25 @@ internal static class KeyPlan
             keys.Add(WorkKey.Networks);
     }
 
+    /// <summary>A task that evicts others and those tasks wait for each other, so any key of their service brings their slots.</summary>
+    private static void AddEvictions(List<WorkKey> keys, ClusterState state)
+    {
+        ServiceId? last = null;
+        HashSet<ServiceId>? seen = null;
+        for (var i = keys.Count - 1; i >= 0; i--)
+        {
+            if (keys[i] switch { SlotKey slot => slot.Service, ServiceKey key => key.Service, _ => last } is not { } service
+                || service == last)
+                continue;
+            last = service;
+            if (state.Tasks.IndexFor(service).EvictingSlots is not { Count: > 0 } evicting || !(seen ??= []).Add(service))
+                continue;
+            var tasks = evicting.Keys.SelectMany(slot => state.Tasks.InSlot(service, slot)).Where(t => t.AwaitsHandover).ToList();
+            keys.AddRange(tasks.SelectMany(t => t.Handover!.Evicts).Select(state.Tasks.Find).OfType<ServiceTask>().Concat(tasks)
+                .Select(t => new SlotKey(service, SlotId.For(t))));
+        }
+    }
+
     /// <summary>A task that reserves nothing changes the order of the nodes, but not whether another task fits.</summary>
     private static bool ChangesCapacity(ClusterState state, ServiceTask task, ServiceTask? before, ServiceTask? after)
     {
@@ -79,10 +100,10 @@ internal static class KeyPlan
         && task.NetworksAttachments.SelectMany(a => state.Networks.GetValueOrDefault(a.NetworkId)?.Ipam.Config ?? [])
             .Any(config => Ipv4Subnet.Parse(config.Subnet) is { } subnet && HostRanges.Against(node, subnet) is not null);
 
-    private static void AddService(List<WorkKey> keys, ServiceId id, Service? before, Service? after)
+    private static void AddService(List<WorkKey> keys, ClusterState state, ServiceId id, Service? before, Service? after)
     {
         keys.AddRange(new ServiceKey(id), Addresses, Ports);
-        if (before is null || after is null || ConcernsEverySlot(before, after))
+        if (before is null || after is null || ConcernsEverySlot(before, after) || RetriesGivenUpTasks(state, before, after))
             keys.Add(new SlotRangeKey(id));
         else if ((SlotPlan.Count(before), SlotPlan.Count(after)) is var (old, now) && old != now)
             keys.Add(new SlotRangeKey(id, Math.Min(old, now) + 1, Math.Max(old, now)));
@@ -90,15 +111,21 @@ internal static class KeyPlan
             keys.Add(Capacity);
     }
 
+    /// <summary>A spec that is sent again gives another attempt to the slots whose new task failed for good beside the old one.</summary>
+    private static bool RetriesGivenUpTasks(ClusterState state, Service before, Service after) => before.SpecVersion != after.SpecVersion
+        && state.Tasks.IndexFor(after.Id).Counts is var counts && counts.Failed + counts.Complete > 0
+        && after.Spec.TaskTemplate.RestartPolicy is { Condition: not RestartCondition.Any } or { MaxAttempts: > 0 };
+
     private static bool ConcernsEverySlot(Service before, Service after) =>
         before.PendingDelete != after.PendingDelete || !ReferenceEquals(before.Spec.TaskTemplate, after.Spec.TaskTemplate)
         || !(before.Spec.EndpointSpec?.Ports ?? []).SequenceEqual(after.Spec.EndpointSpec?.Ports ?? [])
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
-        || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after);
+        || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
+        || before.UpdatesPaused != after.UpdatesPaused || CanaryLabels.Effective(before.Spec) != CanaryLabels.Effective(after.Spec);
 
     /// <summary>The part of the status that slots read. A completed update is the same for them as none.</summary>
-    private static (UpdateState?, DateTimeOffset?) UpdatePhase(Service service) =>
-        service.UpdateStatus is { IsCompleted: false } status ? (status.State, status.StartedAt) : default;
+    private static UpdateStatus? UpdatePhase(Service service) =>
+        service.UpdateStatus is { IsCompleted: false } status ? status with { Message = null, CanarySince = null } : null;
 
     private static void AddNode(List<WorkKey> keys, ClusterState state, NodeId node)
     {

@@ -39,7 +39,12 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             {
                 work.IsDirty = false;
                 var commands = PlanService(new(queue.State, service, now, ids), work, maxTasks - tasks);
-                tasks += commands.Sum(c => c is CreateTasks create ? create.Tasks.Count : 1);
+                tasks += commands.Sum(c => c switch
+                {
+                    CreateTasks create => create.Tasks.Count,
+                    SetDesiredStates change => change.Tasks.Count,
+                    _ => 1,
+                });
                 slots += ServiceCost;
                 apply(commands);
             }
@@ -74,7 +79,7 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             work.Job.Record(slot);
         if (Decision.Earlier(decision.WakeAt, progressChanges) is { } wake)
             queue.AddAt(wake, new SlotKey(work.Id, slot.Id));
-        if (decision.WaitsForNodes)
+        if (decision.WaitsForNodes || progress.DependsOnNodes)
             queue.AddAfter(Resource.Nodes, new SlotKey(work.Id, slot.Id));
         if (decision.WaitsForTaskLimit)
             queue.AddAfter(Resource.TaskLimit, new SlotRangeKey(work.Id));
@@ -93,8 +98,33 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             return context.State.Tasks.IndexFor(work.Id).Counts.All == 0 ? [new DeleteServices([work.Id]) { At = now }] : [];
         if (context.Service.Spec.Mode.ReplicatedJob is not null)
             return SlotDecision.ToCommands(JobPlan.Plan(context, work.Job, maxTasks), now);
+        if (context.Service.Spec.Mode.Replicated is not null && Scale(context, work, maxTasks) is [_, ..] scaling)
+            return SlotDecision.ToCommands(scaling, now);
+        if (CanaryPlan.EndsAt(context) is { } canaryEnds && canaryEnds > now)
+            queue.AddAt(canaryEnds, new ServiceKey(work.Id));
         var commands = UpdatePlan.Plan(context, work.Update, maxTasks);
         return commands.Count > 0 || work.Update.Blocked.Count == 0 ? commands : Evict(context, work, maxTasks);
+    }
+
+    private List<SlotDecision> Scale(ServiceContext context, ServiceWork work, int maxTasks)
+    {
+        var excess = ScalePlan.Excess(context);
+        if (excess <= 0)
+        {
+            work.Excess = null;
+            var filled = excess == 0 ? [] : ScalePlan.Grow(context).Take(maxTasks).ToList();
+            if (filled.RemoveAll(decision => decision.WaitsForTaskLimit) > 0)
+                queue.AddAfter(Resource.TaskLimit, new ServiceKey(work.Id));
+            return filled;
+        }
+
+        // The numbers differ if a turn was lost: then the slots are chosen again.
+        if (work.Excess is not { } chosen || chosen.Spec != context.Service.SpecVersion || chosen.Slots.Count != excess)
+            work.Excess = chosen = (context.Service.SpecVersion, new(ScalePlan.ChooseExcess(context)));
+        var removed = new List<SlotDecision>();
+        for (var changed = 0; changed < maxTasks && chosen.Slots.TryDequeue(out var slot); changed += removed[^1].Count)
+            removed.Add(ScalePlan.Remove(new(context, slot)));
+        return removed;
     }
 
     /// <summary>The update has nothing else to do, and some of its tasks fit no node.</summary>

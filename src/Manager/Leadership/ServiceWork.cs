@@ -30,6 +30,9 @@ internal sealed class ServiceWork(ServiceId id)
     /// <summary>Complete only while no slot is left to plan.</summary>
     internal JobProgress Job => field ??= new();
 
+    /// <summary>The slots that are still to be removed for this version of the spec. They are chosen once, not in every turn.</summary>
+    internal (ObjectVersion Spec, Queue<SlotId> Slots)? Excess { get; set; }
+
     internal void Add(SlotId slot) => slots.Add(slot);
 
     internal void Add(SlotRangeKey key) => range = range is { } known

@@ -90,12 +90,14 @@ internal sealed class WorkQueue
         Unaddressed.Remove(id);
         Unplaced.Remove(id);
 
-        // The error is part of the group: a task that has the group's explanation already must not hide one that lacks it. The pin of a
-        // task with local volumes depends on its slot, so that task is a group of its own.
+        // The error is part of the group: a task that has the group's explanation already must not hide one that lacks it. A pin to local
+        // volumes and a handover depend on the task's slot, so such a task is a group of its own.
         if (task is { IsLive: true, Status.State: TaskState.New })
             Unaddressed.Add(task, (task.ServiceId, task.SpecVersion, task.Status.Err));
         else if (task is { IsLive: true, Status.State: TaskState.Pending })
-            Unplaced.Add(task, LocalVolumes.Names(task.Spec).Any() ? id : (PlacementGroup.For(State, task, now), task.Status.Err));
+            Unplaced.Add(
+                task,
+                task.AwaitsHandover || LocalVolumes.Names(task.Spec).Any() ? id : (PlacementGroup.For(State, task, now), task.Status.Err));
     }
 
     /// <summary>Takes the next service. It is not queued again before it is given back by <see cref="Release"/>.</summary>

@@ -38,10 +38,11 @@ internal static class DependencyConditions
         .Max(d => state.ServiceIndex.Named(d.Service)?.UpdateStatus is { IsCompleted: true } update ? update.CompletedAt : null);
 
     /// <summary>
-    /// The service still has old tasks, or new ones that do not run yet. A paused update does not count: it can take long, and some tasks
-    /// run.
+    /// The service still has old tasks, or new ones that do not run yet. An update that is paused or waits for its promotion does not
+    /// count: it can take long, and some tasks run.
     /// </summary>
     private static bool IsBeingUpdated(Service other, ServiceTasks tasks) => other.UpdateStatus is not { IsPaused: true }
+        && !CanaryLabels.AwaitsPromotion(other)
         && (tasks.Templates.Any(t => t.Tasks.Unfinished > 0 && !ReferenceEquals(t.Template, other.Spec.TaskTemplate))
             || (other.UpdateStatus is { IsInProgress: true } && tasks.Counts.Starting > 0));
 

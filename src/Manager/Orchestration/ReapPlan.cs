@@ -17,7 +17,7 @@ internal static class ReapPlan
 
     /// <summary>
     /// The oldest ended tasks beyond the limit. Where restarts are counted, as many are kept as the count needs. An update needs the task
-    /// that it replaced.
+    /// that it replaced, or that failed.
     /// </summary>
     private static IEnumerable<TaskId> Excess(Slot slot)
     {
@@ -29,7 +29,7 @@ internal static class ReapPlan
         // The newest stays even at a limit of 0: it says why the slot is finished.
         var newest = slot.Tasks[^1];
         var kept = new HashSet<TaskId> { newest.Id };
-        if (slot.Service.UpdateStatus is { IsInProgress: true } && ended.Count > 0)
+        if (slot.Service.UpdateStatus is { IsCompleted: false } && ended.Count > 0)
             kept.Add(ended[^1].Id);
         if (newest.Spec.RestartPolicy?.MaxAttempts is { } attempts and > 0)
         {

@@ -1,15 +1,15 @@
-using System.Diagnostics;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
 /// <summary>The rules of <see cref="ReplacementPlan"/> for one task and one cause. A time of null means "not in this state".</summary>
 /// <remarks>
-/// A drain is always carried out in the end. If no node can take the replacement, the task is stopped after <see cref="PlacementTimeout"/>,
-/// or at once when no other node could ever take it. If the replacement has a node but does not get to run, the task is stopped after
-/// <see cref="StartTimeout"/>. Until then <c>service ps</c> shows the replacement and why it waits.
+/// A task that has to leave its node, for a drain or for its constraints, always does so in the end. If no node can take the replacement,
+/// the task is stopped after <see cref="PlacementTimeout"/>, or at once when no other node could ever take it. If the replacement has a
+/// node but cannot take over, the task is stopped after <see cref="StartTimeout"/>. Until then <c>service ps</c> shows why it waits.
 /// </remarks>
 internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCause cause)
 {
@@ -24,13 +24,15 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     /// <summary>The time at which the old task must stop.</summary>
     internal DateTimeOffset? StopAt => cause switch
     {
-        ReplacementCause.NodeSilent when successor is not null => At(successor.IsServing || successor.Status.State == TaskState.Complete),
+        ReplacementCause.NodeSilent when successor is not null =>
+            At(slot.MayTakeOver(successor, task) || successor.Status.State == TaskState.Complete),
         ReplacementCause.NodeSilent => RepresentsSlot ? null : Context.LostAt(task),
 
         // A rejected task failed during its preparation. It stays visible as the slot's task during the delay.
         ReplacementCause.Ended when task.Status.State == TaskState.Rejected && IsRestarted => task.UpdatedAt + RestartRule.Delay(task),
-        ReplacementCause.NodeDrained when !StopsFirst => (successor ?? FailedReplacement) is { } next ? Deadline(next) : null,
-        ReplacementCause.Outdated => At(Context.IsLost(task) || HasServingUpdate(slot)),
+        ReplacementCause.NodeDrained or ReplacementCause.Misplaced when !LeavesAtOnce =>
+            (successor ?? FailedReplacement) is { } next ? Deadline(next) : null,
+        ReplacementCause.Outdated => At(Context.IsLost(task) || HasUpdateThatTakesOver(slot, task)),
         _ => Now,
     };
 
@@ -40,8 +42,9 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         ReplacementCause.NodeSilent when NeedsOtherNode =>
             Context.IsLost(task) ? Context.OtherNodeAvailableAt(task) : Context.LostAt(task),
         ReplacementCause.Ended when IsRestarted => StopAt,
-        ReplacementCause.NodeDrained => At(MayMove && successor is null && (StopsFirst || FailedReplacement is null)),
-        ReplacementCause.Misplaced => At(MayMove && slot.Live.Length == 1),
+        ReplacementCause.NodeDrained or ReplacementCause.Misplaced =>
+            At(MayMove && successor is null && (LeavesAtOnce || FailedReplacement is null)),
+        ReplacementCause.Evicted => At(slot.Live.Length == 1),
         _ => null,
     };
 
@@ -51,15 +54,22 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private ServiceContext Context => slot.Context;
     private DateTimeOffset Now => Context.Now;
 
-    /// <summary>Whether the old task must have ended before the new one starts. A job's work must not be done twice at a time.</summary>
-    private bool StopsFirst => cause switch
-    {
-        ReplacementCause.NodeSilent => false,
-        ReplacementCause.NodeDrained => !MayMove || slot.Service.Spec.Mode.IsJob || slot.IsExclusive(task) || !task.IsServing
-            || (successor is null && Context.State.NodeIndex.Drained.Count == Context.State.Nodes.Count),
-        ReplacementCause.Ended or ReplacementCause.Misplaced => true,
-        _ => throw new UnreachableException($"no task is created for the cause {cause}"),
-    };
+    /// <summary>The task does not wait for its replacement. A job's work must not be done twice at a time.</summary>
+    private bool LeavesAtOnce => !MayMove || slot.Service.Spec.Mode.IsJob || !task.IsServing
+        || (successor is null && FailedReplacement is null && IsWaitingUseless);
+
+    /// <summary>No replacement could be prepared beside the task. One that may run beside it can wait for a node that restarts.</summary>
+    private bool IsWaitingUseless => IsExclusive || cause == ReplacementCause.Misplaced
+        ? Context.OtherNodeAvailableAt(task) is null || (IsExclusive && !Context.Has(ClusterCapabilities.Handovers))
+        : Context.State.NodeIndex.Drained.Count == Context.State.Nodes.Count;
+
+    /// <summary>The replacement must not run beside the task. After a change of constraints, only start-first allows that.</summary>
+    private bool IsExclusive =>
+        cause == ReplacementCause.Misplaced ? slot.Service.Spec.UpdateConfig?.Order != "start-first" : slot.IsExclusive(task);
+
+    /// <summary>The update's new task finds no node, so the slot goes on with the old version.</summary>
+    private bool OutlastsUpdate => slot.Live.Length == 2 && task.Status.State != TaskState.Rejected
+        && SlotProgress.IsBlockedTask(successor!) && Context.KeepsVersionOf(task);
 
     /// <summary>With the restart condition <c>none</c> a task is never replaced: nobody knows whether a lost one has ended.</summary>
     private bool MayMove => !slot.Service.Spec.Mode.IsGlobal && RestartRule.MayMove(task);
@@ -74,7 +84,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
 
     /// <summary>The replacement of this drain that failed for good. One of an earlier drain does not count.</summary>
     private ServiceTask? FailedReplacement =>
-        GivenUpReplacements(slot, task).LastOrDefault() is { } failed && failed.Replaces!.Until + PlacementTimeout > Now ? failed : null;
+        GivenUpReplacements(slot, task).LastOrDefault() is { } failed && StartDeadline(failed) + PlacementTimeout > Now ? failed : null;
 
     /// <summary>A lost task did not fail: the next task does not wait, and no attempt is counted.</summary>
     private bool HasFailed => task.Status.State is not TaskState.Orphaned && task.Status.State.IsTerminal();
@@ -83,38 +93,54 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     /// The ended task is followed by another one. Of several live tasks only the newest is, or the slot would keep too many. A replacement
     /// is not if the task that it was to replace can stay after all.
     /// </summary>
-    private bool IsRestarted => IsNewest && successor is null
+    private bool IsRestarted => (successor is null ? IsNewest : OutlastsUpdate)
         && (!slot.Service.Spec.Mode.IsGlobal || Context.State.Nodes.ContainsKey(slot.Id.Node))
-        && (slot.ReplacedBy(task) is not { } old || Context.IsOnDrainedNode(old) || Context.IsOnSilentNode(old))
-        && (HasFailed ? RestartRule.WantsAnother(task, slot.Tasks, Now) : RestartRule.MayMove(task));
+        && (slot.ReplacedBy(task) is not { } old || !Context.MayStay(old))
+        && (HasFailed ? RestartRule.WantsAnother(task, slot.Tasks) : RestartRule.MayMove(task));
 
     internal NewTask CreateTask()
     {
         // The deadline also counts after a silent node, which may come back drained.
-        if (!StopsFirst)
-            return slot.CreateTask(Context.FirstDesiredState, replaces: new() { TaskId = task.Id, Until = Now + StartTimeout });
-
-        // After a task that ran, the next one is prepared during the delay. A rejected task's delay is over by now.
-        DateTimeOffset? notBefore = !HasFailed ? null : task.Status.State == TaskState.Rejected ? Now : Now + RestartRule.Delay(task);
-        return slot.CreateTask(TaskState.Ready, notBefore, slot.ReplacedBy(task) is null ? null : task.Replaces);
+        var link = new TaskReplacement { TaskId = task.Id, Until = Now + StartTimeout };
+        switch (cause)
+        {
+            case ReplacementCause.NodeSilent:
+                // A task that was not started yet may have waited for an older one to end.
+                var desired = task.DesiredState == TaskState.Ready ? TaskState.Ready : Context.FirstDesiredState;
+                return slot.CreateTask(desired, task) with { Replaces = link };
+            case ReplacementCause.NodeDrained or ReplacementCause.Misplaced when !LeavesAtOnce:
+                return IsExclusive
+                    ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }
+                    : slot.CreateTask(Context.FirstDesiredState, task) with { Replaces = link };
+            case ReplacementCause.Evicted:
+                return slot.CreateTask(TaskState.Ready);
+            default:
+                // After a task that ran, the next one is prepared during the delay. A rejected task's delay is over by now.
+                return slot.CreateTask(TaskState.Ready, task) with
+                {
+                    NotBefore = !HasFailed ? null : task.Status.State == TaskState.Rejected ? Now : Now + RestartRule.Delay(task),
+                    Replaces = slot.ReplacedBy(task) is null ? null : task.Replaces,
+                    Handover = task.Handover is not null && successor is null && slot.Others(task).Any() ? new() : null,
+                };
+        }
     }
 
-    private static bool HasServingUpdate(Slot slot) =>
-        slot.Live.Any(t => t.IsServing && slot.Context.IsUpToDate(t) && !slot.Context.IsLost(t));
+    private static bool HasUpdateThatTakesOver(Slot slot, ServiceTask old) => slot.UpdatesOf(old).Any(t => slot.MayTakeOver(t, old));
 
     private static IEnumerable<ServiceTask> GivenUpReplacements(Slot slot, ServiceTask task) =>
         slot.Tasks.Where(t => t.Replaces?.TaskId == task.Id && slot.IsGivenUp(t));
 
+    private DateTimeOffset StartDeadline(ServiceTask next) =>
+        Context.State.CountedFrom((next.Replaces?.Until - StartTimeout) ?? next.CreatedAt) + StartTimeout;
+
     private DateTimeOffset? At(bool isDue) => isDue ? Now : null;
 
-    /// <summary>The time at which a drained task stops for this replacement.</summary>
+    /// <summary>The time at which a task that has to leave its node stops for this replacement.</summary>
     private DateTimeOffset Deadline(ServiceTask next)
     {
-        if (next.IsServing)
+        if (slot.MayTakeOver(next, task))
             return Now;
-        var until = next.Replaces?.Until ?? next.CreatedAt + StartTimeout;
-        return next.Status is { State: TaskState.Pending, Err: not null } && next.CreatedAt + PlacementTimeout < until
-            ? next.CreatedAt + PlacementTimeout
-            : until;
+        var (until, placedBy) = (StartDeadline(next), Context.State.CountedFrom(next.CreatedAt) + PlacementTimeout);
+        return next.Status is { State: TaskState.Pending, Err: not null } && placedBy < until ? placedBy : until;
     }
 }

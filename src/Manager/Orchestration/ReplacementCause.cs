@@ -6,6 +6,12 @@ namespace Orchestrator.Manager.Orchestration;
 internal enum ReplacementCause
 {
     /// <summary>
+    /// An update created it beside the old task, and it will not take over: the update was paused or overtaken, or the task has to leave
+    /// its own node. The old task keeps the slot.
+    /// </summary>
+    Abandoned,
+
+    /// <summary>
     /// Its node is silent. The task keeps its slot until its replacement runs on another node: if no replacement gets to run, the node
     /// keeps the task when it is back. Tasks of global services stay as they are.
     /// </summary>
@@ -26,18 +32,9 @@ internal enum ReplacementCause
     /// <summary>Its node no longer satisfies its constraints: a label was removed, or a manager was demoted.</summary>
     Misplaced,
 
+    /// <summary>A prepared task of another slot needs its resources.</summary>
+    Evicted,
+
     /// <summary>An update has given its slot a new task.</summary>
     Outdated,
-}
-
-/// <summary>A replacement that a plan of the whole service asks of one slot.</summary>
-internal enum ReplacementRequest
-{
-    None,
-
-    /// <summary>The rolling update has reached the slot.</summary>
-    Update,
-
-    /// <summary>A new task of the update fits no node until the slot's old task has stopped.</summary>
-    Eviction,
 }

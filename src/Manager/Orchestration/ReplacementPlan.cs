@@ -13,16 +13,14 @@ internal static class ReplacementPlan
 {
     private static readonly ReplacementCause[] Causes = Enum.GetValues<ReplacementCause>();
 
-    internal static SlotDecision Plan(Slot slot) => Plan(slot, ReplacementRequest.None);
-
-    internal static SlotDecision Plan(Slot slot, ReplacementRequest request)
+    internal static SlotDecision Plan(Slot slot)
     {
-        if (request != ReplacementRequest.None)
-            return Begin(slot, request);
         var waits = SlotDecision.Nothing;
         if (slot.Live is [] || (slot.Live is [var only] && IsUndisturbed(slot, only)))
             return waits;
         var now = slot.Context.Now;
+        if (slot.Live.Length > 1)
+            waits = new() { WakeAt = slot.Live.Select(slot.Context.LostAt).Where(lost => lost > now).Min() };
         foreach (var cause in Causes)
         {
             foreach (var task in slot.Live)
@@ -51,8 +49,50 @@ internal static class ReplacementPlan
         return waits;
     }
 
+    /// <summary>The update has reached the slot: creates its new task. Tasks that serve stay until that one can take over.</summary>
+    internal static SlotDecision BeginUpdate(Slot slot) => slot.Context.Rollout.StartFirst
+        ? SlotDecision.Desire(TaskState.Shutdown, Useless(slot)) with { Create = slot.CreateTask(slot.Context.FirstDesiredState) }
+        : BeginHandover(slot, new());
+
+    /// <summary>Creates a task that starts after the slot's old one has ended. It replaces a new task that has found no node.</summary>
+    internal static SlotDecision BeginHandover(Slot slot, TaskHandover handover)
+    {
+        if (!slot.Context.Has(ClusterCapabilities.Handovers))
+            return StopAtOnce(slot);
+        var useless = Useless(slot);
+        var isNeeded = useless.Count < slot.Live.Length || handover.Evicts.Count > 0;
+        return SlotDecision.Desire(TaskState.Shutdown, useless)
+            with { Create = slot.CreateTask(TaskState.Ready) with { Handover = isNeeded ? handover : null } };
+    }
+
+    /// <summary>Stops the slot's old tasks before the new one is prepared: the only way while a manager knows no handovers.</summary>
+    internal static SlotDecision StopAtOnce(Slot slot)
+    {
+        var placed = slot.Live.FirstOrDefault(t => t.OccupiesNode && slot.Context.IsUpToDate(t));
+        return SlotDecision.Desire(TaskState.Shutdown, slot.Live.Where(t => t.Id != placed?.Id))
+            with { Create = placed is null ? slot.CreateTask(TaskState.Ready) : null };
+    }
+
+    /// <summary>
+    /// The tasks that a new one need not wait for. Those of an earlier update that do not serve would pile up beside the one that does. But
+    /// a restart of a version that has run stays, while nothing shows that the new version can start.
+    /// </summary>
+    private static List<ServiceTask> Useless(Slot slot)
+    {
+        var context = slot.Context;
+        var useless = slot.Live.Where(t => !t.IsServing || context.IsLost(t)).ToList();
+        if (useless.Count == slot.Live.Length && useless.FindLast(IsRestarting) is { } restarting)
+            useless.Remove(restarting);
+        return useless;
+
+        bool IsRestarting(ServiceTask task) => task is { AwaitsHandover: false, Status: { State: < TaskState.Running, Err: null } }
+            && !context.IsLost(task) && context.KeepsVersionOf(task)
+            && slot.Tasks.Any(t => t.RunningSince is not null && ReferenceEquals(t.Spec, task.Spec));
+    }
+
     /// <summary>The common case, decided without asking for each cause: the slot's only task has no reason to leave.</summary>
     private static bool IsUndisturbed(Slot slot, ServiceTask task) => !task.Status.State.IsTerminal()
+        && slot.Context.Index.EvictingSlots.Count == 0
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
                 && PlacementConstraint.AllHold(task.Spec.Placement, node)));
@@ -62,39 +102,34 @@ internal static class ReplacementPlan
         var (context, isGlobal, hasEnded) = (slot.Context, slot.Service.Spec.Mode.IsGlobal, task.Status.State.IsTerminal());
         return cause switch
         {
+            ReplacementCause.Abandoned => IsAbandoned(slot, task),
             ReplacementCause.Ended => hasEnded || (!isGlobal && HasLeftCluster(context, task)),
             _ when hasEnded => false,
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
             ReplacementCause.NodeDrained => context.IsOnDrainedNode(task),
-            ReplacementCause.Superseded => MayStay(context, task) && slot.ReplacementOf(task) is { IsServing: true },
-            ReplacementCause.Unneeded => !task.IsServing && slot.ReplacedBy(task) is { } old && MayStay(context, old),
-            ReplacementCause.Misplaced =>
-                !isGlobal && context.NodeOf(task) is { } node && !PlacementConstraint.AllHold(task.Spec.Placement, node),
-            ReplacementCause.Outdated => slot.Service.UpdateStatus is { IsInProgress: true } && slot.IsUpdatable
-                && !context.IsUpToDate(task) && slot.Live.Any(context.IsUpToDate),
+            ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true },
+            ReplacementCause.Unneeded => !task.IsServing && slot.ReplacedBy(task) is { } old && context.MayStay(old),
+            ReplacementCause.Misplaced => context.IsMisplaced(task),
+            ReplacementCause.Evicted => !context.IsPaused
+                && context.Index.EvictingSlots.Keys.SelectMany(id => context.State.Tasks.InSlot(task.ServiceId, id))
+                    .Any(t => context.IsPrepared(t) && context.IsUpToDate(t) && slot.EvictedBy(t).Any(e => e.Id == task.Id)),
+            ReplacementCause.Outdated => slot.IsUpdatable && slot.UpdatesOf(task).Any(),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
     }
 
-    private static bool MayStay(ServiceContext context, ServiceTask task) =>
-        !context.IsOnDrainedNode(task) && !context.IsOnSilentNode(task);
+    private static bool IsAbandoned(Slot slot, ServiceTask task)
+    {
+        var context = slot.Context;
+        if (task.IsServing || slot.ReplacedBy(task) is not null || !slot.Others(task).Any())
+            return false;
+        if (!context.IsUpToDate(task))
+            return task.AwaitsHandover;
+        return (context.IsPaused && slot.Others(task).Any(t => !context.IsUpToDate(t)))
+            || (task.AwaitsHandover && !task.Status.State.IsTerminal()
+                && (context.IsLost(task) || context.IsOnDrainedNode(task) || context.IsMisplaced(task)));
+    }
 
     private static bool HasLeftCluster(ServiceContext context, ServiceTask task) =>
         task.NodeId.Value is { Length: > 0 } && context.NodeOf(task) is null or { Status: { State: NodeState.Down, SilentSince: null } };
-
-    private static SlotDecision Begin(Slot slot, ReplacementRequest request)
-    {
-        var context = slot.Context;
-        if (request == ReplacementRequest.Update && context.Rollout.StartFirst)
-        {
-            // Tasks of an earlier update that do not serve are useless, and would pile up beside the one that does.
-            return SlotDecision.Desire(TaskState.Shutdown, slot.Live.Where(t => !t.IsServing || context.IsLost(t)))
-                with { Create = slot.CreateTask(context.FirstDesiredState) };
-        }
-
-        // A new task that waits for a node is created again as ready, so that it starts after the old one has ended.
-        var placed = slot.Live.FirstOrDefault(t => t.OccupiesNode && context.IsUpToDate(t));
-        return SlotDecision.Desire(TaskState.Shutdown, slot.Live.Where(t => t.Id != placed?.Id))
-            with { Create = placed is null ? slot.CreateTask(TaskState.Ready) : null };
-    }
 }

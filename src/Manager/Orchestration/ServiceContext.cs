@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -18,6 +19,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     private (TaskSpec? Spec, DateTimeOffset? Time) otherNode;
     private bool? isAtTaskLimit;
+    private (bool IsKnown, ServiceTask? Task) stable;
 
     internal ClusterState State => state;
     internal Service Service => service;
@@ -35,16 +37,58 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     internal DateTimeOffset UpdateBegan => service.UpdateStatus?.StartedAt ?? now;
 
+    /// <summary>Null if the update was never resumed.</summary>
+    internal DateTimeOffset? ResumedAt => service.UpdateStatus is { IsResumed: true } status ? status.ResumedAt ?? now : null;
+
+    /// <summary>The canary to which the update is limited, also before its first status is written; null if there is none.</summary>
+    internal CanaryConfig? Canary { get; } = service.UpdateStatus is null or { State: UpdateState.Updating, IsPromoted: false }
+        ? CanaryLabels.Effective(service.Spec)
+        : null;
+
+    /// <summary>The update takes no further slot, after a failure or on request.</summary>
+    internal bool IsPaused => service.UpdatesPaused || service.UpdateStatus is { IsPaused: true };
+
+    /// <summary>
+    /// A task that replaces an outdated one outside of the update gets that one's version. This holds while the update is paused, is
+    /// limited to its canary, or no new task serves: a restart must not spread a version that may not work.
+    /// </summary>
+    private bool KeepsVersions => !service.Spec.Mode.IsJob && Has(ClusterCapabilities.ResumableUpdates)
+        && (IsPaused || Canary is not null || (!IsRollingBack
+            && !Index.Templates.Any(t => t.Tasks.Serving > 0 && ReferenceEquals(t.Template, service.Spec.TaskTemplate))));
+
+    /// <summary>A serving task of an old version, which new slots get while the update is paused or limited to its canary.</summary>
+    internal ServiceTask? StableTask => (stable.IsKnown ? stable : stable = (true, FindStableTask())).Task;
+
+    internal ServiceTasks Index => state.Tasks.IndexFor(service.Id);
+
     private DateTimeOffset? RestartsSince { get; } = DependencyConditions.RestartsSince(state, service);
 
     internal bool IsAtTaskLimit => isAtTaskLimit ??= SlotPlan.IsAtTaskLimit(state);
+
+    internal bool Has(ClusterCapability capability) => capability.IsAvailable(state.NodeIndex.Managers.Values);
 
     internal TaskId NextTaskId() => ids.NextTask();
 
     /// <summary>The task is as the service's spec wants it, so no update replaces it.</summary>
     internal bool IsUpToDate(ServiceTask task) =>
-        ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && !(task.CreatedAt < RestartsSince) && !MeshAddress.IsMissing(service, task)
-        && task.HostPorts.SequenceEqual(HostPorts);
+        HasNewestVersion(task) && !(task.CreatedAt < RestartsSince) && !MeshAddress.IsMissing(service, task);
+
+    /// <summary>The task has an old version, and its successor gets the same. Its networks, secrets and configs must still exist.</summary>
+    internal bool KeepsVersionOf(ServiceTask task) => !HasNewestVersion(task) && KeepsVersions
+        && task.Spec.Networks.All(n => state.Networks.ContainsKey(new(n.Target)) || PredefinedNetworks.Find(n.Target) is not null)
+        && (task.Spec.ContainerSpec?.Secrets ?? []).All(secret => state.Secrets.ContainsKey(secret.SecretId))
+        && (task.Spec.ContainerSpec?.Configs ?? []).All(config => state.Configs.ContainsKey(config.ConfigId));
+
+    /// <summary>The task awaits its handover and has its node, image, mounts and secrets: it starts once the old one has ended.</summary>
+    internal bool IsPrepared(ServiceTask task) =>
+        task is { AwaitsHandover: true, Status.State: TaskState.Ready } && HoldsStart is null && !(task.NotBefore > now) && MayStay(task);
+
+    /// <summary>The task has no reason to leave its node.</summary>
+    internal bool MayStay(ServiceTask task) => !IsOnDrainedNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task);
+
+    /// <summary>The task's node no longer satisfies its constraints. A global service's slot is removed instead.</summary>
+    internal bool IsMisplaced(ServiceTask task) =>
+        !service.Spec.Mode.IsGlobal && NodeOf(task) is { } node && !PlacementConstraint.AllHold(task.Spec.Placement, node);
 
     /// <summary>The task's node is down, but may come back with its tasks.</summary>
     internal bool IsOnSilentNode(ServiceTask task) => NodeOf(task)?.Status is { State: NodeState.Down, SilentSince: not null };
@@ -71,6 +115,15 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     private IReadOnlyList<PortConfig> HostPorts => field ??= TaskSteps.HostPorts(service.Spec);
 
+    private bool HasNewestVersion(ServiceTask task) =>
+        ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && task.HostPorts.SequenceEqual(HostPorts);
+
+    /// <summary>An update takes the slots in their order, so the search passes only those that it has taken.</summary>
+    private ServiceTask? FindStableTask() => (IsPaused || Canary is not null)
+        && Index.Templates.Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate))
+            ? state.Tasks.OfService(service.Id).FirstOrDefault(t => t.IsServing && !HasNewestVersion(t))
+            : null;
+
     private DateTimeOffset? FirstAvailable(Placement? placement)
     {
         DateTimeOffset? first = null;
@@ -79,7 +132,9 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
             if (node is not { Status.State: NodeState.Ready, Spec.Availability: not NodeAvailability.Drain }
                 || !PlacementConstraint.AllHold(placement, node))
                 continue;
-            first = Decision.Earlier(first, node.UpdatedAt + RejoinGrace);
+
+            // A time ahead of the leader's is that of another manager, through which a client changed the node.
+            first = Decision.Earlier(first, node.UpdatedAt > now ? now : node.UpdatedAt + RejoinGrace);
             if (first <= now)
                 break;
         }

@@ -34,7 +34,7 @@ internal sealed class Slot
 
     /// <summary>The slot has a live task, or its work is over: its newest task ended and its policy wants no other.</summary>
     internal bool IsFilled => !Live.IsEmpty
-        || (Tasks is [.., { DesiredState: TaskState.Shutdown } newest] && !RestartRule.WantsAnother(newest, Tasks, newest.UpdatedAt));
+        || (Tasks is [.., { DesiredState: TaskState.Shutdown } newest] && !RestartRule.WantsAnother(newest, Tasks));
 
     /// <summary>
     /// An update works on the slot. A job is run again instead. An update does not wait for the slots of a global service whose nodes are
@@ -55,13 +55,36 @@ internal sealed class Slot
         _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
     };
 
-    internal NewTask CreateTask(TaskState desired, DateTimeOffset? notBefore = null, TaskReplacement? replaces = null) =>
-        new(Context.NextTaskId(), Service.Id, Service.SpecVersion.Index, Id.Number, Id.Node, desired, notBefore, replaces);
+    /// <param name="after">The task whose version the new one gets, if the slot keeps its version. Null: the spec's version.</param>
+    internal NewTask CreateTask(TaskState desired, ServiceTask? after = null)
+    {
+        var kept = after is not null && Context.KeepsVersionOf(after) ? after : null;
+        return new(Context.NextTaskId(), Service.Id, Service.SpecVersion.Index, Id.Number, Id.Node, desired)
+        {
+            TemplateOf = kept?.Id,
+            Penalties = PenaltyPlan.Plan(this, kept?.Spec ?? Service.Spec.TaskTemplate),
+        };
+    }
+
+    /// <summary>The live tasks beside this one that have not ended.</summary>
+    internal IEnumerable<ServiceTask> Others(ServiceTask task) => Live.Where(t => t.Id != task.Id && !t.Status.State.IsTerminal());
+
+    /// <summary>The tasks of other slots that have to end before this one starts.</summary>
+    internal IEnumerable<ServiceTask> EvictedBy(ServiceTask task) => (task.Handover?.Evicts ?? []).Select(Context.State.Tasks.Find)
+        .OfType<ServiceTask>().Where(t => t.OccupiesNode && t.NodeId == task.NodeId);
+
+    /// <summary>
+    /// The old task may stop for the new one, which serves or is prepared. It also may if the new one waits for an address on the networks
+    /// of the old one: a task without an address cannot be prepared.
+    /// </summary>
+    internal bool MayTakeOver(ServiceTask next, ServiceTask old) => (next.IsServing && !Context.IsLost(next))
+        || (Context.IsPrepared(next) && !EvictedBy(next).Any(t => t.IsLive))
+        || (next is { AwaitsHandover: true, Status: { State: TaskState.New, Err: not null } } && old.NetworksAttachments.Count > 0
+            && next.Spec.Networks.All(wanted => old.Spec.Networks.Any(held => held.Target == wanted.Target)));
 
     /// <summary>The task failed as often as its restart policy allows, or may fail only once: nothing comes after it.</summary>
     internal bool IsGivenUp(ServiceTask task) =>
-        task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task)
-            && !RestartRule.WantsAnother(task, Tasks, task.UpdatedAt);
+        task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !RestartRule.WantsAnother(task, Tasks);
 
     /// <summary>The live task that was created to replace this one.</summary>
     internal ServiceTask? ReplacementOf(ServiceTask task) => Live.FirstOrDefault(t => t.Replaces?.TaskId == task.Id);
@@ -71,7 +94,13 @@ internal sealed class Slot
         task.Replaces is { } replaces ? Live.FirstOrDefault(t => t.Id == replaces.TaskId) : null;
 
     /// <summary>The live task that takes this one's place: its replacement, or the new task that an update has started beside it.</summary>
-    internal ServiceTask? SuccessorOf(ServiceTask task) => ReplacementOf(task) ?? (ReferenceEquals(task.Spec, Service.Spec.TaskTemplate)
-        ? null
-        : Live.FirstOrDefault(t => ReferenceEquals(t.Spec, Service.Spec.TaskTemplate)));
+    internal ServiceTask? SuccessorOf(ServiceTask task) => ReplacementOf(task) ?? UpdatesOf(task).FirstOrDefault();
+
+    /// <summary>
+    /// The live tasks that an update has created for this one. The old task may be up to date again: an update for a dependency's restart
+    /// loses its reason when that service is changed.
+    /// </summary>
+    internal IEnumerable<ServiceTask> UpdatesOf(ServiceTask task) => Context.IsUpToDate(task)
+        ? Live.SkipWhile(t => t.Id != task.Id).Skip(1).Where(t => Context.IsUpToDate(t) && ReplacedBy(t) is null)
+        : Live.Where(Context.IsUpToDate);
 }

@@ -41,12 +41,28 @@ internal static class SlotPlan
     internal static bool IsAtTaskLimit(ClusterState state) =>
         state.Tasks.ByState.TakeWhile(count => count.Key <= (int)TaskState.Running).Sum(count => (long)count.Value) >= TaskLimit.For(state);
 
-    /// <summary>Removes the tasks of a job's earlier runs, and all tasks of a slot that the service does not have.</summary>
+    /// <summary>Creates the task of a slot that is to be filled.</summary>
+    internal static SlotDecision Create(Slot slot)
+    {
+        var context = slot.Context;
+        if (slot.Id.Number > UnlimitedSlots && context.IsAtTaskLimit)
+            return new() { WaitsForTaskLimit = true };
+        var mustWait = slot.Tasks.Any(t => !t.IsGone && slot.IsExclusive(t));
+
+        // A slot that the update has reached keeps the new version, and one that is new to the service gets the one that serves.
+        var before = slot.Tasks is [.., { DesiredState: < TaskState.Remove } newest] ? newest : context.StableTask;
+        return new() { Create = slot.CreateTask(mustWait ? TaskState.Ready : context.FirstDesiredState, before) };
+    }
+
+    /// <summary>
+    /// Removes the tasks of a job's earlier runs, and all tasks of a slot that the service does not have. <see cref="ScalePlan"/> chooses
+    /// those of a replicated service.
+    /// </summary>
     private static SlotDecision Empty(Slot slot)
     {
         var isUnwanted = slot.Service.PendingDelete || (slot.Service.Spec.Mode.IsGlobal
             ? slot.Context.State.Nodes.TryGetValue(slot.Id.Node, out var node) && !MayRunOn(slot.Service, node)
-            : slot.Id.Number > Count(slot.Service));
+            : slot.Service.Spec.Mode.IsJob && slot.Id.Number > Count(slot.Service));
         return isUnwanted ? SlotDecision.Desire(TaskState.Remove, [.. slot.Former, .. slot.Tasks])
             : slot.Former.IsEmpty ? SlotDecision.Nothing
             : SlotDecision.Desire(TaskState.Remove, slot.Former);
@@ -64,13 +80,8 @@ internal static class SlotPlan
         var isWanted = service.Spec.Mode.IsGlobal
             ? context.State.Nodes.GetValueOrDefault(slot.Id.Node) is
                 { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active } node && MayRunOn(service, node)
-            : slot.Id.Number <= Count(service);
-        if (!isWanted)
-            return SlotDecision.Nothing;
-        if (slot.Id.Number > UnlimitedSlots && context.IsAtTaskLimit)
-            return new() { WaitsForTaskLimit = true };
-        var mustWait = slot.Tasks.Any(t => !t.IsGone && slot.IsExclusive(t));
-        return new() { Create = slot.CreateTask(mustWait ? TaskState.Ready : context.FirstDesiredState) };
+            : ServiceTasks.IsHeld(slot.Tasks) || (slot.Id.Number <= Count(service) && !ScalePlan.MayHaveGaps(context));
+        return isWanted ? Create(slot) : SlotDecision.Nothing;
     }
 
     private static bool MayRunOn(Service service, Node node) => PlacementConstraint.AllHold(service.Spec.TaskTemplate.Placement, node);

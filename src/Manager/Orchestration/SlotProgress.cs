@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -9,8 +10,14 @@ internal enum UpdateRank
 {
     /// <summary>No task of the slot has a node, so nothing is lost when all such slots get their new tasks at once.</summary>
     Unplaced,
+
+    /// <summary>The slot's new task failed before the update was resumed.</summary>
+    Retry,
     NotStarted,
     NotServing,
+
+    /// <summary>The slot's task serves, but follows one that failed.</summary>
+    Restarted,
     Serving,
 }
 
@@ -25,7 +32,7 @@ internal enum UpdateStage
     /// <summary>The new task has a node, and the slot had none before.</summary>
     Gained,
 
-    /// <summary>The new task was started first and finds no node. The old task serves on.</summary>
+    /// <summary>The new task finds no node. The old task serves on.</summary>
     Waiting,
 
     /// <summary>The old task has stopped, and the new one finds no node.</summary>
@@ -40,6 +47,9 @@ internal readonly record struct SlotProgress
     /// after its end.
     /// </summary>
     private static readonly TimeSpan PlacementGrace = TimeSpan.FromSeconds(2);
+
+    /// <summary>The most nodes that may reject a slot's new task before that counts as a failure of the update.</summary>
+    private const int MaxRejectingNodes = 3;
 
     internal bool IsOutdated { get; private init; }
 
@@ -57,6 +67,15 @@ internal readonly record struct SlotProgress
     /// <summary>The new task runs, but could still fail the update.</summary>
     internal bool IsMonitored { get; private init; }
 
+    /// <summary>
+    /// The slot failed before the update was resumed, and has not run for the monitor period since. Until it has, the update takes no slot
+    /// that serves.
+    /// </summary>
+    internal bool IsOnProbation { get; private init; }
+
+    /// <summary>A rejection is not counted because the cluster has other nodes.</summary>
+    internal bool DependsOnNodes { get; private init; }
+
     /// <summary>The scheduler has found no node for a task of the slot.</summary>
     internal bool IsBlocked { get; private init; }
 
@@ -72,15 +91,20 @@ internal readonly record struct SlotProgress
         var hasFailed = FailedTask(slot) is not null;
         var (stage, stageEnds) = hasFailed ? default : FindStage(slot); // after a failure, the update goes on to the next slot
         var monitorEnds =
-            Later(context, slot.Live.Where(t => IsOfThisUpdate(context, t)).Max(t => t.RunningSince) + context.Rollout.Monitor);
+            Later(context, slot.Live.Where(t => IsOfThisUpdate(context, t)).Max(t => RunsSince(context, t)) + context.Rollout.Monitor);
+        var isOnProbation = !hasFailed && slot.Tasks.Any(t => t.CreatedAt < context.ResumedAt && EndedEarly(context, t))
+            && (monitorEnds is not null || !slot.Tasks.Any(t => IsOfThisUpdate(context, t) && (t.IsServing || RestartRule.IsDone(t))));
+        var isRetried = isOnProbation && !slot.Live.Any(context.IsUpToDate);
         var progress = new SlotProgress
         {
-            IsOutdated = isOutdated,
+            IsOutdated = isOutdated || isRetried,
             IsIncluded = true,
-            Rank = isOutdated && !slot.Live.Any(context.IsUpToDate) ? FindRank(slot) : null,
+            Rank = isRetried ? UpdateRank.Retry : isOutdated && !slot.Live.Any(context.IsUpToDate) ? FindRank(slot) : null,
             Stage = stage,
             HasFailed = hasFailed,
             IsMonitored = monitorEnds is not null,
+            IsOnProbation = isOnProbation,
+            DependsOnNodes = slot.Tasks.Any(t => t.Status.State == TaskState.Rejected && IsOfThisUpdate(context, t)),
             IsBlocked = slot.Live.Any(IsBlockedTask),
         };
         var nextLoss = slot.Tasks.Min(t => Later(context, context.LostAt(t)));
@@ -90,13 +114,29 @@ internal readonly record struct SlotProgress
     internal static bool IsBlockedTask(ServiceTask task) =>
         task is { IsLive: true, Status: { State: TaskState.Pending, Err: not null }, Replaces: null };
 
-    internal static ServiceTask? FailedTask(Slot slot) => slot.Tasks.FirstOrDefault(
-        t => RestartRule.EndedByItself(t) && !RestartRule.IsDone(t) && IsOfThisUpdate(slot.Context, t)
-            && !(t.Status.Timestamp > t.RunningSince + slot.Context.Rollout.Monitor));
+    internal static ServiceTask? FailedTask(Slot slot) =>
+        slot.Tasks.FirstOrDefault(t => EndedEarly(slot.Context, t) && !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t));
 
     /// <summary>The update does not wait for what runs on a lost node.</summary>
     internal static ServiceTask? NewTask(Slot slot) =>
         slot.Live.FirstOrDefault(t => IsOfThisUpdate(slot.Context, t) && !slot.Context.IsLost(t));
+
+    /// <summary>A canary is watched for as long as it is one.</summary>
+    private static bool EndedEarly(ServiceContext context, ServiceTask task) =>
+        RestartRule.EndedByItself(task) && !RestartRule.IsDone(task) && IsOfThisUpdate(context, task)
+        && (context.Canary is not null || task.RunTime <= context.Rollout.Monitor);
+
+    /// <summary>
+    /// The fault may be the node's, such as a full disk, so the slot's next task decides. If the node had failed before, the scheduler had
+    /// no better one.
+    /// </summary>
+    private static bool TriesOtherNode(Slot slot, ServiceTask task) => task.Status.State == TaskState.Rejected
+        && !slot.Service.Spec.Mode.IsGlobal && slot.Context.State.Nodes.Count > 1 && slot.Context.Has(ClusterCapabilities.NodePenalties)
+        && (task.Penalties ?? []) is { Count: < MaxRejectingNodes - 1 } earlier && earlier.All(p => p.NodeId != task.NodeId)
+        && (task.Id != slot.Tasks[^1].Id || (task.IsLive && RestartRule.WantsAnother(task, slot.Tasks)));
+
+    private static DateTimeOffset? RunsSince(ServiceContext context, ServiceTask task) =>
+        task.RunningSince is { } since ? context.State.CountedFrom(since) : null;
 
     private static bool IsSlotOutdated(Slot slot)
     {
@@ -104,15 +144,20 @@ internal readonly record struct SlotProgress
         if (!slot.Context.IsUpToDate(newest))
             return slot.Live.IsEmpty || !slot.Live.All(slot.Context.IsUpToDate);
 
-        // If the new task was started first and failed for good, another one would fail as well, so the old task stays.
-        return slot.Tasks.Length > 1 && !slot.Live.All(slot.Context.IsUpToDate) && !slot.IsGivenUp(newest);
+        // If the new task failed for good, another one would fail as well, so the old task stays until the spec is sent again.
+        return slot.Tasks.Length > 1 && !slot.Live.All(slot.Context.IsUpToDate)
+            && !(slot.IsGivenUp(newest) && newest.SpecVersion == slot.Service.SpecVersion);
     }
 
+    /// <summary>A task of an old version that was created during the update is about to get a node, unless it has an error.</summary>
     private static UpdateRank FindRank(Slot slot) =>
-        !slot.Live.IsEmpty && slot.Live.All(t => t.Status.State < TaskState.Assigned) ? UpdateRank.Unplaced
+        !slot.Live.IsEmpty && slot.Live.All(
+            t => t.Status.State < TaskState.Assigned && (t.CreatedAt < slot.Context.UpdateBegan || t.Status.Err is not null))
+            ? UpdateRank.Unplaced
         : !slot.Live.Any(t => t.Status.State is TaskState.Starting or TaskState.Running) ? UpdateRank.NotStarted
-        : slot.Live.Any(t => t.IsServing && !slot.Context.IsLost(t)) ? UpdateRank.Serving
-        : UpdateRank.NotServing;
+        : slot.Live.FirstOrDefault(t => t.IsServing && !slot.Context.IsLost(t)) is not { } serving ? UpdateRank.NotServing
+        : serving.NotBefore is null ? UpdateRank.Serving
+        : UpdateRank.Restarted;
 
     private static (UpdateStage Stage, DateTimeOffset? Ends) FindStage(Slot slot)
     {
@@ -124,7 +169,7 @@ internal readonly record struct SlotProgress
         {
             if (task is not { Status.State: TaskState.Running, DesiredState: TaskState.Running })
                 return (UpdateStage.Moving, null);
-            return Later(context, (task.RunningSince ?? task.UpdatedAt) + context.Rollout.Delay) is { } delayEnds
+            return Later(context, (RunsSince(context, task) ?? task.UpdatedAt) + context.Rollout.Delay) is { } delayEnds
                 ? (UpdateStage.Moving, delayEnds)
                 : (served.Count == 0 ? UpdateStage.Gained : UpdateStage.None, null);
         }
@@ -139,9 +184,9 @@ internal readonly record struct SlotProgress
             : (served.Exists(t => t.IsLive) ? UpdateStage.Waiting : UpdateStage.Displaced, null);
     }
 
-    /// <summary>The old task runs, or ran until this update stopped it.</summary>
+    /// <summary>The old task runs, is being restarted, or ran until this update stopped it.</summary>
     private static bool HasServed(ServiceContext context, ServiceTask task) =>
-        !context.IsUpToDate(task) && task.RunningSince is not null && !context.IsLost(task)
+        !context.IsUpToDate(task) && (task.RunningSince is not null || task is { IsLive: true, Status.Err: null }) && !context.IsLost(task)
         && (!task.Status.State.IsTerminal() || (task.Status.State == TaskState.Shutdown && task.UpdatedAt >= context.UpdateBegan));
 
     private static bool IsOfThisUpdate(ServiceContext context, ServiceTask task) =>

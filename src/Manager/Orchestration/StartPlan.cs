@@ -26,6 +26,10 @@ internal static class StartPlan
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
                     return new() { Explain = new(task.Id, reason) };
             }
+            else if (task.AwaitsHandover && (slot.Others(task).Any() || WaitsForEvictions(slot, task)))
+            {
+                continue;
+            }
             else if (ExclusiveUntil(slot) is { } lost && lost > context.Now)
             {
                 wake = Decision.Earlier(wake, lost);
@@ -38,6 +42,10 @@ internal static class StartPlan
 
         return wake is null ? SlotDecision.Nothing : new() { WakeAt = wake };
     }
+
+    /// <summary>A task that has no node yet may still be placed instead of the tasks that it evicts.</summary>
+    private static bool WaitsForEvictions(Slot slot, ServiceTask task) =>
+        task.Handover is { Evicts.Count: > 0 } && (!task.OccupiesNode || slot.EvictedBy(task).Any());
 
     /// <summary>
     /// Until when an exclusive task that has to stop counts as running although its node is silent: three missed heartbeats do not mean

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -13,42 +14,49 @@ internal static class UpdatePlan
     /// <param name="maxSlots">The most slots to replace now. Their replacement has the update planned again.</param>
     internal static IReadOnlyList<Command> Plan(ServiceContext context, UpdateProgress progress, int maxSlots)
     {
-        var status = context.Service.UpdateStatus;
-        if (status is not { IsInProgress: true })
-        {
-            return progress.Outdated == 0
-                ? []
-                : [Write(context, new() { State = UpdateState.Updating, StartedAt = context.Now, Message = "update in progress" })];
-        }
-
+        if (context.Service.UpdateStatus is not { IsInProgress: true } status)
+            return progress.Outdated == 0 ? [] : [Write(context, Begin(context))];
+        if (status is { StartedAt: null } or { IsResumed: true, ResumedAt: null })
+            return [Write(context, status with { StartedAt = context.UpdateBegan, ResumedAt = context.ResumedAt })];
+        if (context.IsPaused)
+            return [Pause(context, OnRequest(context))];
         if (ReactToFailures(context, progress) is { } reaction)
             return [reaction];
-        if (progress is { Outdated: 0, Busy: 0 } && (progress.Monitored == 0 || context.Rollout.OnFailure == FailureAction.Continue))
-        {
-            return context.IsRollingBack
-                ? [Write(context, UpdateState.RollbackCompleted, "rollback completed", context.Now)]
-                : [Write(context, UpdateState.Completed, "update completed", context.Now)];
-        }
+        if (progress is { Outdated: 0, Busy: 0 }
+            && (progress is { Monitored: 0, OnProbation: 0 } || context.Rollout.OnFailure == FailureAction.Continue))
+            return [Complete(context)];
+        if (CanaryPlan.Plan(context, progress) is { } next)
+            return [Write(context, next)];
 
         var held = DependencyWait(context, progress);
-        var last = held is null ? UpdateRank.Serving : UpdateRank.NotStarted;
-        var replaced = Choose(progress, context.Rollout.Parallelism - progress.Busy, last).Take(maxSlots)
-            .Select(id => ReplacementPlan.Plan(new(context, id), ReplacementRequest.Update));
-        return [.. ReportWaiting(context, held ?? NodeWait(context, progress)), .. SlotDecision.ToCommands([.. replaced], context.Now)];
+        var last = held is not null ? UpdateRank.NotStarted : progress.OnProbation > 0 ? UpdateRank.NotServing : UpdateRank.Serving;
+        var replaced = Choose(context, progress, last).Take(maxSlots).Select(id => ReplacementPlan.BeginUpdate(new(context, id)));
+        var reason = CanaryPlan.IsRunning(context, progress) ? CanaryPlan.Explain(context, progress) : held ?? NodeWait(context, progress);
+        return [.. ReportWaiting(context, reason), .. SlotDecision.ToCommands([.. replaced], context.Now)];
     }
 
-    /// <summary>The update cannot go on until one of its new tasks gets a node, and it waits for no other service.</summary>
+    /// <summary>
+    /// The update cannot go on until one of its new tasks gets a node, and it may take further slots for that: it waits for no other
+    /// service, is not limited to a canary, and has not failed before.
+    /// </summary>
     internal static bool IsStalled(ServiceContext context, UpdateProgress progress) =>
-        progress.StalledAt is not null && DependencyWait(context, progress) is null;
+        progress is { StalledAt: not null, OnProbation: 0 } && DependencyWait(context, progress) is null
+        && CanaryPlan.SlotsLeft(context, progress) is null;
 
-    /// <summary>Stops old tasks so that new ones fit. If an old task stops for the new one of its own slot, the status says why.</summary>
-    internal static IReadOnlyList<Command> Evict(ServiceContext context, IReadOnlyList<(ServiceTask Old, ServiceTask Waiting)> evictions)
+    /// <summary>
+    /// Creates new tasks that fit nowhere again, as tasks that take the place of old ones. If the update is to start first, the status says
+    /// why it does not.
+    /// </summary>
+    internal static IReadOnlyList<Command> Evict(
+        ServiceContext context, IReadOnlyList<(ServiceTask Waiting, IReadOnlyList<ServiceTask> Old)> evictions)
     {
-        var replaced = evictions.Select(e => SlotId.For(e.Old)).Distinct()
-            .Select(id => ReplacementPlan.Plan(new(context, id), ReplacementRequest.Eviction));
-        var explained = evictions.Where(e => SlotId.For(e.Old) == SlotId.For(e.Waiting)).Take(1).Select(e => Write(
-            context,
-            context.Service.UpdateStatus! with
+        var replaced = context.Has(ClusterCapabilities.Handovers)
+            ? evictions.DistinctBy(e => SlotId.For(e.Waiting)).Select(e => ReplacementPlan.BeginHandover(
+                new(context, SlotId.For(e.Waiting)),
+                new() { Evicts = [.. e.Old.Where(t => SlotId.For(t) != SlotId.For(e.Waiting)).Select(t => t.Id)] }))
+            : evictions.SelectMany(e => e.Old).Select(SlotId.For).Distinct().Select(id => ReplacementPlan.StopAtOnce(new(context, id)));
+        var explained = evictions.Where(e => context.Rollout.StartFirst && e.Old.Any(t => SlotId.For(t) == SlotId.For(e.Waiting))).Take(1)
+            .Select(e => Write(context, context.Service.UpdateStatus! with
             {
                 Message = $"{InProgress(context)}: an old task stops before the new one starts, because there is no room for both: "
                     + e.Waiting.Status.Err,
@@ -56,11 +64,23 @@ internal static class UpdatePlan
         return [.. SlotDecision.ToCommands([.. replaced], context.Now), .. explained];
     }
 
-    private static IEnumerable<SlotId> Choose(UpdateProgress progress, int free, UpdateRank last)
+    /// <summary>An update of a spec that was rolled out before needs no canary: it is for a node that is back, or a dependency.</summary>
+    private static UpdateStatus Begin(ServiceContext context) => new()
     {
-        foreach (var (rank, slot) in progress.Next)
+        State = context.IsPaused ? UpdateState.Paused : UpdateState.Updating,
+        StartedAt = context.Now,
+        Message = context.IsPaused ? $"update paused {OnRequest(context)}" : "update in progress",
+        IsPromoted = context.Service.UpdateStatus is not null && CanaryLabels.Effective(context.Service.Spec) is not null,
+    };
+
+    /// <summary>A slot without a node makes no canary, because its new task may not run either.</summary>
+    private static IEnumerable<SlotId> Choose(ServiceContext context, UpdateProgress progress, UpdateRank last)
+    {
+        var canaries = CanaryPlan.SlotsLeft(context, progress);
+        var free = Math.Min(context.Rollout.Parallelism - progress.Busy, canaries ?? int.MaxValue);
+        foreach (var (rank, slot) in progress.Next.SkipWhile(next => canaries > 0 && next.Rank == UpdateRank.Unplaced))
         {
-            if (rank > last || (rank != UpdateRank.Unplaced && free-- <= 0))
+            if (rank > last || canaries == 0 || (rank != UpdateRank.Unplaced && free-- <= 0))
                 yield break;
             yield return slot;
         }
@@ -77,18 +97,19 @@ internal static class UpdatePlan
         return $"waits for a node for {name} ({SlotProgress.NewTask(new(context, slot))!.Status.Err})";
     }
 
+    /// <summary>A canary's failures are measured against the canary's slots, and pause an update that would otherwise continue.</summary>
     private static Command? ReactToFailures(ServiceContext context, UpdateProgress progress)
     {
         var (service, rollout) = (context.Service, context.Rollout);
-        if (rollout.OnFailure == FailureAction.Continue || progress.Failed.Count == 0
-            || (double)progress.Failed.Count / progress.Included <= rollout.MaxFailureRatio)
+        var isCanary = CanaryPlan.SlotsLeft(context, progress) is not null;
+        var slots = isCanary ? Math.Min(context.Canary!.Replicas, (ulong)progress.Included) : (ulong)progress.Included;
+        if ((rollout.OnFailure == FailureAction.Continue && !isCanary) || progress.Failed.Count == 0
+            || (double)progress.Failed.Count / slots <= rollout.MaxFailureRatio)
             return null;
         var reason = $"due to failure or early termination of task {SlotProgress.FailedTask(new(context, progress.Failed.First()))!.Id}";
-        if (context.IsRollingBack)
-            return Write(context, UpdateState.RollbackPaused, "rollback paused " + reason);
-        return rollout.OnFailure == FailureAction.RollBack && service.PreviousSpec is not null
+        return rollout.OnFailure == FailureAction.RollBack && service.PreviousSpec is not null && !context.IsRollingBack
             ? new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = context.Now }
-            : Write(context, UpdateState.Paused, "update paused " + reason);
+            : Pause(context, reason);
     }
 
     /// <summary>
@@ -105,8 +126,21 @@ internal static class UpdatePlan
 
     private static string InProgress(ServiceContext context) => context.IsRollingBack ? "rollback in progress" : "update in progress";
 
-    private static SetUpdateStatus Write(ServiceContext context, UpdateState state, string message, DateTimeOffset? completed = null) =>
-        Write(context, new() { State = state, StartedAt = context.UpdateBegan, CompletedAt = completed, Message = message });
+    private static string OnRequest(ServiceContext context) => $"until \"orch service resume {context.Service.Spec.Name}\"";
+
+    private static SetUpdateStatus Pause(ServiceContext context, string reason) => Write(context, context.Service.UpdateStatus! with
+    {
+        State = context.IsRollingBack ? UpdateState.RollbackPaused : UpdateState.Paused,
+        Message = $"{(context.IsRollingBack ? "rollback" : "update")} paused {reason}",
+    });
+
+    private static SetUpdateStatus Complete(ServiceContext context) => Write(context, new()
+    {
+        State = context.IsRollingBack ? UpdateState.RollbackCompleted : UpdateState.Completed,
+        StartedAt = context.UpdateBegan,
+        CompletedAt = context.Now,
+        Message = context.IsRollingBack ? "rollback completed" : "update completed",
+    });
 
     private static SetUpdateStatus Write(ServiceContext context, UpdateStatus status) =>
         new(context.Service.Id, context.Service.SpecVersion.Index, status) { At = context.Now };

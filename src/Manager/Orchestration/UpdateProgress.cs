@@ -18,6 +18,13 @@ internal sealed class UpdateProgress
     internal int Included { get; private set; }
     internal int Outdated { get; private set; }
     internal int Monitored { get; private set; }
+    internal int OnProbation { get; private set; }
+
+    /// <summary>The slots that need no further task from the update.</summary>
+    internal int Taken => Included - next.Count;
+
+    /// <summary>An outdated slot without a new task has a node, so its version could be kept.</summary>
+    internal bool HasPlacedNext => next.Count > 0 && next.Max.Rank > UpdateRank.Unplaced;
 
     /// <summary>The outdated slots that have no new task yet, in the order in which they get one.</summary>
     internal IEnumerable<(UpdateRank Rank, SlotId Slot)> Next => next;
@@ -58,6 +65,7 @@ internal sealed class UpdateProgress
         Included += progress.IsIncluded ? sign : 0;
         Outdated += progress.IsOutdated ? sign : 0;
         Monitored += progress.IsMonitored ? sign : 0;
+        OnProbation += progress.IsOnProbation ? sign : 0;
         stages[(int)progress.Stage] += sign;
         if (progress.Rank is { } rank)
             Include(next, (rank, slot), sign);

@@ -18,6 +18,11 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
     internal int Number { get; } = number;
     internal Node Node { get; } = node;
     internal bool IsAvailable { get; } = node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
+
+    /// <summary>The node has a condition for which it comes last.</summary>
+    internal bool IsImpaired { get; } =
+        node.Status.Conditions.Count > 0 && node.Status.Conditions.Any(condition => ConditionTypes.ImpairsTasks(condition.Type));
+
     internal long FreeNanoCpus => (Node.Description?.Resources.NanoCpus ?? 0) - reservedNanoCpus;
     internal long FreeMemory => (Node.Description?.Resources.MemoryBytes ?? 0) - reservedMemory;
 
@@ -29,6 +34,20 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
     internal bool HasAnyHostPort(IReadOnlyList<PortConfig> ports) => usesHostPorts && ports.Any(HostPorts.ConflictsWith);
 
     internal bool Passes(ServiceTask task) => set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is null;
+
+    /// <summary>Whether the task passes once these live tasks of the node have ended.</summary>
+    internal bool PassesInsteadOf(ServiceTask task, IReadOnlyList<ServiceTask> old)
+    {
+        foreach (var other in old)
+            Remove(other);
+        var passes = Passes(task);
+        foreach (var other in old)
+            Add(other);
+        return passes;
+    }
+
+    /// <summary>Leaves tasks that are about to be replaced out of <see cref="Tasks"/>. They keep their resources.</summary>
+    internal void Discount(int leaving) => Tasks -= leaving;
 
     /// <summary>Counts a task that is meant to run here.</summary>
     internal void Add(ServiceTask task)

@@ -48,6 +48,21 @@ internal sealed class CandidateSet
     internal IReadOnlyList<Candidate> Allowed(ServiceTask task, VolumePin? pin) =>
         (pin?.Node.Id ?? task.NodeId) is not { Value.Length: > 0 } only ? All : Find(only) is { } candidate ? [candidate] : [];
 
+    /// <summary>The tasks that end before this one starts, by their node. It may take their resources and host ports.</summary>
+    internal IEnumerable<(Candidate Node, IReadOnlyList<ServiceTask> Old)> Predecessors(ServiceTask task, VolumePin? pin)
+    {
+        if (!task.AwaitsHandover)
+            yield break;
+        var only = pin?.Node.Id ?? task.NodeId;
+        var old = State.Tasks.InSlot(task.ServiceId, SlotId.For(task))
+            .Concat(task.Handover!.Evicts.Select(State.Tasks.Find).OfType<ServiceTask>());
+        foreach (var onNode in old.Where(t => t.IsLive && t.OccupiesNode).GroupBy(t => t.NodeId))
+        {
+            if ((only.Value is not { Length: > 0 } || only == onNode.Key) && Find(onNode.Key) is { } node)
+                yield return (node, [.. onNode]);
+        }
+    }
+
     internal NodeFilter FilterFor(ServiceTask task) =>
         lastFilter is { } last && PlacementGroup.HaveSameNeeds(last.Task, task) ? last : lastFilter = new(task, this);
 

@@ -16,19 +16,17 @@ internal delegate bool NodeTest(Candidate node, int tasksOfService);
 /// details.
 /// </summary>
 /// <param name="Prepare">The tests that a node must pass for the task; none if the task needs nothing of this kind.</param>
-/// <param name="Explain">The message for the number of nodes that did not pass.</param>
-internal sealed record Filter(Func<ServiceTask, CandidateSet, IEnumerable<NodeTest>> Prepare, Func<ServiceTask, int, string> Explain)
+/// <param name="Explain">The message for the nodes that did not pass.</param>
+internal sealed record Filter(
+    Func<ServiceTask, CandidateSet, IEnumerable<NodeTest>> Prepare, Func<ServiceTask, IReadOnlyList<Node>, string> Explain)
 {
     /// <summary>In the order of checking: a node is counted at the first filter that refuses it.</summary>
     internal static ImmutableArray<Filter> All { get; } =
     [
-        new((_, _) => [(node, _) => node.IsAvailable],
-            (_, n) => n == 1 ? "1 node not available for new tasks" : $"{n} nodes not available for new tasks"),
+        new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks"),
         new(KnowsFeatures, (_, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs"),
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task)}"),
-        new(MeetsConstraints,
-            (task, n) =>
-                $"scheduling constraints not satisfied on {Nodes(n)}: {string.Join(", ", task.Spec.Placement?.Constraints ?? [])}"),
+        new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}"),
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
         new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}"),
         new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}"),
@@ -46,7 +44,13 @@ internal sealed record Filter(Func<ServiceTask, CandidateSet, IEnumerable<NodeTe
                 || Same(HostPlatform.ImageArchitecture(p.Architecture), HostPlatform.ImageArchitecture(own.Architecture))));
     }
 
-    private static string Nodes(int count) => count == 1 ? "1 node" : $"{count} nodes";
+    private static string Nodes(IReadOnlyList<Node> nodes) => nodes.Count == 1 ? "1 node" : $"{nodes.Count} nodes";
+
+    /// <summary>The constraints that at least one of the nodes does not satisfy.</summary>
+    private static string Unmet(ServiceTask task, IReadOnlyList<Node> nodes) => string.Join(
+        ", ",
+        (task.Spec.Placement?.Constraints ?? []).Where(text => PlacementConstraint.Parse(text, out _) is not { } constraint
+            || !nodes.All(constraint.Holds)));
 
     private static string Ports(ServiceTask task) =>
         string.Join(", ", task.HostPorts.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.PublishedPort}/{p.Protocol}")));

@@ -16,65 +16,120 @@ internal sealed class GroupScheduler(ClusterState state)
     /// <summary>By the attributes of the placement preferences.</summary>
     private readonly Dictionary<string, NodeHeap> heaps = new(StringComparer.Ordinal);
 
-    /// <summary>For the current group: the number of nodes that each filter refuses.</summary>
-    private readonly int[] refusals = new int[Filter.All.Length];
+    /// <summary>For the current group: the nodes that each filter refuses.</summary>
+    private readonly List<Node>[] refusals = [.. Filter.All.Select(_ => new List<Node>())];
 
-    /// <summary>For the current group: the argument of <see cref="NodeHeap.RankAll"/>.</summary>
+    /// <summary>The services whose leaving tasks are left out of the candidates' numbers of tasks.</summary>
+    private readonly HashSet<ServiceId> discounted = [];
+
+    /// <summary>For the current group: the number of the service's tasks on each node.</summary>
     private int[] Counts => field ??= new int[state.Nodes.Count];
 
-    /// <summary>Places as many of the tasks as fit, in their order, and adds their nodes to <paramref name="placed"/>.</summary>
-    /// <returns>The reason why the other tasks have no node; null if there is no other.</returns>
-    internal string? Place(PlacementGroup group, ReadOnlySpan<ServiceTask> tasks, List<TaskPlacement> placed)
+    /// <summary>For the current group: the argument of <see cref="NodeHeap.RankAll"/>.</summary>
+    private int[] Ranks => field ??= new int[state.Nodes.Count];
+
+    /// <summary>Places as many of the tasks as fit, and adds their nodes to <paramref name="placed"/>.</summary>
+    /// <param name="tasks">Tasks of the group, in their order, with equal penalties.</param>
+    /// <returns>The tasks that are left, and the reason why they have no node.</returns>
+    internal (List<ServiceTask> Left, string? Reason) Place(
+        PlacementGroup group, IEnumerable<ServiceTask> tasks, DateTimeOffset now, List<TaskPlacement> placed)
     {
-        Array.Clear(refusals);
-        var filter = candidates.FilterFor(tasks[0]);
-        var fit = group.FixedNode is { } only ? PlaceOnOne(only, filter, tasks, placed) : PlaceOnAny(filter, tasks, placed);
-        return fit ? null : Explain(tasks[0], group.Pin);
+        Array.ForEach(refusals, nodes => nodes.Clear());
+        var left = tasks.ToList();
+        var filter = candidates.FilterFor(left[0]);
+        if (group.FixedNode is { } only)
+            PlaceOnOne(only, filter, left, placed);
+        else
+            PlaceOnBest(filter, left, now, placed);
+        PlaceOnPredecessors(left, group.Pin, _ => true, placed);
+        return (left, left.Count == 0 ? null : Explain(left[0], group.Pin));
     }
 
-    private bool PlaceOnOne(NodeId id, NodeFilter filter, ReadOnlySpan<ServiceTask> tasks, List<TaskPlacement> placed)
+    /// <summary>Tries the nodes in three tiers: sound ones, those with a condition, and those with a penalty by its end.</summary>
+    private void PlaceOnBest(NodeFilter filter, List<ServiceTask> left, DateTimeOffset now, List<TaskPlacement> placed)
+    {
+        var penalized = left[0].Penalties?.Where(p => p.Until > now).OrderBy(p => p.Until).Select(p => p.NodeId).ToList() ?? [];
+        PlaceOnAny(filter, left, IsSound, placed);
+        PlaceOnPredecessors(left, null, IsSound, placed);
+        if (left.Count > 0 && Array.Exists(candidates.All, node => node.IsImpaired))
+            PlaceOnAny(filter, left, node => node.IsImpaired && !penalized.Contains(node.Node.Id), placed);
+        foreach (var node in penalized)
+            PlaceOnOne(node, filter, left, placed);
+
+        bool IsSound(Candidate node) => !node.IsImpaired && (penalized.Count == 0 || !penalized.Contains(node.Node.Id));
+    }
+
+    private void PlaceOnOne(NodeId id, NodeFilter filter, List<ServiceTask> left, List<TaskPlacement> placed)
     {
         if (candidates.Find(id) is not { } node)
-            return false;
-        foreach (var task in tasks)
-        {
-            if (Check(filter, node, candidates.CountsOf(task.ServiceId).On(node)) == NodeHeap.Refused)
-                return false;
-            node.Add(task);
-            placed.Add(new(task.Id, id));
-        }
-
-        return true;
+            return;
+        var done = 0;
+        for (; done < left.Count && Passes(filter, node, candidates.CountsOf(left[done].ServiceId).On(node)); done++)
+            Assign(left[done], node, placed);
+        left.RemoveRange(0, done);
     }
 
-    private bool PlaceOnAny(NodeFilter filter, ReadOnlySpan<ServiceTask> tasks, List<TaskPlacement> placed)
+    /// <summary>A task that is about to be replaced counts for the filters, because it still runs, but not for the spread.</summary>
+    private void PlaceOnAny(NodeFilter filter, List<ServiceTask> left, Func<Candidate, bool> isInTier, List<TaskPlacement> placed)
     {
-        var counts = Counts;
-        candidates.CountsOf(tasks[0].ServiceId).CopyTo(counts, candidates);
+        var (counts, ranks, service) = (Counts, Ranks, left[0].ServiceId);
+        candidates.CountsOf(service).CopyTo(counts, candidates);
         foreach (var node in candidates.All)
-            counts[node.Number] = Check(filter, node, counts[node.Number]);
-        var heap = HeapFor(tasks[0].Spec.Placement?.Preferences ?? []);
-        heap.RankAll(counts);
-        foreach (var task in tasks)
+            ranks[node.Number] = isInTier(node) && Passes(filter, node, counts[node.Number]) ? counts[node.Number] : NodeHeap.Refused;
+        DiscountLeaving(service);
+        var heap = HeapFor(left[0].Spec.Placement?.Preferences ?? []);
+        heap.RankAll(ranks);
+        var done = 0;
+        for (; done < left.Count && heap.Best is { } best; done++)
         {
-            if (heap.Best is not { } best)
-                return false;
-            best.Add(task);
-            placed.Add(new(task.Id, best.Node.Id));
-            counts[best.Number] = Check(filter, best, counts[best.Number] + 1);
-            heap.RankBest(counts);
+            Assign(left[done], best, placed);
+            ranks[best.Number] = Passes(filter, best, ++counts[best.Number]) ? ranks[best.Number] + 1 : NodeHeap.Refused;
+            heap.RankBest(ranks);
         }
 
-        return true;
+        left.RemoveRange(0, done);
     }
 
-    /// <summary>Returns the count if the node passes. Otherwise it notes the refusal, and returns <see cref="NodeHeap.Refused"/>.</summary>
-    private int Check(NodeFilter filter, Candidate node, int tasksOfService)
+    private void DiscountLeaving(ServiceId service)
+    {
+        var byNode = state.Tasks.IndexFor(service).LeavingByNode;
+        if (byNode.Count == 0)
+            return;
+        var isFirst = discounted.Add(service);
+        foreach (var (id, leaving) in byNode)
+        {
+            if (candidates.Find(id) is not { } node)
+                continue;
+            if (isFirst)
+                node.Discount(leaving);
+            if (Ranks[node.Number] != NodeHeap.Refused)
+                Ranks[node.Number] -= leaving;
+        }
+    }
+
+    /// <summary>Until the old task has ended, both count on the node. So nothing else gets the resources that they share.</summary>
+    private void PlaceOnPredecessors(List<ServiceTask> left, VolumePin? pin, Func<Candidate, bool> isInTier, List<TaskPlacement> placed) =>
+        left.RemoveAll(task =>
+        {
+            var (node, _) = candidates.Predecessors(task, pin).FirstOrDefault(p => isInTier(p.Node) && p.Node.PassesInsteadOf(task, p.Old));
+            if (node is not null)
+                Assign(task, node, placed);
+            return node is not null;
+        });
+
+    private static void Assign(ServiceTask task, Candidate node, List<TaskPlacement> placed)
+    {
+        node.Add(task);
+        placed.Add(new(task.Id, node.Node.Id));
+    }
+
+    /// <summary>Records the refusal if the node does not pass.</summary>
+    private bool Passes(NodeFilter filter, Candidate node, int tasksOfService)
     {
         if (filter.FindRefusal(node, tasksOfService) is not { } refusal)
-            return tasksOfService;
-        refusals[refusal]++;
-        return NodeHeap.Refused;
+            return true;
+        refusals[refusal].Add(node.Node);
+        return false;
     }
 
     private NodeHeap HeapFor(IReadOnlyList<PlacementPreference> preferences)
@@ -90,8 +145,8 @@ internal sealed class GroupScheduler(ClusterState state)
 
     private string Explain(ServiceTask task, VolumePin? pin)
     {
-        var reasons = refusals.Select((count, i) => (count, i)).Where(r => r.count > 0)
-            .OrderByDescending(r => r.count).ThenBy(r => r.i).Select(r => Filter.All[r.i].Explain(task, r.count)).ToList();
+        var reasons = refusals.Select((nodes, i) => (nodes, i)).Where(r => r.nodes.Count > 0)
+            .OrderByDescending(r => r.nodes.Count).ThenBy(r => r.i).Select(r => Filter.All[r.i].Explain(task, r.nodes)).ToList();
         if (pin is not null)
             reasons.Add($"the task stays with its volume {pin.Volume} on node {pin.Node.Description?.Hostname}, unless that is drained");
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";

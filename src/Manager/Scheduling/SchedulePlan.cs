@@ -7,7 +7,8 @@ namespace Orchestrator.Manager.Scheduling;
 /// <summary>
 /// The scheduler: assigns pending tasks to nodes. Of the nodes that pass every filter, it takes those in the emptiest groups of the
 /// service's placement preferences, of these the one with the fewest tasks of the service, then the one with the fewest tasks at all, then
-/// the first by id. A task whose slot has local volumes gets only their node (<see cref="VolumeAffinity"/>).
+/// the first by id. Nodes with a condition come after all others, and nodes on which the slot has failed after those. A task whose slot has
+/// local volumes gets only their node (<see cref="VolumeAffinity"/>).
 /// </summary>
 internal static class SchedulePlan
 {
@@ -23,13 +24,11 @@ internal static class SchedulePlan
         for (int first = 0, end; first < tasks.Length; first = end)
         {
             end = first + 1;
-            while (end < tasks.Length && groups[end] == groups[first])
+            while (end < tasks.Length && groups[end] == groups[first] && HaveSamePenalties(tasks[end], tasks[first]))
                 end++;
             wake = Decision.Earlier(wake, groups[first].PinnedUntil);
-            var before = placed.Count;
-            if (scheduler.Place(groups[first], tasks.AsSpan(first..end), placed) is not { } reason)
+            if (scheduler.Place(groups[first], tasks[first..end], now, placed) is not (var left, { } reason))
                 continue;
-            var left = tasks[(first + placed.Count - before)..end];
             explained.AddRange(left.Where(task => task.Status.Err != reason).Select(task => new TaskExplanation(task.Id, reason)));
         }
 
@@ -40,6 +39,9 @@ internal static class SchedulePlan
             commands.Add(new ExplainTasks(explained) { At = now });
         return new(commands, wake);
     }
+
+    private static bool HaveSamePenalties(ServiceTask a, ServiceTask b) =>
+        ReferenceEquals(a.Penalties, b.Penalties) || (a.Penalties ?? []).SequenceEqual(b.Penalties ?? []);
 
     /// <summary>
     /// Oldest first. But pinned tasks come before all others, so that no other task takes the resources that their predecessors have freed.

@@ -40,10 +40,12 @@ internal static class VolumeAffinity
 
     private static bool MayKeep(ClusterState state, ServiceTask task, ImmutableArray<ServiceTask> slot, Node node)
     {
-        var ofOtherSlots = state.Tasks.IndexFor(task.ServiceId).LiveByNode.GetValueOrDefault(node.Id)
-            - slot.Count(t => t.IsLive && t.OccupiesNode && t.NodeId == node.Id);
+        // A slot counts once during its handover.
+        var index = state.Tasks.IndexFor(task.ServiceId);
+        var ofOtherSlots = index.LiveByNode.GetValueOrDefault(node.Id) - index.LeavingByNode.GetValueOrDefault(node.Id)
+            - (task.AwaitsHandover ? 0 : slot.Count(t => t.IsLive && t.OccupiesNode && t.NodeId == node.Id));
         return node.Spec.Availability != NodeAvailability.Drain && PlacementConstraint.AllHold(task.Spec.Placement, node)
             && Filter.HasPlatform(task.Spec.Placement?.Platforms ?? [], node)
-            && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)ofOtherSlots < max);
+            && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)Math.Max(0, ofOtherSlots) < max);
     }
 }

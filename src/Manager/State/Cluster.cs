@@ -48,6 +48,8 @@ internal sealed class Cluster : ICluster, IStateMachine
 
     public ClusterState Current => current;
 
+    internal LeaderClock Clock { get; } = new();
+
     public ulong? SnapshotInterval => current.Swarm?.Spec.Raft.SnapshotInterval;
 
     /// <summary>

@@ -21,6 +21,15 @@ public sealed record ClusterState
     /// <summary>Index of the last log entry applied.</summary>
     public ulong Index { get; init; }
 
+    /// <summary>The time at which this manager began to lead. Never stored: the control loop sets it in the states that it plans.</summary>
+    internal DateTimeOffset LeadsSince { get; init; }
+
+    /// <summary>
+    /// The start of a period that must not end early. A stored time may be of a former leader, whose clock may have been behind, so such a
+    /// period begins again with each leader, as a lease does in etcd.
+    /// </summary>
+    internal DateTimeOffset CountedFrom(DateTimeOffset stored) => stored > LeadsSince ? stored : LeadsSince;
+
     public Swarm? Swarm { get; init; }
 
     /// <summary>

@@ -104,7 +104,7 @@ public static class ExecPlan
 
     /// <summary>Explains why a program cannot be executed at any of the paths where it was looked for.</summary>
     /// <param name="tried">For each path the errno of executing the program, and of looking whether it exists (0: it does).</param>
-    internal static RuntimeException Missing(string program, List<(long Exec, long Seen)> tried, Exception? inner)
+    public static RuntimeException Missing(string program, List<(long Exec, long Seen)> tried, Exception? inner)
     {
         if (tried.Any(t => t.Exec == Errno.EACCES && t.Seen == 0))
             return new RuntimeException($"exec: \"{program}\": permission denied", inner) { ExitCode = 126 };
@@ -121,7 +121,7 @@ public static class ExecPlan
         { ExitCode = 127 };
     }
 
-    internal static ImmutableArray<string> Candidates(OciProcess process)
+    public static ImmutableArray<string> Candidates(OciProcess process)
     {
         var program = process.Args[0];
         if (program.Contains('/', StringComparison.Ordinal))

@@ -82,6 +82,9 @@ public static class ConditionTypes
     /// <summary>Work of the daemon fails again and again.</summary>
     public const string RepeatedFailure = "RepeatedFailure";
 
+    /// <summary>Whether a new task is likely to fail, or to be cut off, on a node with this condition. Such nodes come last.</summary>
+    public static bool ImpairsTasks(string type) => type is DiskPressure or TunnelDown or NetworkBroken or FirewallBlocks;
+
     /// <summary>The types of this release.</summary>
     public static IReadOnlyList<string> All { get; } =
     [

@@ -11,6 +11,21 @@ namespace Orchestrator.Shared.Model;
 public sealed record ServiceExtension
 {
     public IReadOnlyList<ServiceDependency> DependsOn { get; init => field = value ?? []; } = [];
+
+    /// <summary>Labels can say the same: read it through <see cref="Rules.CanaryLabels.Effective"/>.</summary>
+    public CanaryConfig? Canary { get; init; }
+
+    [JsonIgnore] public bool IsEmpty => this is { DependsOn.Count: 0, Canary: null };
+}
+
+/// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>
+public sealed record CanaryConfig
+{
+    /// <summary>The number of slots, or of nodes for a global service.</summary>
+    public ulong Replicas { get; init; }
+
+    /// <summary>The time after which the update goes on by itself. Zero: it waits for <c>service promote</c>.</summary>
+    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan For { get; init; }
 }
 
 /// <summary>A service that must meet a condition before the tasks of another service start.</summary>

@@ -16,6 +16,8 @@ public sealed record Service
     public ServiceSpec? PreviousSpec { get; init; }
     public ServiceEndpoint Endpoint { get => field ?? new(); init; } = new();
     public UpdateStatus? UpdateStatus { get; init; }
+    /// <summary>An operator has paused the service's updates: no task is replaced for a change of its spec. Not in Docker's API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool UpdatesPaused { get; init; }
     /// <summary>Set for jobs only.</summary>
     public JobStatus? JobStatus { get; init; }
     /// <summary>Filled in for <c>GET /services?status=true</c> only; never stored.</summary>
@@ -64,10 +66,22 @@ public sealed record UpdateStatus
     public DateTimeOffset? CompletedAt { get; init; }
     public string? Message { get; init; }
 
+    /// <summary>The update was paused and goes on. Not in Docker's API, like the three members below.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsResumed { get; init; }
+
+    /// <summary>The time at which the leader learned of that. Failures of tasks that are older do not pause the update again.</summary>
+    public DateTimeOffset? ResumedAt { get; init; }
+
+    /// <summary>The time from which all canary tasks have run and the other slots wait.</summary>
+    public DateTimeOffset? CanarySince { get; init; }
+
+    /// <summary>The update is past its canary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPromoted { get; init; }
+
     /// <summary>The update or its rollback is in progress.</summary>
     [JsonIgnore] public bool IsInProgress => State is UpdateState.Updating or UpdateState.RollbackStarted;
 
-    /// <summary>The update or its rollback has stopped after a failure.</summary>
+    /// <summary>The update or its rollback has stopped, after a failure or on request.</summary>
     [JsonIgnore] public bool IsPaused => State is UpdateState.Paused or UpdateState.RollbackPaused;
 
     /// <summary>The update or its rollback has reached its end.</summary>

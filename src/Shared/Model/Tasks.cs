@@ -77,6 +77,30 @@ public sealed record ServiceTask
     /// <summary>Set when the task replaces one on a drained or unresponsive node.</summary>
     [JsonPropertyName("Relief")]
     public TaskReplacement? Replaces { get; init; }
+
+    /// <summary>Set when the task is prepared while the slot's old task still serves, and must not run beside it.</summary>
+    public TaskHandover? Handover { get; init; }
+
+    /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null if there is none.</summary>
+    public IReadOnlyList<NodePenalty>? Penalties { get; init; }
+}
+
+/// <summary>
+/// The order of a <c>stop-first</c> replacement: the new task is prepared, then the old one stops, then the new one starts. So the new
+/// task may be placed on the resources and host ports that the old one still holds.
+/// </summary>
+public sealed record TaskHandover
+{
+    /// <summary>Old tasks of other slots that stop too, because the new task needs more than its own slot frees.</summary>
+    public IReadOnlyList<TaskId> Evicts { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>A node that the scheduler takes last for a task, because the slot's earlier tasks could not start there.</summary>
+public sealed record NodePenalty
+{
+    [JsonPropertyName("NodeID")] public NodeId NodeId { get; init; }
+    public int Failures { get; init; }
+    public DateTimeOffset Until { get; init; }
 }
 
 /// <summary>
@@ -106,6 +130,12 @@ public sealed record ServiceTaskStatus
     public DateTimeOffset? NextAttempt { get; init; }
     /// <summary>The reason why the failed step is not retried. Filled in by the API, never stored.</summary>
     public string? GivenUp { get; init; }
+    /// <summary>
+    /// The time from the task's first report as running to this report, by its node's clock. Zero if it never ran, or if a manager of an
+    /// older release stored the report.
+    /// </summary>
+    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan RanFor { get; init; }
     /// <summary>Whether the container has been started and its <c>post_start</c> hooks have not ended yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsHooks { get; init; }
     /// <summary>Whether the task has no health check, and is starting only because its program has not opened its ports yet.</summary>

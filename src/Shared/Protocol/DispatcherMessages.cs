@@ -107,6 +107,9 @@ public sealed record TaskAssignment
     /// <summary>The ports on which another task of the service listens or listened, on whichever node, such as <c>80/tcp</c>.</summary>
     public IReadOnlyList<string> OthersListen { get; init => field = value ?? []; } = [];
 
+    /// <summary>For a task that has to stop: its service's present grace period, if that differs from the task's own.</summary>
+    public TimeSpan? StopGracePeriod { get; init; }
+
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
 }
 

@@ -136,8 +136,9 @@ internal sealed class Invariants
     {
         foreach (var service in now.Services.Values)
         {
-            // The replacement of a task on a drained node exists beside it until it runs.
+            // The replacement of a task on a drained node exists beside it until it runs, and a handover until the old task stops.
             var live = now.Tasks.Scan().Where(t => t.ServiceId == service.Id && t.DesiredState <= TaskState.Running && t.Replaces is null)
+                .Where(t => t is not { Handover: not null, DesiredState: TaskState.Ready })
                 .GroupBy(t => (t.Slot, Node: service.Spec.Mode.Global is null ? default : t.NodeId)).ToList();
             var perSlot = service.Spec.UpdateConfig?.Order == "start-first" || service.PreviousSpec?.UpdateConfig?.Order == "start-first"
                 ? 3

@@ -113,7 +113,7 @@ internal sealed class Scene
             At = Now, Rules = rules,
         });
 
-    /// <summary>The nodes, or this one, obey: what is to run runs, what is to stop has stopped.</summary>
+    /// <summary>The nodes, or this one, obey: what is to run runs, what is to stop has stopped, a handover is prepared.</summary>
     internal void Obey(NodeId? node = null)
     {
         foreach (var task in Tasks.Where(
@@ -123,6 +123,8 @@ internal sealed class Scene
                 Report(task, TaskState.Shutdown);
             else if (task.DesiredState == TaskState.Running && task.Status.State < TaskState.Running)
                 Report(task, TaskState.Running);
+            else if (task.Handover is not null && task.Status.State < TaskState.Ready)
+                Report(task, TaskState.Ready);
         }
     }
 

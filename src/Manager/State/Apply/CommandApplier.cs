@@ -104,6 +104,7 @@ internal static class CommandApplier
             case ForceNewCluster force: NodeSteps.ForceNewCluster(draft, force); break;
             case CreateService create: ServiceSteps.Create(draft, create); break;
             case UpdateService update: ServiceSteps.Update(draft, update); break;
+            case ControlUpdate control: UpdateSteps.Control(draft, control); break;
             case RemoveService remove: ServiceSteps.Remove(draft, remove); break;
             case SetUpdateStatus set: ServiceSteps.SetUpdateStatus(draft, set); break;
             case RollBackService back: ServiceSteps.RollBack(draft, back); break;

@@ -21,7 +21,8 @@ internal static class LoginSteps
     /// <param name="service">The service before its update.</param>
     internal static void Update(Draft draft, Service service, ServiceSpec next)
     {
-        if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login))
+        if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login)
+            && !UpdateSteps.Continues(draft, service, next))
             draft.Put(StoredKinds.RegistryLogins,
                 (login.For(service, next.TaskTemplate) ?? login.Current(service)) with { Previous = login.Current(service) });
     }

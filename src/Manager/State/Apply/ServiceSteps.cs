@@ -48,8 +48,7 @@ internal static class ServiceSteps
                 PayloadSteps.Resolve(draft, container, "");
             if (draft.Refused is not null)
                 return;
-            Replace(draft, service, previous,
-                new() { State = UpdateState.RollbackStarted, StartedAt = draft.At, Message = "manually requested rollback" });
+            Replace(draft, service, previous, UpdateSteps.ManualRollback(draft));
             LoginSteps.RollBack(draft, service);
             return;
         }
@@ -110,7 +109,7 @@ internal static class ServiceSteps
     internal static void SetUpdateStatus(Draft draft, SetUpdateStatus command)
     {
         if (Current(draft, command.Id, command.SpecVersion) is { } service)
-            draft.Record(service with { UpdateStatus = command.Status });
+            draft.Record(service with { UpdateStatus = UpdateSteps.KeepPromotion(service.UpdateStatus, command.Status) });
     }
 
     internal static void RollBack(Draft draft, RollBackService command)
@@ -177,12 +176,14 @@ internal static class ServiceSteps
                 spec = spec with { EndpointSpec = service.Spec.EndpointSpec }; // the order of a task's host ports is compared with it
         }
 
+        var continues = status is null && UpdateSteps.Continues(draft, service, spec);
         draft.Put(service with
         {
             Spec = spec with { TaskTemplate = template },
-            PreviousSpec = service.Spec,
+            PreviousSpec = continues ? service.PreviousSpec : service.Spec,
             SpecVersion = draft.Version,
-            UpdateStatus = spec.Mode.IsJob ? null : status,
+            UpdateStatus = spec.Mode.IsJob ? null : continues ? UpdateSteps.Continue(service, spec) : status,
+            UpdatesPaused = service.UpdatesPaused && status is null, // a rollback does not wait
             // A job runs again when its template changes, which --force does, too. When only its counts change, the present run continues.
             JobStatus = isKept ? service.JobStatus : Run(draft, spec),
         });

@@ -54,7 +54,7 @@ internal static class SpecReferences
                     ? PayloadSteps.Resolve(draft, WithoutEmpty(container), where)
                     : null,
             },
-            Orch = spec.Orch is { DependsOn.Count: > 0 } ? spec.Orch : null,
+            Orch = spec.Orch is { IsEmpty: false } ? spec.Orch : null,
             EndpointSpec = endpoint with
             {
                 Mode = string.IsNullOrEmpty(endpoint.Mode) ? "vip" : endpoint.Mode,

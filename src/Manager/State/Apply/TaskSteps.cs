@@ -12,6 +12,9 @@ internal static class TaskSteps
     /// <summary>As JSON reads it, so that the leader, which does not parse its own turns, stores the same as the others.</summary>
     private static readonly NodeId NoNode = new("");
 
+    /// <summary>JSON has durations as 64 bits of nanoseconds.</summary>
+    private const long MaxRunTicks = long.MaxValue / TimeSpan.NanosecondsPerTick;
+
     internal static void Create(Draft draft, CreateTasks command)
     {
         foreach (var plan in command.Tasks)
@@ -19,22 +22,27 @@ internal static class TaskSteps
             if (!draft.Services.TryGetValue(plan.ServiceId, out var service) || service.PendingDelete
                 || service.SpecVersion.Index != plan.SpecVersion || draft.FindTask(plan.Id) is not null)
                 continue;
+            var model = plan.TemplateOf is { } id ? draft.FindTask(id) : null;
+            if (plan.TemplateOf is not null && model?.ServiceId != service.Id)
+                continue;
             draft.Put(null, new ServiceTask
             {
                 Id = plan.Id,
                 CreatedAt = draft.At,
-                Spec = service.Spec.TaskTemplate,
+                Spec = model?.Spec ?? service.Spec.TaskTemplate,
                 ServiceId = service.Id,
                 ServiceName = service.Spec.Name,
                 Name = TaskName(service.Spec.Name, plan),
-                SpecVersion = service.SpecVersion,
+                SpecVersion = model?.SpecVersion ?? service.SpecVersion,
                 Slot = plan.Slot,
                 NodeId = plan.NodeId.Value is { Length: > 0 } ? draft.Nodes.GetValueOrDefault(plan.NodeId)?.Id ?? plan.NodeId : NoNode,
                 DesiredState = plan.DesiredState,
                 NotBefore = plan.NotBefore,
                 Replaces = plan.Replaces,
+                Handover = TaskCompaction.Compact(plan.Handover),
+                Penalties = plan.Penalties,
                 JobIteration = service.JobStatus?.JobIteration,
-                HostPorts = HostPorts(service.Spec),
+                HostPorts = model?.HostPorts ?? HostPorts(service.Spec),
                 Status = new() { Timestamp = draft.At, State = TaskState.New, Message = "created" },
             });
         }
@@ -139,16 +147,22 @@ internal static class TaskSteps
                     continue;
                 var container = update.Status.ContainerStatus ?? task.Status.ContainerStatus;
                 var listens = update.Status.Listens.Count > 0 ? update.Status.Listens : task.Status.Listens;
+                var ranFor = draft.Has(ClusterCapabilities.SingleClockDurations) ? RanFor(task.Status, update.Status) : default;
                 draft.Put(task, task with
                 {
                     Status = TaskCompaction.Compact(draft.Has(ClusterCapabilities.TaskNetworkStatus)
-                        ? update.Status with { ContainerStatus = container, Listens = listens }
-                        : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false }),
+                        ? update.Status with { ContainerStatus = container, Listens = listens, RanFor = ranFor }
+                        : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false, RanFor = ranFor }),
                     RunningSince = task.RunningSince ?? (update.Status.State == TaskState.Running ? draft.At : null),
                 });
             }
         }
     }
+
+    /// <summary>Both timestamps are the node's. A clock that was set back counts as one that stood still.</summary>
+    private static TimeSpan RanFor(ServiceTaskStatus stored, ServiceTaskStatus reported) => stored.State != TaskState.Running
+        ? TimeSpan.Zero
+        : TimeSpan.FromTicks(Math.Min(stored.RanFor.Ticks + Math.Max(0, (reported.Timestamp - stored.Timestamp).Ticks), MaxRunTicks));
 
     internal static IReadOnlyList<PortConfig> HostPorts(ServiceSpec spec) =>
         TaskCompaction.Compact((spec.EndpointSpec?.Ports ?? []).Where(p => p.PublishMode == "host"));

@@ -13,6 +13,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RemoveNode), "node-remove")]
 [JsonDerivedType(typeof(CreateService), "service-create")]
 [JsonDerivedType(typeof(UpdateService), "service-update")]
+[JsonDerivedType(typeof(ControlUpdate), "service-control-update")]
 [JsonDerivedType(typeof(RemoveService), "service-remove")]
 [JsonDerivedType(typeof(CreateNetwork), "network-create")]
 [JsonDerivedType(typeof(RemoveNetwork), "network-remove")]

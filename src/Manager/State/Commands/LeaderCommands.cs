@@ -30,7 +30,14 @@ internal sealed record CreateTasks(IReadOnlyList<NewTask> Tasks) : Command
 /// <param name="Replaces">The task on a drained or silent node that is stopped when this one runs.</param>
 internal sealed record NewTask(
     TaskId Id, ServiceId ServiceId, ulong SpecVersion, int Slot, NodeId NodeId, TaskState DesiredState, DateTimeOffset? NotBefore = null,
-    [property: JsonPropertyName("Relief")] TaskReplacement? Replaces = null);
+    [property: JsonPropertyName("Relief")] TaskReplacement? Replaces = null)
+{
+    public TaskHandover? Handover { get; init; }
+    public IReadOnlyList<NodePenalty>? Penalties { get; init; }
+
+    /// <summary>A task whose version the new one gets instead of the spec's, because the update has not reached the slot.</summary>
+    public TaskId? TemplateOf { get; init; }
+}
 
 /// <summary>Changes desired states, which only ever move forward.</summary>
 internal sealed record SetDesiredStates(IReadOnlyList<DesiredChange> Tasks) : Command

@@ -22,6 +22,7 @@ internal static class Preflight
             UpdateSwarm update => SwarmValidation.CheckSpec(update.Spec),
             CreateService create => Service(state, create.Spec, null),
             UpdateService { Rollback: false } update => Service(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
+            ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),

@@ -7,5 +7,6 @@ internal static class NodeLoss
 {
     /// <summary>The time at which the tasks of a node that is down are replaced; null: at once.</summary>
     internal static DateTimeOffset? ReplacedAt(ClusterState state, Node node) =>
-        node.Status.SilentSince + (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter;
+        (node.Status.SilentSince is { } since ? state.CountedFrom(since) : default(DateTimeOffset?))
+            + (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter;
 }

@@ -35,19 +35,14 @@ internal static class RestartRule
 
     /// <summary>Whether a task that ended by itself is followed by another one.</summary>
     /// <param name="slot">All tasks of the slot, oldest first.</param>
-    internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot, DateTimeOffset at)
+    internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot)
     {
         if (task.Status.RangeTaken)
             return true;
         var policy = task.Spec.RestartPolicy ?? new();
         if (policy.Condition == RestartCondition.None || IsDone(task))
             return false;
-        if (policy.MaxAttempts is not ({ } max and > 0))
-            return true;
-        var restarts = Restarts(slot, task);
-        if (policy.Window is { } window && window > TimeSpan.Zero)
-            restarts = restarts.Where(t => t.CreatedAt > at - window);
-        return (ulong)restarts.Count() < max;
+        return policy.MaxAttempts is not ({ } max and > 0) || CountRestarts(slot, task, policy.Window ?? TimeSpan.Zero) < max;
     }
 
     /// <summary>
@@ -55,10 +50,22 @@ internal static class RestartRule
     /// </summary>
     internal static bool MayMove(ServiceTask task) => task.Spec.RestartPolicy?.Condition != RestartCondition.None;
 
-    /// <summary>The tasks of this spec version that were made because the one before ended by itself.</summary>
-    private static IEnumerable<ServiceTask> Restarts(IReadOnlyList<ServiceTask> slot, ServiceTask task)
+    /// <summary>
+    /// Counts the tasks of this spec version that were made because the one before ended by itself. Only the time in which tasks ran uses
+    /// up the window: if delays did, a window shorter than the delays would never hold enough attempts, and the limit would have no effect.
+    /// </summary>
+    private static ulong CountRestarts(IReadOnlyList<ServiceTask> slot, ServiceTask task, TimeSpan window)
     {
         var same = slot.Where(t => t.SpecVersion == task.SpecVersion).ToList();
-        return same.Skip(1).Where((_, i) => WasAttempt(same[i]));
+        var (count, ran) = (0UL, TimeSpan.Zero);
+        for (var i = same.Count - 1; i > 0; i--)
+        {
+            ran += same[i].Status.State.IsTerminal() ? same[i].RunTime : TimeSpan.Zero;
+            if (window > TimeSpan.Zero && ran >= window)
+                break;
+            count += WasAttempt(same[i - 1]) ? 1UL : 0;
+        }
+
+        return count;
     }
 }

@@ -7,6 +7,8 @@ namespace Orchestrator.Manager.State.Rules;
 /// </summary>
 internal static class ServiceDefaults
 {
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
+
     private static readonly UpdateConfig Update = new()
     {
         Parallelism = 1,
@@ -27,7 +29,7 @@ internal static class ServiceDefaults
                 ContainerSpec = template.ContainerSpec is { } container
                     ? container with
                     {
-                        StopGracePeriod = container.StopGracePeriod ?? TimeSpan.FromSeconds(10),
+                        StopGracePeriod = container.StopGracePeriod ?? GracePeriod,
                         Isolation = container.Isolation is null or "" ? "default" : container.Isolation,
                         DnsConfig = container.DnsConfig ?? new DnsConfig(),
                     }
@@ -57,6 +59,12 @@ internal static class ServiceDefaults
             },
         };
     }
+
+    /// <summary>The service's grace period if it differs from the task's. It holds for the tasks that the change replaces, too.</summary>
+    internal static TimeSpan? ChangedGracePeriod(Service? service, ServiceTask task) =>
+        service?.Spec.TaskTemplate.ContainerSpec is { } now && now.StopGracePeriod != task.Spec.ContainerSpec?.StopGracePeriod
+            ? now.StopGracePeriod ?? GracePeriod
+            : null;
 
     private static UpdateConfig Filled(UpdateConfig? config) => config is null
         ? Update

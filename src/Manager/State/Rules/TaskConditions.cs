@@ -19,6 +19,14 @@ internal static class TaskConditions
         /// <summary>No host has anything of it: it never reached one, or it has ended there. Until then it holds its addresses.</summary>
         internal bool IsGone => !task.IsLive && !task.OccupiesNode;
 
+        /// <summary>It is prepared, or on its way there, and starts only after the slot's old task has ended.</summary>
+        internal bool AwaitsHandover => task is { Handover: not null, DesiredState: TaskState.Ready };
+
+        /// <summary>The time for which a task ran before it ended; zero if it never ran. Both ends are of one clock.</summary>
+        internal TimeSpan RunTime => task.Status.RanFor > TimeSpan.Zero ? task.Status.RanFor
+            : task.UpdatedAt > task.RunningSince ? task.UpdatedAt - task.RunningSince.Value
+            : TimeSpan.Zero;
+
         /// <summary>Its container was started and its hooks have ended, or it has completed.</summary>
         internal bool HasStarted => task.Status.State switch
         {

@@ -23,6 +23,15 @@ internal sealed record ServiceTasks
     /// <summary>The number of live tasks that occupy each node.</summary>
     internal BTreeMap<NodeId, int> LiveByNode { get; private init; } = BTreeMap<NodeId, int>.Empty;
 
+    /// <summary>The part of <see cref="LiveByNode"/> whose slots have a task that awaits its handover.</summary>
+    internal BTreeMap<NodeId, int> LeavingByNode { get; private init; } = BTreeMap<NodeId, int>.Empty;
+
+    /// <summary>The number of slots with a task that is not being removed. Their numbers can have gaps.</summary>
+    internal int HeldSlots { get; private init; }
+
+    /// <summary>The slots with a task that awaits its handover and evicts tasks of other slots.</summary>
+    internal BTreeMap<SlotId, int> EvictingSlots { get; private init; } = BTreeMap<SlotId, int>.Empty;
+
     /// <summary>The number of tasks on each network that are not gone.</summary>
     internal BTreeMap<NetworkId, int> ByNetwork { get; private init; } = BTreeMap<NetworkId, int>.Empty;
 
@@ -56,12 +65,30 @@ internal sealed record ServiceTasks
             Counts = counts,
             Templates = ImmutableCollectionsMarshal.AsImmutableArray(templates).RemoveAll(static t => t.Tasks.All == 0),
             LiveByNode = Count(LiveByNode, static t => t.IsLive && t.OccupiesNode ? t.NodeId : null, before, after, batch),
+            LeavingByNode = CountLeaving(CountLeaving(LeavingByNode, old, -1, batch), tasks, 1, batch),
+            HeldSlots = HeldSlots - (IsHeld(old) ? 1 : 0) + (IsHeld(tasks) ? 1 : 0),
+            EvictingSlots = Count(
+                EvictingSlots, static t => t is { AwaitsHandover: true, Handover.Evicts.Count: > 0 } ? SlotId.For(t) : null, before, after,
+                batch),
             ByNetwork = CountNetworks(before, after, batch),
             PreparedSlots =
                 Count(PreparedSlots, static t => t.DesiredState == TaskState.Ready ? SlotId.For(t) : null, before, after, batch),
             SlotsWithErrors =
                 Count(SlotsWithErrors, static t => t.Status.Err is { Length: > 0 } ? SlotId.For(t) : null, before, after, batch),
         };
+    }
+
+    /// <summary>See <see cref="HeldSlots"/>.</summary>
+    internal static bool IsHeld(ImmutableArray<ServiceTask> slot) => slot.Any(static t => t.DesiredState < TaskState.Remove);
+
+    private static BTreeMap<NodeId, int> CountLeaving(
+        BTreeMap<NodeId, int> counts, ImmutableArray<ServiceTask> slot, int sign, EditBatch batch)
+    {
+        if (!slot.Any(static t => t.AwaitsHandover))
+            return counts;
+        foreach (var task in slot.Where(static t => t is { IsLive: true, OccupiesNode: true, AwaitsHandover: false }))
+            counts = counts.AddCount(task.NodeId, sign, batch);
+        return counts;
     }
 
     private static ImmutableArray<ServiceTask> Replace(ImmutableArray<ServiceTask> tasks, ServiceTask? before, ServiceTask? after)

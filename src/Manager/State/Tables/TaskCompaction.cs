@@ -16,6 +16,7 @@ internal static class TaskCompaction
         "finished", "shutdown");
 
     private static readonly TaskPortStatus NoPorts = new();
+    private static readonly TaskHandover NoEvictions = new();
 
     /// <summary>For a task of a snapshot. The state has the snapshot's nodes, networks and services already.</summary>
     /// <param name="versions">The versions that earlier tasks have.</param>
@@ -32,10 +33,13 @@ internal static class TaskCompaction
             ServiceName = service?.Spec.Name == task.ServiceName ? service.Spec.Name : task.ServiceName,
             NodeId = state.Nodes.GetValueOrDefault(task.NodeId)?.Id ?? task.NodeId,
             HostPorts = Compact(task.HostPorts),
+            Handover = Compact(task.Handover),
             Status = Compact(task.Status),
             NetworksAttachments = Compact(task.NetworksAttachments, task.Spec, state.Networks),
         };
     }
+
+    internal static TaskHandover? Compact(TaskHandover? handover) => handover is { Evicts.Count: 0 } ? NoEvictions : handover;
 
     internal static ServiceTaskStatus Compact(ServiceTaskStatus status) => status with
     {

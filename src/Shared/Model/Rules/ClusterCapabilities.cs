@@ -123,6 +123,38 @@ public static class ClusterCapabilities
         StoredMembers = ["Service.VolumeLocations"],
     });
 
+    /// <summary>An older leader would start a prepared task beside the one that it is to follow.</summary>
+    public static ClusterCapability Handovers { get; } = Add(new("a task that is prepared before the old one stops", Release11, Managers)
+    {
+        StoredMembers = ["Handover"],
+    });
+
+    /// <summary>An older leader removes every slot whose number is above the number of replicas.</summary>
+    public static ClusterCapability SlotGaps { get; } = Add(new("the choice of the slots to remove", Release11, Managers));
+
+    public static ClusterCapability NodePenalties { get; } = Add(new("the memory of nodes' failures", Release11, Managers)
+    {
+        StoredMembers = ["Penalties"],
+    });
+
+    /// <summary>Apply measures a task's run by its node's clock, and leaves the start of a rollback to the leader's.</summary>
+    public static ClusterCapability SingleClockDurations { get; } = Add(new("a duration by one clock", Release11, Managers)
+    {
+        StoredMembers = ["Status.RanFor"],
+    });
+
+    /// <summary>An update survives changes that leave its tasks alone, and slots that it has not reached keep their template.</summary>
+    public static ClusterCapability ResumableUpdates { get; } = Add(new("pausing, resuming or promoting an update", Release11, Managers)
+    {
+        StoredMembers = ["(kind=service-control-update)", "Service.UpdatesPaused", "IsResumed", "ResumedAt", "TemplateOf"],
+    });
+
+    public static ClusterCapability Canaries { get; } = Add(new("a canary", Release11, Managers)
+    {
+        IsUsedBy = spec => CanaryLabels.Effective(spec) is not null,
+        StoredMembers = ["Orch.Canary", "CanarySince", "IsPromoted"],
+    });
+
     /// <summary>A node's description holds the memory that its cgroup allows the daemon.</summary>
     public static ClusterCapability HeapLimits { get; } = Add(new("a daemon's limit of memory", Release11, Managers)
     {

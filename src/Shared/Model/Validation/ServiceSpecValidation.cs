@@ -30,6 +30,7 @@ public static class ServiceSpecValidation
             "a job has no rollback config: when it changes, the whole job runs again");
         Rollout(found, spec.UpdateConfig, "UpdateConfig");
         Rollout(found, spec.RollbackConfig, "RollbackConfig");
+        CanaryValidation.Check(found, spec);
         Endpoint(found, spec);
         found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",
             $"the label {DeregistrationDelay.Label} must be a duration of at most {DeregistrationDelay.Max.Minutes}m, such as 20s");

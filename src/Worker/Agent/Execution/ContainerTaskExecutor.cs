@@ -116,6 +116,10 @@ internal sealed class ContainerTaskExecutor(
         {
             await CreateMissingNetworksAsync(task.Task, stop);
             await containers.CreateAsync(request, name, files, stop);
+
+            // The slot's old task is stopped on the report that this one is prepared.
+            if (task.Task.Handover is not null && await containers.Content.FindStartProblemAsync(name, stop) is { } problem)
+                throw new TaskFailedException(problem);
         }
         catch (Exception e) when (e is ImageException or InvalidContainerException or ContainerConflictException or NetworkException
             or IOException or UnauthorizedAccessException)

@@ -78,7 +78,7 @@ internal sealed partial class TaskRunner
     private async Task<TaskContainerStatus?> StopContainerAsync(CancellationToken stop)
     {
         await EndHooksAsync();
-        var grace = assignment.Task.Spec.ContainerSpec?.StopGracePeriod ?? TaskContainerPlan.DefaultGrace;
+        var grace = assignment.StopGracePeriod ?? assignment.Task.Spec.ContainerSpec?.StopGracePeriod ?? TaskContainerPlan.DefaultGrace;
         if (Hooks.PreStop.Count > 0 && !preStopped)
         {
             preStopped = true; // once, even if the stop fails and is tried again; only a restarted daemon runs the hooks again

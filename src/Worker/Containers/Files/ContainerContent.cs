@@ -3,6 +3,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images.Unpack;
@@ -117,6 +118,21 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         var (directory, layers, mountPoints) = await LayersAsync(container, stop);
         var ids = new OwnerMapper(container.Remap);
         return await Task.Run(() => new LayerChanges(directory.Upper, layers, mountPoints, ids).All(), stop);
+    }
+
+    /// <summary>See <see cref="StartCheck"/>.</summary>
+    internal async Task<string?> FindStartProblemAsync(string reference, CancellationToken stop)
+    {
+        var container = index.Find(reference).Snapshot.Container;
+        var (_, layers, mountPoints) = await LayersAsync(container, stop);
+        var config = container.Config;
+        var process = new OciProcess
+        {
+            Args = [.. config.Entrypoint ?? [], .. config.Cmd ?? []],
+            Env = [.. config.Env],
+            Cwd = string.IsNullOrEmpty(config.WorkingDir) ? "/" : config.WorkingDir,
+        };
+        return new StartCheck(layers, mountPoints).FindProblem(process, config.User);
     }
 
     /// <summary>Writes the whole root file system as a tar, volumes left out.</summary>

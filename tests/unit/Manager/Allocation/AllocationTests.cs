@@ -282,6 +282,8 @@ public sealed class AllocationTests
         scene.Obey();
         scene.Update(id, s => Scene.On(s, "back"));
         scene.Settle();
+        scene.Obey();
+        scene.Settle();
         Assert.Equal([front, back], Virtual(id).Select(v => v.Network));
         scene.Obey();
         scene.Settle();
@@ -323,6 +325,8 @@ public sealed class AllocationTests
             scene.Obey();
             given.Add(scene.Tasks.Single(t => t.DesiredState == TaskState.Running).NetworksAttachments[0].Addresses[0]);
             scene.Update(id, s => s with { TaskTemplate = s.TaskTemplate with { ForceUpdate = round } });
+            scene.Settle();
+            scene.Obey();
             scene.Settle();
             scene.Obey();
         }

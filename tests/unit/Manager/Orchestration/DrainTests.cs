@@ -202,6 +202,8 @@ public sealed class DrainTests
             : VolumeAffinityTests.WithMount(spec, new() { Type = mount, Source = source, Target = "/data", ReadOnly = readOnly }));
         Set(One, NodeAvailability.Drain);
         var next = scene.Tasks.Single(t => t.NodeId == Two);
+        scene.Report(next, TaskState.Ready);
+        scene.Settle();
         Assert.Equal(
             stopsFirst ? (TaskState.Shutdown, TaskState.Ready) : (TaskState.Running, TaskState.Running),
             (Now(old).DesiredState, next.DesiredState));
@@ -216,6 +218,7 @@ public sealed class DrainTests
         RunOne(Exclusive);
         Set(One, NodeAvailability.Drain);
         scene.Do(new SetNodeState(One, NodeState.Down, "silent", scene.Now) { At = scene.Now, Rules = 8 });
+        scene.Obey(Two);
         scene.Advance(29);
         scene.Settle();
         Assert.Equal(TaskState.Ready, scene.Tasks.Single(t => t.NodeId == Two).DesiredState);

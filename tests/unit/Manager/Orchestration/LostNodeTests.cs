@@ -102,6 +102,8 @@ public sealed class LostNodeTests
             {
                 if (task.DesiredState > TaskState.Running)
                     scene.Report(task, TaskState.Shutdown);
+                else if (task.DesiredState == TaskState.Ready)
+                    scene.Report(task, TaskState.Ready);
                 else if (task.DesiredState == TaskState.Running && task.Status.State < TaskState.Running)
                     scene.Report(task, TaskState.Running);
             }

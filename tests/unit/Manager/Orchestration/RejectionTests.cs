@@ -71,12 +71,12 @@ public sealed class RejectionTests
     }
 
     [Theory]
-    [InlineData("stop-first", "continue", RestartCondition.Any, UpdateState.Completed, 11, 13)]
+    [InlineData("stop-first", "continue", RestartCondition.Any, UpdateState.Updating, 11, 13)]
     [InlineData("start-first", "continue", RestartCondition.Any, UpdateState.Updating, 11, 13)]
     [InlineData("start-first", "continue", RestartCondition.None, UpdateState.Completed, 1, 1)]
     [InlineData("stop-first", "continue", RestartCondition.None, UpdateState.Completed, 1, 1)]
-    [InlineData("stop-first", "pause", RestartCondition.Any, UpdateState.Paused, 11, 13)]
-    [InlineData("start-first", "rollback", RestartCondition.Any, UpdateState.RollbackCompleted, 1, 1)]
+    [InlineData("stop-first", "pause", RestartCondition.Any, UpdateState.Paused, 3, 3)]
+    [InlineData("start-first", "rollback", RestartCondition.Any, UpdateState.RollbackCompleted, 3, 3)]
     public void An_update_that_fails_tries_no_oftener_than_the_policy_says(
         string order, string onFailure, RestartCondition condition, UpdateState state, int min, int max)
     {
@@ -86,11 +86,10 @@ public sealed class RejectionTests
         Assert.Null(scene.Update(id, s => Scene.WithImage(s, "bad:1")).Refusal);
         Pass(0);
         Assert.NotEmpty(rejected);
-        Assert.Equal(state, scene.State.Services[id].UpdateStatus!.State);
         Pass(60);
+        Assert.Equal(state, scene.State.Services[id].UpdateStatus!.State);
         Assert.InRange(rejected.Count, min, max);
-        Assert.Equal(
-            order == "start-first", scene.Tasks.Any(t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running }));
+        Assert.Single(scene.Tasks, t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running });
     }
 
     [Theory]

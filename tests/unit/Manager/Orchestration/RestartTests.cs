@@ -74,6 +74,7 @@ public sealed class RestartTests
         for (var i = 0; i < 8; i++)
         {
             FailOnce();
+            scene.Obey();
             scene.Advance(6);
             scene.Settle();
         }

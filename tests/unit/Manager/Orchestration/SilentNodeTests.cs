@@ -134,6 +134,8 @@ public sealed class SilentNodeTests
         scene.Update(id, s => Scene.WithImage(s, "web:2"));
         scene.Settle();
         Return();
+        scene.Obey();
+        scene.Settle();
         Assert.Equal(TaskState.Ready, scene.Tasks.Single(t => t.Spec.ContainerSpec!.Image == "web:2").DesiredState);
         scene.Obey();
         scene.Settle();

@@ -46,15 +46,15 @@ public sealed class UpdateEvictionTests
     }
 
     [Theory]
-    [InlineData("stop-first", 2)]
-    [InlineData("start-first", 3)]
-    public void A_version_that_fits_nowhere_replaces_no_more_than_one_task_and_the_status_says_why(string order, int left)
+    [InlineData("stop-first")]
+    [InlineData("start-first")]
+    public void A_version_that_fits_nowhere_stops_no_task_and_the_status_says_why(string order)
     {
         Run(Scene.Spec("web", 3) with { UpdateConfig = new() { Order = order, Parallelism = 1 } });
         scene.Update(
             id, s => s with { TaskTemplate = s.TaskTemplate with { Placement = new() { Constraints = ["node.labels.no==such"] } } });
         Proceed(() => { });
-        Assert.Equal(left, Running("web:1"));
+        Assert.Equal(3, Running("web:1"));
         Assert.Equal(UpdateState.Updating, Status.State);
         Assert.StartsWith("update waits for a node for web.1 (no suitable node (scheduling constraints not satisfied on 1 node",
             Status.Message, StringComparison.Ordinal);
@@ -84,7 +84,7 @@ public sealed class UpdateEvictionTests
         scene.Obey();
         scene.Settle();
         Assert.Contains(scene.Tasks, t => t.Status is { State: TaskState.Pending, Err: not null });
-        Assert.Equal((0, 2), (CountEvictions("update waits for a node for web.1 (no suitable node)"), Running("web:1")));
+        Assert.Equal((0, 3), (CountEvictions("update waits for a node for web.1 (no suitable node)"), Running("web:1")));
         scene.Advance(3);
         Assert.NotEqual(0, CountEvictions("any other text"));
 

@@ -148,6 +148,9 @@ public sealed class UpdateTests
     {
         Assert.Null(scene.Update(id, s => Scene.WithImage(s, image)).Refusal);
         scene.Settle();
+        foreach (var task in scene.Tasks.Where(t => t.DesiredState == TaskState.Ready))
+            scene.Report(task, TaskState.Ready);
+        scene.Settle();
     }
 
     /// <summary>The slots that move now do so: old ones stop, new ones run.</summary>

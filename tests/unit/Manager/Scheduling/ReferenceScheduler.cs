@@ -65,7 +65,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
     private static string Explain(ServiceTask task, ILookup<int, Node> verdicts, VolumePin? pin)
     {
         var reasons = verdicts.OrderByDescending(v => v.Count()).ThenBy(v => v.Key)
-            .Select(v => Filter.All[v.Key].Explain(task, v.Count())).ToList();
+            .Select(v => Filter.All[v.Key].Explain(task, [.. v])).ToList();
         if (pin is not null)
             reasons.Add($"the task stays with its volume {pin.Volume} on node {pin.Node.Description?.Hostname}, unless that is drained");
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";

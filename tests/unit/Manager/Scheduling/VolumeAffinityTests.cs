@@ -119,9 +119,9 @@ public sealed class VolumeAffinityTests
         Update(spec => Scene.WithImage(spec, "web:2"));
         Assert.Equal(
             "no suitable node (1 node not available for new tasks; the task stays with its volume data on node host-1, unless that is drained)",
-            Live.Status.Err);
+            scene.Tasks.Single(t => t.Handover is not null).Status.Err);
         Set(NodeAvailability.Active);
-        Assert.Equal(Home, Live.NodeId);
+        Assert.Equal(Home, scene.Tasks.Single(t => t.Handover is not null).NodeId);
     }
 
     [Fact]

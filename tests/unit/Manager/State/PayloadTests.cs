@@ -72,6 +72,8 @@ public sealed class PayloadTests
         Assert.Single(scene.Tasks);
         scene.Update(service, s => Using(s, ("", "t", "s")));
         scene.Settle();
+        scene.Obey();
+        scene.Settle();
         Assert.Equal(TaskState.Shutdown, scene.Tasks[0].DesiredState);
     }
 

@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>
+/// Applies a client's changes to the status of an update. It writes no time: the entry has that of the client's manager, and plans compare
+/// the status with the leader's clock. The leader adds the times.
+/// </summary>
+internal static class UpdateSteps
+{
+    internal static void Control(Draft draft, ControlUpdate command)
+    {
+        if (!draft.Services.TryGetValue(command.Id, out var service) || service.PendingDelete)
+        {
+            draft.Refuse(RefusalKind.NotFound, $"service {command.Id} not found");
+            return;
+        }
+
+        if (FindProblem(service, command.Action) is { } problem)
+        {
+            draft.Refuse(RefusalKind.Conflict, $"service {service.Spec.Name} {problem}");
+            return;
+        }
+
+        draft.Record(command.Action switch
+        {
+            UpdateAction.Pause => service with { UpdatesPaused = true },
+            UpdateAction.Resume => service with { UpdatesPaused = false, UpdateStatus = Resume(service.UpdateStatus) },
+            UpdateAction.Promote => service with { UpdateStatus = service.UpdateStatus! with { IsPromoted = true } },
+            _ => throw new UnreachableException(),
+        });
+    }
+
+    /// <summary>
+    /// Whether the spec asks for the same tasks as the service's unfinished update. That update then goes on, and keeps the spec to which
+    /// it rolls back.
+    /// </summary>
+    internal static bool Continues(Draft draft, Service service, ServiceSpec spec) =>
+        draft.Has(ClusterCapabilities.ResumableUpdates) && service.UpdateStatus is { IsCompleted: false }
+        && SpecEquivalence.HasSameTasks(service.Spec, spec) && SpecEquivalence.HasSamePorts(service.Spec, spec);
+
+    /// <summary>
+    /// The status of an update that <see cref="Continues"/>. As in Swarm, the request resumes it after a failure. Scaling does not: it may
+    /// remove the slot that failed, and the update would take another one.
+    /// </summary>
+    internal static UpdateStatus? Continue(Service service, ServiceSpec spec) =>
+        service.UpdatesPaused || service.Spec.Mode != spec.Mode ? service.UpdateStatus : Resume(service.UpdateStatus);
+
+    internal static UpdateStatus ManualRollback(Draft draft) => new()
+    {
+        State = UpdateState.RollbackStarted,
+        StartedAt = draft.Has(ClusterCapabilities.SingleClockDurations) ? null : draft.At,
+        Message = "manually requested rollback",
+    };
+
+    /// <summary>The leader may have planned its status before a promotion that was committed first.</summary>
+    internal static UpdateStatus KeepPromotion(UpdateStatus? stored, UpdateStatus planned) =>
+        stored is { IsPromoted: true } && stored.StartedAt == planned.StartedAt ? planned with { IsPromoted = true } : planned;
+
+    private static UpdateStatus? Resume(UpdateStatus? status) => status is not { IsPaused: true } ? status : status with
+    {
+        State = status.State == UpdateState.Paused ? UpdateState.Updating : UpdateState.RollbackStarted,
+        Message = status.State == UpdateState.Paused ? "update in progress" : "rollback in progress",
+        IsResumed = true,
+        ResumedAt = null,
+        CanarySince = null,
+    };
+
+    private static string? FindProblem(Service service, UpdateAction action) => (action, service.UpdateStatus) switch
+    {
+        _ when service.Spec.Mode.IsJob => "is a job, which has no updates: when it changes, the whole job runs again",
+        (UpdateAction.Resume, not { IsPaused: true }) when !service.UpdatesPaused => "is not paused",
+        (UpdateAction.Promote, _) when CanaryLabels.Effective(service.Spec) is null => "has no canary",
+        (UpdateAction.Promote, { IsPaused: true }) => "has a paused update: resume it first",
+        (UpdateAction.Promote, not { State: UpdateState.Updating }) => "has no update in progress",
+        _ => null,
+    };
+}
