@@ -52,6 +52,7 @@ internal sealed record ComposeService
     public string? EndpointMode { get; init; }
     public LogDriver? Logging { get; init; }
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
+    public CanaryConfig? Canary { get; init; }
 }
 
 /// <summary>One entry of <c>depends_on</c>: the other service by its key in the file.</summary>

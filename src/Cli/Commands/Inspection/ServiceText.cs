@@ -47,6 +47,8 @@ internal sealed class ServiceText
                 Line($" Completed:\t{Humanized.Ago(completed, now)}");
             Line($" Message:\t{status.Message}");
         }
+        if (service.UpdatesPaused)
+            Line("Updates:\tpaused");
         Line("Placement:");
         if (spec.TaskTemplate.Placement is { } placement)
         {
@@ -59,6 +61,8 @@ internal sealed class ServiceText
         }
         Rollout("UpdateConfig:", "Update", spec.UpdateConfig);
         Rollout("RollbackConfig:", "Rollback", spec.RollbackConfig);
+        if (spec.Orch?.Canary is { } canary)
+            Line($"Canary:\n Replicas:\t{canary.Replicas}" + (canary.For.Ticks > 0 ? $"\n For:\t\t{Humanized.Span(canary.For)}" : ""));
         Container(spec.TaskTemplate.ContainerSpec ?? new ContainerSpec());
         if (spec.TaskTemplate.LogDriver is { Name.Length: > 0 } log)
         {

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -47,6 +48,9 @@ internal static class Convergence
         var (before, blockedFor, grace) = wait;
         var name = service.Spec.Name;
         var update = service.UpdateStatus;
+        // Only an operator ends these two, so the wait is over.
+        if ((service.UpdatesPaused && update is { IsPaused: true }) || CanaryLabels.AwaitsPromotion(service))
+            return new(name, ConvergenceState.Running, update?.Message ?? "", null, false);
         if (update is { IsPaused: true, State: { } paused })
             return new(name, ConvergenceState.Failed, update.Message ?? paused.ToWireName(),
                 $"{name}: {update.Message ?? "the update failed"}", false);

@@ -13,7 +13,8 @@ internal static class ServiceCommands
     internal static Command Create(Shell shell) => Flags.Group(
         "service", "Manage Swarm services",
         ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
-        ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell));
+        ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell),
+        UpdateControlCommands.Pause(shell), UpdateControlCommands.Resume(shell), UpdateControlCommands.Promote(shell));
 
     private static Command List(Shell shell)
     {
@@ -44,6 +45,8 @@ internal static class ServiceCommands
                 await call.WriteAsync(
                     TaskRow.Listing(rows, call.Get(noTrunc) || call.Get(quiet), call.Now), rows,
                     call.FormatOf("tasksFormat", format, quiet));
+                if (!call.Get(quiet) && !call.Get(noResolve))
+                    await AvoidedNodes.WriteAsync(call, rows, stop);
             }
             return code;
         });

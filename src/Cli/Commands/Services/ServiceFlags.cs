@@ -32,6 +32,7 @@ internal sealed class ServiceFlags(string add)
         "--restart-window", "Window used to evaluate the restart policy (ns|us|ms|s|m|h)", "duration");
     private readonly RolloutFlags update = new("update", "pause", "continue", "rollback");
     private readonly RolloutFlags rollback = new("rollback", "pause", "continue");
+    private readonly CanaryFlags canary = new();
     private readonly HealthFlags health = new();
     private readonly HostFlags hostOptions = new(add);
     private readonly Option<string?> user = Flags.Text("--user", "Username or UID (format: <name|uid>[:<group|gid>])", "string", "-u");
@@ -95,7 +96,7 @@ internal sealed class ServiceFlags(string add)
     [
         replicas, maxConcurrent, maxPerNode, endpointMode, limitCpu, limitMemory, limitPids, reserveCpu, reserveMemory,
         restartCondition, restartDelay,
-        restartMax, restartWindow, .. update.All, .. rollback.All, .. health.All, .. hostOptions.All, user, workdir,
+        restartMax, restartWindow, .. update.All, .. rollback.All, .. canary.All, .. health.All, .. hostOptions.All, user, workdir,
         hostname, stopSignal, stopGrace,
         entrypoint, logDriver, oomScore, logOpt, publish, env, label, containerLabel, constraint, preference, network, mount, host, dns,
         dnsSearch, dnsOption, group, sysctl, ulimit, userns, securityOpt, capAdd, capDrop, readOnly, init, tty,
@@ -152,6 +153,7 @@ internal sealed class ServiceFlags(string add)
             },
             UpdateConfig = update.Apply(call, spec.UpdateConfig),
             RollbackConfig = rollback.Apply(call, spec.RollbackConfig),
+            Orch = canary.Apply(call, spec.Orch),
             EndpointSpec = Endpoint(call, spec.EndpointSpec),
         };
     }

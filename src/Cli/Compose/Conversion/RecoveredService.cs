@@ -54,8 +54,12 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("oom_score_adj", container.OomScoreAdj)
             .Add("logging", new YamlMap().Add("driver", task.LogDriver?.Name).Add("options", task.LogDriver?.Options))
             .Add("labels", RecoveredFile.Own(container.Labels))
-            .Add("deploy", Deploy());
+            .Add("deploy", Deploy())
+            .Add("x-orch", new YamlMap().Add("canary", Canary()));
     }
+
+    private YamlMap Canary() =>
+        service.Orch?.Canary is { } canary ? new YamlMap().Add("replicas", canary.Replicas).AddSet("for", canary.For) : new();
 
     /// <summary>The image as the file named it, unless the service was given another one since.</summary>
     private string Image()

@@ -61,6 +61,8 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("EndpointSpec.Mode", ["deploy.endpoint_mode"]),
         ("EndpointSpec.Ports", ["ports"]),
         ("Orch.DependsOn", ["depends_on"]),
+        ("Orch.Canary", ["x-orch.canary"]),
+        ("Labels", ["deploy.labels"]),
     ];
 
     private static readonly (string Member, string[] Keys)[] NetworkKeys =

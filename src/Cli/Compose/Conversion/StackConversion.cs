@@ -117,8 +117,9 @@ internal static class StackConversion
             Mode = service.Mode,
             UpdateConfig = service.UpdateConfig,
             RollbackConfig = service.RollbackConfig,
-            Orch = service.DependsOn.Count == 0 ? null : new ServiceExtension
+            Orch = service is { DependsOn.Count: 0, Canary: null } ? null : new ServiceExtension
             {
+                Canary = service.Canary,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency
                 {
                     Service = $"{stack}_{d.Service}",

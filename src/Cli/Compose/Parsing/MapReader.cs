@@ -242,9 +242,11 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         }
     }
 
-    /// <summary>Reports the keys that were not read. Keys that begin with <c>x-</c> are the user's own.</summary>
+    /// <summary>Reports the keys that were not read. Keys that begin with <c>x-</c> are the user's own, except orch's.</summary>
     internal void Close()
     {
+        if (!known.Contains(ExtensionParser.Key))
+            Map(ExtensionParser.Key)?.Close(); // it has no setting here, and a misplaced one must not be ignored
         foreach (var entry in map.Entries)
         {
             if (known.Contains(entry.Key) || entry.Key.StartsWith("x-", StringComparison.Ordinal))

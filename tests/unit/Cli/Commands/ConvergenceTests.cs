@@ -143,6 +143,22 @@ public sealed class ConvergenceTests
         Assert.Equal("0/1 updated, waits for db to be updated (db.1 is starting)", Judge(service, default).Text);
     }
 
+    [Theory]
+    [InlineData(0, ConvergenceState.Running)]
+    [InlineData(300, ConvergenceState.Waiting)]
+    public void The_wait_ends_at_a_canary_that_only_an_operator_ends(int seconds, object outcome)
+    {
+        var service = Service(2);
+        service = service with
+        {
+            Spec = service.Spec with { Orch = new() { Canary = new() { Replicas = 1, For = TimeSpan.FromSeconds(seconds) } } },
+            UpdateStatus = new() { State = UpdateState.Updating, CanarySince = DateTimeOffset.UnixEpoch, Message = "update waits for it" },
+        };
+        var seen = Judge(service, default, Task("a", 1, TaskState.Running));
+        Assert.Equal((ConvergenceState)outcome, seen.Outcome);
+        Assert.EndsWith("waits for it", seen.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void What_a_task_waits_for_is_shown() => Assert.Equal(
         "0/1 running, ready: waits for db to be healthy (db.1 is starting: health check: no)",

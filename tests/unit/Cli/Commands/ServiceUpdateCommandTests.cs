@@ -100,6 +100,15 @@ public sealed class ServiceUpdateCommandTests
     }
 
     [Fact]
+    public async Task The_canarys_flags_set_and_remove_it_and_leave_the_dependencies()
+    {
+        var set = (await UpdateAsync("--canary-for", "5m")).Orch!;
+        Assert.Equal((new CanaryConfig { Replicas = 1, For = TimeSpan.FromMinutes(5) }, 1), (set.Canary, set.DependsOn.Count));
+        var removed = (await UpdateAsync("--canary-replicas", "0")).Orch!;
+        Assert.Equal((null, 1), (removed.Canary, removed.DependsOn.Count));
+    }
+
+    [Fact]
     public async Task A_dropped_capability_that_is_added_is_only_taken_back_and_the_other_way_round()
     {
         var spec = await UpdateAsync("--cap-add", "chown", "--cap-drop", "NET_ADMIN", "--cap-add", "SYS_TIME");

@@ -38,6 +38,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             Logging = Logging(body),
             DependsOn = DependencyParser.Read(body),
         };
+        service = ExtensionParser.ReadService(body, service);
         body.Close();
         return service;
     }
