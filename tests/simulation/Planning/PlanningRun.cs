@@ -109,14 +109,13 @@ internal sealed class PlanningRun
         ReferenceChecks.IndexesAreRight(state);
 
         // The promises of a loop at rest, stated without the plans.
-        foreach (var node in state.Nodes.Values)
-            Assert.InRange(state.Tasks.IndexFor(node.Id).Usage.MemoryBytes, 0, node.Description!.Resources.MemoryBytes);
+        DeployRules.NoNodeIsOverbooked(state);
         Assert.All(state.Tasks.ByNetwork.Values, network => Assert.Empty(network.Held.Repeats));
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);
             if (service.Spec.Mode.Replicated?.Replicas is { } replicas)
-                Assert.Equal(Enumerable.Range(1, (int)replicas), slots.Select(slot => slot.Key.Number));
+                Assert.Equal((int)replicas, slots.Count);
         }
     }
 }

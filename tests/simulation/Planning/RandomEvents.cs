@@ -69,6 +69,8 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
         var name = $"s{random.Below(RandomSpecs.Names)}";
         if (state.ServiceIndex.Named(name) is not { } service)
             return new CreateService(new(ids.Next()), specs.Create(name)) { At = at };
+        if (random.Chance(12))
+            return new ControlUpdate(service.Id, specs.Pick(Enum.GetValues<UpdateAction>())) { At = at };
         return random.Chance(8)
             ? new RemoveService(service.Id) { At = at }
             : new UpdateService(service.Id, service.Version.Index, specs.Change(service.Spec), Rollback: random.Chance(8)) { At = at };
@@ -82,7 +84,10 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
         if (node.Status.State == NodeState.Down || random.Chance(10))
         {
             IReadOnlyList<UsedRange> used = random.Chance(25) ? [new() { Subnet = "10.0.0.0/22", By = "a route" }] : [];
-            return new RegisterNode(node.Id, fresh.Description! with { UsedRanges = used }, "") { At = at };
+            return new RegisterNode(node.Id, fresh.Description! with { UsedRanges = used }, "")
+            {
+                At = at, Conditions = random.Chance(25) ? [new() { Type = ConditionTypes.DiskPressure }] : [],
+            };
         }
 
         return random.Below(12) switch

@@ -29,7 +29,8 @@ internal sealed class RandomSpecs(SeededRandom random)
         0 or 1 => Scale(spec),
         2 => spec with { UpdateConfig = Rollout(), RollbackConfig = random.Chance(50) ? Rollout() : null },
         3 => spec with { EndpointSpec = new() { Mode = random.Chance(20) ? "dnsrr" : null, Ports = random.Chance(75) ? [Port()] : [] } },
-        4 => spec with { Orch = new() { DependsOn = random.Chance(85) ? [Dependency()] : [] } },
+        4 => spec with { Orch = (spec.Orch ?? new()) with { DependsOn = random.Chance(85) ? [Dependency()] : [] } },
+        6 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { Canary = random.Chance(80) ? Canary() : null } },
         5 => spec with { Labels = new Dictionary<string, string> { ["n"] = $"{random.Below(9)}" } },
         _ => spec with { TaskTemplate = Change(spec.TaskTemplate) },
     };
@@ -77,6 +78,8 @@ internal sealed class RandomSpecs(SeededRandom random)
         Parallelism = (ulong)random.Below(3), Delay = Seconds(3), Monitor = Seconds(8), MaxFailureRatio = Pick(0, 0.4),
         FailureAction = Pick("pause", "continue", "rollback"), Order = Pick(null, "start-first", "start-first", "stop-first"),
     };
+
+    private CanaryConfig Canary() => new() { Replicas = 1 + (ulong)random.Below(2), For = Seconds(4) };
 
     private PortConfig Port() => random.Chance(50)
         ? new() { TargetPort = 80, PublishedPort = 9000, PublishMode = "host" }
