@@ -28,6 +28,7 @@ public sealed partial class LimitTableTests
         ["PayloadValidation.MaxSecretBytes"],
         ["PayloadValidation.MaxConfigBytes"],
         ["ServiceSpecValidation.MaxTasks"],
+        ["CanaryValidation.MaxTime"],
         ["SpecLimit.MaxBytes"],
         ["EntryLimits.MaxEntryBytes"],
         ["EntryLimits.MaxCommandBytes"],
@@ -86,7 +87,8 @@ public sealed partial class LimitTableTests
     /// <summary>In bytes or seconds.</summary>
     private static long Value(Match amount) =>
         long.Parse(amount.Groups["number"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture)
-        * amount.Groups["unit"].Value switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" => 1 << 30, "minutes" => 60, _ => 1 };
+        * amount.Groups["unit"].Value
+            switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" => 1 << 30, "minutes" => 60, "days" => 86_400, _ => 1 };
 
     private static long Constant(string name)
     {
@@ -101,7 +103,7 @@ public sealed partial class LimitTableTests
         return value is TimeSpan time ? (long)time.TotalSeconds : Convert.ToInt64(value, CultureInfo.InvariantCulture);
     }
 
-    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GB|minutes))?",
+    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GB|minutes|days))?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Amount();
 }
