@@ -315,7 +315,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         Containers, networks,
         new TaskImages(new(Images.Has, (pullRequest, stop) =>
             Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
-            pulls, log),
+            pulls, log) { Tags = new(Images.Registries.IsPulledTag, Images.Registries.RefreshAsync, log) },
         epoch, log) { NodeHostname = Environment.MachineName };
 
     private async Task<ulong> VersionInForceAsync(CancellationToken stop) =>

@@ -5,8 +5,8 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>Adds the digest that an image's name leads to now; null: it is not known.</summary>
-public delegate Task<string?> PinImage(string image, RegistryAuth credentials, CancellationToken stop);
+/// <summary>Returns the digest that an image's tag leads to now; null: it is not known.</summary>
+public delegate Task<ResolvedTag?> PinImage(string image, RegistryAuth credentials, CancellationToken stop);
 
 /// <summary>The host's services that the cluster half of the API needs.</summary>
 public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin);
@@ -31,7 +31,8 @@ public static class ClusterApi
         new TaskApi(access, logged).Map(routes);
         new NetworkApi(access, host).Map(new ClusterRoutes(router, access, orStale: true));
         new PayloadApi(access).Map(routes);
-        new StackApi(access, host).Map(routes);
+        new StackApi(access, host, pin).Map(routes);
+        new HistoryApi(access).Map(routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);
         new RegistryApi(access).Map(routes);

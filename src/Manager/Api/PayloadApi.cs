@@ -1,8 +1,10 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 
@@ -66,8 +68,19 @@ internal sealed class PayloadApi(ClusterAccess access)
             var found = Find(r);
             var version = r.Number("version");
             var spec = await r.BodyAsync<TSpec>();
-            await access.ProposeAsync(calls.Update(found.Id, version, spec), r);
+            await access.ProposeAsync(
+                DeployedStack(found, spec) is { } stack
+                    ? Replace(found, version, spec) with { DeployedStack = stack }
+                    : calls.Update(found.Id, version, spec),
+                r);
             await r.ReplyAsync(200);
+        });
+        router.Map("PUT", "/orch" + path + "/{id}/data", async r =>
+        {
+            var data = (await r.StrictBodyAsync<PayloadData>()).Data;
+            var found = Find(r);
+            var outcome = await access.ProposeAsync(Replace(found, found.Version.Index, found.Content with { Data = data }), r);
+            await r.ReplyAsync(outcome.Stack ?? new StackReply());
         });
         router.Map("DELETE", path + "/{id}", async r =>
         {
@@ -79,9 +92,24 @@ internal sealed class PayloadApi(ClusterAccess access)
         T Find(ApiRequest request)
         {
             var (state, reference) = (access.State, request.Argument("id"));
-            return ClusterLookup.Payload(calls.All(state), calls.Named(state, reference), reference, noun);
+            return state.FindPayload(reference) as T // also a retired version, which a spec may name
+                ?? ClusterLookup.Payload(calls.All(state), calls.Named(state, reference), reference, noun);
         }
     }
+
+    /// <summary>
+    /// The stock client's <c>stack deploy</c> sends a stack's changed secret as an update, and then each service with the secret's present
+    /// id. Returns the stack of such a request. Any other update of the Engine API may change only labels, as in Docker.
+    /// </summary>
+    private string? DeployedStack(StoredPayload stored, PayloadSpec wanted) =>
+        stored.Content.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack && StackSteps.InStack(wanted.Labels, stack)
+        && wanted.Data is not null && !PayloadSteps.HasSameContent(stored.Content, wanted)
+        && ClusterCapabilities.PayloadVersions.IsAvailable(access.State.NodeIndex.Outdated.Values)
+            ? stack
+            : null;
+
+    private ReplacePayload Replace(StoredPayload stored, ulong version, PayloadSpec spec) =>
+        new(stored.Id, version, ClusterAccess.NewId()) { At = access.Now, Secret = spec as SecretSpec, Config = spec as ConfigSpec };
 
     /// <summary>The operations that differ between secrets and configs.</summary>
     private sealed class PayloadCalls<T, TSpec>

@@ -53,17 +53,26 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         _ => "replicated",
     };
 
+    /// <summary>The service without the digests that managers found: some clients compare the spec with the one that they sent.</summary>
+    private static Service AsSent(Service service)
+    {
+        return service with { Spec = Without(service.Spec), PreviousSpec = service.PreviousSpec is { } old ? Without(old) : null };
+
+        static ServiceSpec Without(ServiceSpec spec) =>
+            spec.TaskTemplate.ImageDigest is null ? spec : spec with { TaskTemplate = spec.TaskTemplate with { ImageDigest = null } };
+    }
+
     private Task ListAsync(ApiRequest request)
     {
         var state = access.State;
-        var found = Filter(state, request.Filters(KnownFilters));
+        var found = Filter(state, request.Filters(KnownFilters)).Select(AsSent);
         var statuses = request.Flag("status") ? new ServiceStatuses(state) : null;
         return request.ReplyListAsync(statuses is null ? found : found.Select(s => s with { ServiceStatus = statuses.For(s) }));
     }
 
     private Task InspectAsync(ApiRequest request)
     {
-        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        var service = AsSent(ClusterLookup.Service(access.State, request.Argument("id")));
         return request.ReplyAsync(request.Flag("insertDefaults") ? service with { Spec = ServiceDefaults.Fill(service.Spec) } : service);
     }
 
@@ -74,8 +83,10 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         if (spec.Name.Length == 0)
             spec = spec with { Name = FreeName(access.State) };
         var id = new ServiceId(ClusterAccess.NewId());
-        await access.ProposeAsync(new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec) }, request);
-        await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = Warnings(spec) }, 201);
+        var warnings = Warnings(spec);
+        var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
+        await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(create, request.Stop), request);
+        await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = warnings }, 201);
     }
 
     /// <summary>For a service that was given no name, as Docker does it.</summary>
@@ -101,33 +112,32 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         };
         var spec = await request.BodyAsync<ServiceSpec>();
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
-        var credentials = Credentials(request, spec) ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
-        if (!rollback && spec.TaskTemplate.ForceUpdate != service.Spec.TaskTemplate.ForceUpdate)
-            spec = await PinAsync(
-                spec, credentials ?? login?.For(service, spec.TaskTemplate)?.Credentials ?? RegistryAuth.Anonymous, request.Stop);
-        await access.ProposeAsync(
-            new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials }, request);
-        await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : Warnings(spec) });
+        var warnings = Warnings(spec);
+        var credentials = Credentials(request, spec, warnings)
+            ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
+        var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
+        await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(update, request.Stop), request);
+        await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : warnings });
     }
 
-    /// <summary>
-    /// A forced update replaces every task, so that all run the same image. Without a digest, each node would run what the tag means there.
-    /// If the digest is not known, the tag stays.
-    /// </summary>
-    private async Task<ServiceSpec> PinAsync(ServiceSpec spec, RegistryAuth credentials, CancellationToken stop) =>
-        spec.TaskTemplate.ContainerSpec is { } container && ImageReference.TryParse(container.Image, out var name, out _)
-            && name!.Digest is null
-        && await pin(container.Image, credentials, stop) is { } pinned
-            ? spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container with { Image = pinned } } }
-            : spec;
-
     /// <summary>Names the placement preferences that the cluster accepts and ignores.</summary>
-    private static IReadOnlyList<string> Warnings(ServiceSpec spec) =>
+    private static List<string> Warnings(ServiceSpec spec) =>
         [.. (spec.TaskTemplate.Placement?.Preferences ?? []).Select(p => p.Spread?.Warning()).OfType<string>()];
 
-    /// <summary>The request's credentials, bound to the image's registry; null if it has none: the service then keeps its own.</summary>
-    private static RegistryAuth? Credentials(ApiRequest request, ServiceSpec spec) =>
-        request.RegistryCredentials() is { IsEmpty: false } given ? given.BoundTo(RegistryLogin.ImageOf(spec.TaskTemplate)) : null;
+    /// <summary>
+    /// The request's credentials, bound to the image's registry. Null if it has none, or if they name another registry: the service then
+    /// keeps its own.
+    /// </summary>
+    private static RegistryAuth? Credentials(ApiRequest request, ServiceSpec spec, List<string> warnings)
+    {
+        if (request.RegistryCredentials() is not { IsEmpty: false } given)
+            return null;
+        var image = RegistryLogin.ImageOf(spec.TaskTemplate);
+        if (given.IsFor(image) || RegistryNames.IsAlias(RegistryNames.Parse(given.ServerAddress), RegistryNames.Split(image).Registry))
+            return given.BoundTo(image);
+        warnings.Add($"the login is for {RegistryNames.Parse(given.ServerAddress)}, so it is not used for the image {image}");
+        return null;
+    }
 
     private async Task ControlAsync(ApiRequest request, UpdateAction action)
     {

@@ -12,7 +12,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/orch/stacks</c>: services, networks, secrets and configs under one name, deployed as a whole or not at all.</summary>
-internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
+internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImage pin)
 {
     /// <summary>The request holds the data of the stack's secrets and configs, each up to a megabyte.</summary>
     private const long MaxStackBytes = 32 << 20;
@@ -78,8 +78,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
 
     private static string? Stack(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 
-    private static IEnumerable<Service> ServicesOf(ClusterState state, string name) =>
-        ClusterLookup.VisibleServices(state).Where(s => Stack(s.Spec.Labels) == name);
+    private static IEnumerable<Service> ServicesOf(ClusterState state, string name) => state.ServiceIndex.InStack(name);
 
     private static IEnumerable<Network> NetworksOf(ClusterState state, string name) =>
         state.Networks.Values.Where(n => Stack(n.Labels) == name);
@@ -127,7 +126,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(access.State, n)));
         List<Node> nodes = [.. access.State.NodeIndex.Outdated.Values];
         spec = spec with { Services = [.. spec.Services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
-        return new DeployStack(
+        var deploy = new DeployStack(
             name,
             spec,
             [.. spec.Networks.Select(_ => new NetworkId(ClusterAccess.NewId()))],
@@ -138,6 +137,8 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host)
             ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
             Registries = Credentials(request, spec),
         };
+        return await new TagResolver(access.State, pin, warnings) { Skipped = request.Queries("unresolved") }
+            .ResolveAsync(deploy, request.Stop);
     }
 
     /// <summary>Gives each service the credentials for its own image's registry and no others.</summary>

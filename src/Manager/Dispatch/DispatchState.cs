@@ -35,6 +35,7 @@ internal sealed class DispatchState
     internal ListeningPorts Listening { get; } = new();
     internal SendQueue Queue { get; } = new();
     internal MessageSplitter Splitter { get; } = new();
+    internal PinnedSpecs Specs { get; } = new();
     internal IReadOnlyList<ManagerPeer> Managers { get; private set; } = [];
     internal string? TrustedRoots { get; private set; }
 

@@ -136,12 +136,13 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         return (assigned, removed);
     }
 
+    private bool IsStopHeld(ServiceTask task) =>
+        task is { IsLive: false, Status.State: TaskState.Running } && (dispatch.Stops.Holds(task.Id) || dispatch.Delays.Holds(task));
+
     private TaskAssignment Assignment(ClusterState state, ServiceTask task) => new()
     {
         // A node that already knows that the task has to stop ignores this.
-        Task = task is { IsLive: false, Status.State: TaskState.Running } && (dispatch.Stops.Holds(task.Id) || dispatch.Delays.Holds(task))
-            ? task with { DesiredState = TaskState.Running }
-            : task,
+        Task = dispatch.Specs.Pin(IsStopHeld(task) ? task with { DesiredState = TaskState.Running } : task),
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
         StopGracePeriod = task.IsLive ? null : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,

@@ -32,10 +32,9 @@ internal sealed record PayloadPlan(
         var secrets = Ids(specs.SelectMany(s => s.Secrets).Select(r => r.SecretId));
         var configs = Ids(specs.SelectMany(s => s.Configs).Select(r => r.ConfigId));
         return new(
-            Take(secrets.Except(sent).Select(id => state.Secrets.GetValueOrDefault(id))),
-            Take(configs.Except(sent).Select(id => state.Configs.GetValueOrDefault(id))),
-            [.. logins.Where(l => !sent.Contains(l.Id))
-                .Select(l => new AssignedLogin { Id = l.Id, ServiceId = l.ServiceId, Credentials = l.Credentials })],
+            Take(secrets.Except(sent).Select(state.FindPayload)),
+            Take(configs.Except(sent).Select(state.FindPayload)),
+            [.. logins.Where(l => !sent.Contains(l.Id))],
             [.. sent.Except(secrets).Except(configs).Except(logins.Select(l => l.Id)).Order(StringComparer.Ordinal)]);
 
         // A payload that was removed while its tasks still run is not sent: the nodes have it already, or report that it is missing.

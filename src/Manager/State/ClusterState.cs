@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.State;
 
@@ -93,6 +95,15 @@ public sealed record ClusterState
     /// <summary>Follows <see cref="Configs"/>.</summary>
     internal IdsByName ConfigNames { get; private init; } = IdsByName.Empty;
 
+    /// <summary>Earlier versions of secrets and configs that a spec, a history or a task still needs, by id.</summary>
+    internal BTreeMap<string, RetiredPayload> RetiredPayloads { get; init; } = BTreeMap<string, RetiredPayload>.Empty;
+
+    /// <summary>Read them with <see cref="ServiceHistory.Read"/>: a service of an older release has none here.</summary>
+    internal BTreeMap<ServiceId, ServiceHistory> ServiceHistories { get; init; } = BTreeMap<ServiceId, ServiceHistory>.Empty;
+
+    /// <summary>By the stack's name. Read them with <see cref="StackHistory.Read"/>.</summary>
+    internal BTreeMap<string, StackHistory> StackHistories { get; init; } = BTreeMap<string, StackHistory>.Empty;
+
     /// <summary>Registry credentials, by the service that they were sent with.</summary>
     public BTreeMap<ServiceId, RegistryLogin> RegistryLogins { get; init; } = BTreeMap<ServiceId, RegistryLogin>.Empty;
 
@@ -116,6 +127,14 @@ public sealed record ClusterState
     internal Secret? SecretNamed(string name) => SecretNames.Find(name) is { } id ? Secrets[id] : null;
 
     internal Config? ConfigNamed(string name) => ConfigNames.Find(name) is { } id ? Configs[id] : null;
+
+    /// <summary>The present or retired version of a secret or config with this id.</summary>
+    internal StoredPayload? FindPayload(string id) =>
+        Secrets.GetValueOrDefault(id) ?? Configs.GetValueOrDefault(id) ?? RetiredPayloads.GetValueOrDefault(id)?.Payload;
+
+    /// <summary>The service's login for the registry of its present image.</summary>
+    internal RegistryAuth? LoginOf(Service service) =>
+        RegistryLogins.GetValueOrDefault(service.Id)?.For(service, service.Spec.TaskTemplate)?.Credentials;
 
     /// <summary>
     /// Whether any of the parts has changed since the earlier state. Apply makes a new collection only for what it changes, so references

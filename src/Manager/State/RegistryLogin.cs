@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State;
 
@@ -14,6 +15,19 @@ public sealed record RegistryLogin(ServiceId ServiceId, string Id, RegistryAuth 
     public RegistryLogin? Previous { get; init; }
 
     internal static string ImageOf(TaskSpec spec) => spec.ContainerSpec?.Image ?? "";
+
+    internal static string? RepositoryOf(TaskSpec spec) =>
+        ImageReference.TryParse(ImageOf(spec), out var name, out _) ? name!.Repository : null;
+
+    /// <summary>The newest login in the service's history for the repository of the spec's image, or else for its registry.</summary>
+    internal static RegistryLogin? FromHistory(ClusterState state, ServiceId service, TaskSpec spec)
+    {
+        var fitting = (state.ServiceHistories.GetValueOrDefault(service)?.Revisions ?? []).Where(r => r.Login?.IsFor(ImageOf(spec)) == true)
+            .ToList();
+        return (fitting.FindLast(r => RepositoryOf(r.Spec.TaskTemplate) == RepositoryOf(spec)) ?? fitting.LastOrDefault()) is { } revision
+            ? new(service, FormattableString.Invariant($"{service}@v{revision.Stamp.Number}"), revision.Login!)
+            : null;
+    }
 
     /// <summary>This login alone. Releases before 0.11.0 stored some without a registry: they belong to the service's image.</summary>
     internal RegistryLogin Current(Service service) => new(

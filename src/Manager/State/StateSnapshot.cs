@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
@@ -25,6 +26,9 @@ internal sealed record SnapshotRecord
     public Service? Service { get; init; }
     public RegistryLogin? RegistryLogin { get; init; }
     public CommandPart? CommandPart { get; init; }
+    public RetiredPayload? RetiredPayload { get; init; }
+    public ServiceHistory? ServiceHistory { get; init; }
+    public StackHistory? StackHistory { get; init; }
     public StoredTask? Task { get; init; }
     public StoredRequest? Request { get; init; }
 
@@ -134,6 +138,8 @@ internal static class StateSnapshot
                 { Swarm: { } swarm } => before with { Swarm = swarm },
                 { Security: { } security } => before with { Security = security },
                 { Service: { } service } => StoredKinds.Services.Load(before, new() { Service = Shared(service) }),
+                { ServiceHistory: { } history } => StoredKinds.ServiceHistories.Load(before, new() { ServiceHistory = Shared(history) }),
+                { StackHistory: { } history } => StoredKinds.StackHistories.Load(before, new() { StackHistory = Shared(history) }),
                 { Registry: { } registry } => before with { Registry = registry },
                 { Manifest: { } manifest } => before with { Repositories = With(before.Repositories, manifest) },
                 { Spec: { } spec } => Known(before, spec, line),
@@ -182,6 +188,19 @@ internal static class StateSnapshot
             Spec = Shared(service.Spec),
             PreviousSpec = service.PreviousSpec is { } previous ? Shared(previous) : null,
         };
+
+        private ServiceHistory Shared(ServiceHistory history) => history with { Revisions = [.. history.Revisions.Select(Shared)] };
+
+        private StackHistory Shared(StackHistory history) => history with
+        {
+            Base = Shared(history.Base),
+            Revisions = [.. history.Revisions.Select(revision => revision with { Changes = Shared(revision.Changes) })],
+        };
+
+        private List<StackMember> Shared(IReadOnlyList<StackMember> members) =>
+            [.. members.Select(member => member.Service is { } service ? member with { Service = Shared(service) } : member)];
+
+        private ServiceRevision Shared(ServiceRevision revision) => revision with { Spec = Shared(revision.Spec) };
 
         private ServiceSpec Shared(ServiceSpec spec) => spec with { TaskTemplate = Shared(spec.TaskTemplate) };
 

@@ -28,7 +28,13 @@ public sealed record ConfigSpec : PayloadSpec
     public override string ToString() => $"config {Name}";
 }
 
-/// <summary>A secret or a config as the cluster keeps it. Its bytes never change: to use other bytes, create another one.</summary>
+/// <summary>Body of <c>PUT /orch/secrets/{id}/data</c> and <c>PUT /orch/configs/{id}/data</c>.</summary>
+public sealed record PayloadData
+{
+    public byte[]? Data { get; init; }
+}
+
+/// <summary>A version of a secret or a config. Its bytes never change: other bytes make another version, with another id.</summary>
 public abstract record StoredPayload
 {
     [JsonPropertyName("ID")] public required string Id { get; init; }

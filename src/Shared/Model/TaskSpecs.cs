@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Rules;
 
@@ -8,6 +9,11 @@ namespace Orchestrator.Shared.Model;
 public sealed record TaskSpec
 {
     public ContainerSpec? ContainerSpec { get; init; }
+    /// <summary>
+    /// The digest that the image's tag had at the deploy, if the client named none. Only the manager sets it. It is kept apart from the
+    /// image's name, so that a client reads back what it sent. Not in the Engine API.
+    /// </summary>
+    public string? ImageDigest { get; init; }
     public ResourceRequirements? Resources { get; init; }
     public RestartPolicy? RestartPolicy { get; init; }
     public Placement? Placement { get; init; }
@@ -15,6 +21,11 @@ public sealed record TaskSpec
     public LogDriver? LogDriver { get; init; }
     public ulong ForceUpdate { get; init; }
     public string? Runtime { get; init; }
+
+    /// <summary>The template with <see cref="ImageDigest"/> moved into the name of its image.</summary>
+    public TaskSpec WithPinnedImage() => ImageDigest is not null && ImageReference.TryParse(ContainerSpec?.Image ?? "", out var name, out _)
+        ? this with { ContainerSpec = ContainerSpec! with { Image = $"{name!.Familiar}@{ImageDigest}" }, ImageDigest = null }
+        : this;
 }
 
 /// <summary>A task's container, with the Engine API's names.</summary>

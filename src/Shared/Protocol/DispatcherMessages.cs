@@ -132,6 +132,9 @@ public sealed record AssignedLogin
     [JsonPropertyName("ID")] public required string Id { get; init; }
     [JsonPropertyName("ServiceID")] public required ServiceId ServiceId { get; init; }
     public required RegistryAuth Credentials { get; init; }
+
+    /// <summary>The only repository that it is for, that of an earlier version of the service. Null: the registry's other ones.</summary>
+    public string? Repository { get; init; }
 }
 
 /// <summary>Every published port, and every name that the node's containers can look up.</summary>

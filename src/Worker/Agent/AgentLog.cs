@@ -33,6 +33,9 @@ internal static partial class AgentLog
     [LoggerMessage(11, LogLevel.Information, "Downloading image {Image} for task {Task}")]
     public static partial void Pulling(this ILogger log, TaskId task, string image);
 
+    [LoggerMessage(30, LogLevel.Warning, "Task {Task} runs this host's copy of {Image}, because the newer one cannot be pulled: {Reason}")]
+    public static partial void TagNotRefreshed(this ILogger log, TaskId task, string image, string reason);
+
     [LoggerMessage(12, LogLevel.Warning, "A pre_stop hook of task {Task} ({Name}) failed; the task is stopped anyway: {Reason}")]
     public static partial void HookFailed(this ILogger log, TaskId task, string name, string reason);
 

@@ -161,8 +161,8 @@ public sealed class ImageStore : IImageLayers, IDisposable
             : null);
     }
 
-    /// <summary>Adds the digest that the image's name leads to now; null if neither the registry nor this host knows it.</summary>
-    public Task<string?> PinAsync(string reference, RegistryAuth credentials, CancellationToken stop) =>
+    /// <summary>Returns the digest that the image's tag leads to now; null if neither the registry nor this host knows it.</summary>
+    public Task<ResolvedTag?> PinAsync(string reference, RegistryAuth credentials, CancellationToken stop) =>
         Registries.PinAsync(reference, credentials, stop);
 
     /// <summary>

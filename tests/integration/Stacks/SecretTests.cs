@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Orchestrator.Tests.Integration.Fixtures;
 
@@ -54,17 +55,66 @@ public sealed class SecretTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Changed_data_is_refused_with_what_to_do_and_another_name_rolls_over()
+    public async Task A_password_that_changes_in_its_file_is_deployed_and_rolled_back_while_no_request_fails()
     {
-        await DeployAsync("one");
-        var refused = await StackAsync("two");
-        Assert.Equal(1, refused.ExitCode);
-        Assert.Contains(
-            "secret app_key exists with other data: only updates to Labels are allowed", refused.Error, StringComparison.Ordinal);
-        (await StackAsync("two", "name: app_key_v2", "--prune")).Succeeded();
-        var pid = (await Shell.EventuallyAsync("one task", () => host.TaskPidsAsync("app_web"), p => p.Count == 1)).Values.Single();
-        Assert.Equal("two", await ReadAsync(pid, "/run/secrets/key"));
-        Assert.Equal(["app_key_v2"], (await host.GetAsync("/secrets")).EnumerateArray().Select(NameOf));
+        var file = await WriteAsync("stack.yml", """
+            services:
+              web:
+                image: busybox:latest
+                init: true
+                command: ["httpd", "-f", "-p", "80", "-h", "/run/secrets"]
+                ports: ["8091:80"]
+                secrets: [password]
+                deploy:
+                  update_config: { order: start-first, monitor: 1s }
+                  rollback_config: { order: start-first, monitor: 1s }
+            secrets:
+              password: { file: ./password.txt }
+
+            """);
+        await WriteAsync("password.txt", "first-" + Needle);
+        await ShowAsync("stack", "deploy", "-c", file, "shop");
+        await Shell.EventuallyAsync("the first password", FetchAsync, response => response == "first-" + Needle);
+        var responses = new ConcurrentQueue<string>();
+        using var done = new CancellationTokenSource();
+        var requests = Task.Run(async () =>
+        {
+            while (!done.IsCancellationRequested)
+                responses.Enqueue(await FetchAsync());
+        });
+        try
+        {
+            await WriteAsync("password.txt", "second-" + Needle);
+            await ShowAsync("stack", "deploy", "-c", file, "shop");
+            await ServedAsync("second-" + Needle);
+            await ShowAsync("stack", "rollback", "shop");
+            await ServedAsync("first-" + Needle);
+        }
+        finally
+        {
+            await done.CancelAsync();
+            await requests;
+        }
+
+        Assert.Equal(["first-" + Needle, "second-" + Needle], responses.Distinct().Order(StringComparer.Ordinal));
+        var history = await ShowAsync("stack", "history", "shop");
+        Assert.Matches(@"\n3 .* rollback to 1 +secret shop_password changed; shop_web: Secrets.shop_password changed\n2 ", history);
+        Assert.DoesNotContain(Needle, history + await ShowAsync("service", "history", "shop_web"), StringComparison.Ordinal);
+        await NothingOnDiskAsync();
+        TestContext.Current.TestOutputHelper!.WriteLine(string.Join(", ", responses.CountBy(r => r).Select(r => $"{r.Value} x {r.Key}")));
+
+        async Task<string> FetchAsync() =>
+            await host.FetchInsideAsync("http://127.0.0.1:8091/password") is var got && got.ExitCode == 0 ? got.Output : got.Error;
+
+        Task ServedAsync(string password) =>
+            Shell.EventuallyAsync(password, () => Task.FromResult(responses.LastOrDefault()), last => last == password);
+
+        async Task<string> ShowAsync(params string[] arguments)
+        {
+            var output = (await host.OrchAsync(arguments)).Succeeded().Output;
+            TestContext.Current.TestOutputHelper!.WriteLine($"$ orch {string.Join(' ', arguments)}\n{output}");
+            return output;
+        }
     }
 
     [Fact]
@@ -106,7 +156,7 @@ public sealed class SecretTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_stock_clients_stack_deploy_makes_keeps_and_removes_them()
+    public async Task The_stock_clients_stack_deploy_makes_keeps_changes_and_removes_them()
     {
         await WriteAsync("key.txt", "one");
         var file = await WriteAsync("stack.yml", """
@@ -124,7 +174,10 @@ public sealed class SecretTests : IAsyncLifetime
         (await host.DockerAsync(deploy)).Succeeded();
         Assert.Equal(pid, (await host.TaskPidsAsync("app_web")).Values.Single());
         await WriteAsync("key.txt", "two");
-        Assert.Contains("only updates to Labels are allowed", (await host.DockerAsync(deploy)).Error, StringComparison.Ordinal);
+        (await host.DockerAsync(deploy)).Succeeded();
+        var next = await Shell.EventuallyAsync(
+            "another task", () => host.TaskPidsAsync("app_web"), p => p.Count == 1 && p.Values.Single() != pid);
+        Assert.Equal("two", await ReadAsync(next.Values.Single(), "/run/secrets/key"));
         (await host.DockerAsync("stack", "rm", "app")).Succeeded();
         Assert.Equal(0, (await host.GetAsync("/secrets")).GetArrayLength());
     }
@@ -171,12 +224,10 @@ public sealed class SecretTests : IAsyncLifetime
         Assert.Contains("expanding config failed: bad: line 1: function \"vault\" not defined", ps.Output, StringComparison.Ordinal);
     }
 
-    private async Task DeployAsync(string key) => (await StackAsync(key)).Succeeded();
-
-    private async Task<ShellResult> StackAsync(string key, string more = "labels: {}", params string[] flags)
+    private async Task DeployAsync(string key)
     {
         await WriteAsync("key.txt", key);
-        var file = await WriteAsync("stack.yml", $$$"""
+        var file = await WriteAsync("stack.yml", """
             services:
               web:
                 image: busybox:latest
@@ -191,7 +242,6 @@ public sealed class SecretTests : IAsyncLifetime
             secrets:
               key:
                 file: ./key.txt
-                {{{more}}}
             configs:
               page:
                 template_driver: golang
@@ -199,7 +249,7 @@ public sealed class SecretTests : IAsyncLifetime
                   web is {{ .Service.Name }}, key {{ secret "key" }}, where {{ env "WHERE" }}
 
             """);
-        return await host.OrchAsync(["stack", "deploy", "-c", file, .. flags, "app"]);
+        (await host.OrchAsync("stack", "deploy", "-c", file, "app")).Succeeded();
     }
 
     private async Task<string> WriteAsync(string name, string text)

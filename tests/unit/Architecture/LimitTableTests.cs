@@ -30,6 +30,8 @@ public sealed partial class LimitTableTests
         ["ServiceSpecValidation.MaxTasks"],
         ["CanaryValidation.MaxTime"],
         ["SpecLimit.MaxBytes"],
+        ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],
+        ["ServiceHistory.MaxRevisions", "StackHistory.MaxBytes"],
         ["EntryLimits.MaxEntryBytes"],
         ["EntryLimits.MaxCommandBytes"],
         ["EntryLimits.MaxUndividedBytes"],

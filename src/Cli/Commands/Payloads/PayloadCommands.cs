@@ -17,6 +17,7 @@ internal static class PayloadCommands
                 call.Client.SendAsync<SecretSpec, CreatedReply>(HttpMethod.Post, path, spec, stop)),
         InspectCommand.For(shell, "secret", "secrets"),
         List(shell, "secret", static (call, path, stop) => call.Client.GetAsync<IReadOnlyList<Secret>>(path, stop)),
+        PayloadUpdateCommand.Create(shell, "secret"),
         Remove(shell, "secret"));
 
     internal static Command Configs(Shell shell) => Flags.Group(
@@ -26,6 +27,7 @@ internal static class PayloadCommands
             static (path, spec, call, stop) => call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, path, spec, stop)),
         InspectCommand.For(shell, "config", "configs"),
         List(shell, "config", static (call, path, stop) => call.Client.GetAsync<IReadOnlyList<Config>>(path, stop)),
+        PayloadUpdateCommand.Create(shell, "config"),
         Remove(shell, "config"));
 
     private static Listing<StoredPayload> Listing(string noun, DateTimeOffset now)
@@ -89,7 +91,7 @@ internal static class PayloadCommands
         });
     }
 
-    private static async Task<byte[]> DataAsync(Invocation call, string noun, string? file, CancellationToken stop)
+    internal static async Task<byte[]> DataAsync(Invocation call, string noun, string? file, CancellationToken stop)
     {
         if (file is null)
             throw new CommandException($"the {noun} needs its data: give a file, or '-' to read stdin");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Progress;
@@ -13,6 +14,7 @@ internal static class ServiceCommands
     internal static Command Create(Shell shell) => Flags.Group(
         "service", "Manage Swarm services",
         ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
+        HistoryCommand.Create(shell, "service"),
         ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell),
         UpdateControlCommands.Pause(shell), UpdateControlCommands.Resume(shell), UpdateControlCommands.Promote(shell));
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Compose.Conversion;
@@ -15,8 +16,8 @@ internal static class StackCommands
     private sealed record StackRow(string Name, int Services);
 
     internal static Command Create(Shell shell) => Flags.Group(
-        "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell), Services(
-            shell));
+        "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell),
+        Services(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell));
 
     private static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
 

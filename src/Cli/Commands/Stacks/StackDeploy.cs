@@ -61,7 +61,8 @@ internal static class StackDeploy
             await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         var reply = await WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackReply>(
-            HttpMethod.Put, $"/orch/stacks/{EngineClient.Name(stack)}", spec, stop, await images.CredentialsAsync(spec, stop)));
+            HttpMethod.Put, StackImages.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), spec, stop,
+            await images.CredentialsAsync(spec, stop)));
         foreach (var warning in reply.Warnings)
             await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
         foreach (var change in reply.Changes)
@@ -90,7 +91,7 @@ internal static class StackDeploy
         }
     }
 
-    private static string Words(StackChange change) => change.Action switch
+    internal static string Words(StackChange change) => change.Action switch
     {
         StackAction.Created => $"Creating {change.Kind} {change.Name}",
         StackAction.Updated => $"Updating {change.Kind} {change.Name} (id: {change.Id})",

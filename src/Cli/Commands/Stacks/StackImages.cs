@@ -91,6 +91,11 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         return spec with { Services = services };
     }
 
+    /// <summary>Names the services with <c>pull_policy: never</c> in a deploy's path: the manager asks no registry for them.</summary>
+    internal static string WithUnresolved(string path, ComposeFile file, string stack) => EngineClient.Query(
+        path,
+        [.. file.Services.Where(s => s.Pull == PullPolicy.Never).Select(s => ("unresolved", (string?)StackConversion.NameOf(s, stack)))]);
+
     /// <summary>Null if no credentials are sent.</summary>
     internal async Task<RegistryHeader?> CredentialsAsync(StackSpec spec, CancellationToken stop)
     {

@@ -13,7 +13,7 @@ internal sealed record Applied(ClusterState State, Outcome Outcome, ImmutableArr
     internal Exception? Fault { get; init; }
 }
 
-/// <summary>Applies one command to the draft. Only a stack returns a reply.</summary>
+/// <summary>Applies one command to the draft. Only a command for several objects returns a reply.</summary>
 internal delegate StackReply? ApplyStep(Draft draft, Command command);
 
 /// <summary>
@@ -63,6 +63,8 @@ internal static class CommandApplier
         var draft = new Draft(state, index, command);
         var stack = step(draft, command);
         var refused = draft.Refused is not null;
+        if (!refused)
+            HistorySteps.Record(draft, state, command);
         ImmutableArray<ObjectChange> changes = refused ? [] : [.. draft.Changes()];
         var outcome = new Outcome(index, draft.Refused is { } why ? new(why, [.. draft.Problems]) : null, refused ? null : stack);
         return new(Remember(refused ? state with { Index = index } : AuditPlan.Record(draft.Finish(), command, changes), command, outcome),
@@ -141,6 +143,9 @@ internal static class CommandApplier
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;
             case DeployStack deploy: return StackSteps.Deploy(draft, deploy);
+            case RestoreStack restore: return RestoreSteps.Restore(draft, restore);
+            case RestoreService restore: RestoreSteps.Restore(draft, restore); break;
+            case ReplacePayload replace: return RetiredPayloadSteps.Replace(draft, replace);
             case Turn turn:
                 foreach (var step in turn.Steps)
                     Step(draft, step);

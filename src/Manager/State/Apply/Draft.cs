@@ -22,6 +22,10 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
 
     internal ObjectVersion Version { get; } = new(index);
     internal DateTimeOffset At => command.At;
+
+    /// <summary>The state so far. Its tasks may lack the newest edits: read those through <see cref="Tasks"/>.</summary>
+    internal ClusterState State => state;
+
     internal Swarm? Swarm => state.Swarm;
     internal ClusterSecurity? Security => state.Security;
     internal BTreeMap<NodeId, Revocation> Revocations => state.Revocations;

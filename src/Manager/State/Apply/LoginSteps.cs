@@ -5,7 +5,10 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>The registry logins of services. They follow the specs: a service has one for its spec and one for its previous spec.</summary>
+/// <summary>
+/// The registry logins of services. They follow the specs: a service has one for its spec and one for its previous spec, and its history
+/// has those of earlier versions.
+/// </summary>
 internal static class LoginSteps
 {
     /// <summary>Null keeps the present credentials. Equal ones keep their id, so that nodes do not get them again.</summary>
@@ -17,21 +20,25 @@ internal static class LoginSteps
                 new RegistryLogin(service, $"{service}@{draft.Version.Index}", credentials) { Previous = stored?.Previous });
     }
 
-    /// <summary>The service's login becomes the previous one. It also stays in use, unless only the other fits the new image.</summary>
+    /// <summary>The service's login becomes the previous one. It also stays in use, unless only an earlier one fits the image.</summary>
     /// <param name="service">The service before its update.</param>
     internal static void Update(Draft draft, Service service, ServiceSpec next)
     {
-        if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login)
-            && !UpdateSteps.Continues(draft, service, next))
-            draft.Put(StoredKinds.RegistryLogins,
-                (login.For(service, next.TaskTemplate) ?? login.Current(service)) with { Previous = login.Current(service) });
+        if (!draft.Has(ClusterCapabilities.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login)
+            || UpdateSteps.Continues(draft, service, next))
+            return;
+        var fitting = login.For(service, next.TaskTemplate) ?? RegistryLogin.FromHistory(draft.State, service.Id, next.TaskTemplate);
+        draft.Put(StoredKinds.RegistryLogins, (fitting ?? login.Current(service)) with { Previous = login.Current(service) });
     }
 
-    /// <summary>The two logins are swapped.</summary>
+    /// <summary>The login of the previous spec's version comes back. If the history does not have it, the two logins are swapped.</summary>
     /// <param name="service">The service before its rollback.</param>
     internal static void RollBack(Draft draft, Service service)
     {
-        if (draft.Has(ClusterCapabilities.PreviousLogins) && draft.Logins.TryGetValue(service.Id, out var login))
-            draft.Put(StoredKinds.RegistryLogins, (login.Previous ?? login.Current(service)) with { Previous = login.Current(service) });
+        if (!draft.Has(ClusterCapabilities.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login))
+            return;
+        draft.Put(StoredKinds.RegistryLogins, (login.Previous ?? login.Current(service)) with { Previous = login.Current(service) });
+        var revisions = draft.State.ServiceHistories.GetValueOrDefault(service.Id)?.Revisions ?? [];
+        Set(draft, service.Id, revisions.LastOrDefault(r => SpecEquivalence.IsSame(r.Spec, service.PreviousSpec!))?.Login);
     }
 }

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>The look-ups of secrets or of configs, by id and by name, and the word for one of them.</summary>
+/// <summary>The look-ups of the present versions of secrets or of configs, by id and by name, and the word for one of them.</summary>
 internal sealed record PayloadKind(string Noun, Func<string, StoredPayload?> Find, Func<string, StoredPayload?> Named);
 
 /// <summary>
@@ -15,10 +16,11 @@ internal static class PayloadSteps
 
     internal static PayloadKind Configs(Draft draft) => new("config", id => draft.Configs.GetValueOrDefault(id), draft.ConfigNamed);
 
+    internal static PayloadKind KindOf(Draft draft, StoredPayload payload) => payload is Secret ? Secrets(draft) : Configs(draft);
+
     internal static void Create(Draft draft, StoredPayload made, string where)
     {
-        var kind = made is Secret ? Secrets(draft) : Configs(draft);
-        if (kind.Named(made.Content.Name) is not null)
+        if (KindOf(draft, made).Named(made.Content.Name) is not null)
             draft.Refuse(RefusalKind.Conflict, $"{made.Noun} {made.Content.Name} already exists", where);
         else
             draft.Put(made with { CreatedAt = draft.At });
@@ -27,20 +29,40 @@ internal static class PayloadSteps
     /// <summary>Changes the labels. The data may be left out; different data is refused.</summary>
     internal static void Update(Draft draft, PayloadKind kind, string id, ulong version, PayloadSpec spec)
     {
+        if (FindAtVersion(draft, kind, id, version) is not { } stored)
+            return;
+        if (spec.Name != stored.Content.Name || OtherData(stored.Content, spec) || !SameTemplating(stored.Content, spec))
+            draft.Refuse(RefusalKind.Invalid, "only updates to Labels are allowed");
+        else
+            draft.Put(With(stored, spec.Labels, stored.Content.Data));
+    }
+
+    /// <summary>Refuses the entry and returns null unless the payload exists at this object version.</summary>
+    internal static StoredPayload? FindAtVersion(Draft draft, PayloadKind kind, string id, ulong version)
+    {
         if (kind.Find(id) is not { } stored)
             draft.Refuse(RefusalKind.NotFound, $"{kind.Noun} {id} not found");
         else if (stored.Version.Index != version)
             draft.Refuse(RefusalKind.OutOfSequence,
                 $"update out of sequence: {kind.Noun} {stored.Content.Name} is at version {stored.Version.Index}, not {version}");
-        else if (spec.Name != stored.Content.Name || OtherData(stored.Content, spec) || !SameTemplating(stored.Content, spec))
-            draft.Refuse(RefusalKind.Invalid, "only updates to Labels are allowed");
         else
-            draft.Put(Labelled(stored, spec.Labels));
+            return stored;
+        return null;
     }
 
+    internal static StackChange Relabel(Draft draft, StoredPayload stored, IReadOnlyDictionary<string, string> labels)
+    {
+        var isSame = stored.Content.Labels.Count == labels.Count
+            && stored.Content.Labels.All(l => labels.TryGetValue(l.Key, out var value) && value == l.Value);
+        if (!isSame)
+            draft.Put(With(stored, labels, stored.Content.Data));
+        return new(stored.Noun, stored.Content.Name, stored.Id, isSame ? StackAction.Unchanged : StackAction.Updated);
+    }
+
+    /// <summary>Removes a payload with its earlier versions, also those that a history names. A retired one is removed alone.</summary>
     internal static void Remove(Draft draft, PayloadKind kind, string id)
     {
-        if (kind.Find(id) is not { } stored)
+        if (WithRetired(draft, kind).Find(id) is not { } stored)
         {
             draft.Refuse(RefusalKind.NotFound, $"{kind.Noun} {id} not found");
             return;
@@ -48,29 +70,42 @@ internal static class PayloadSteps
 
         var users = Users(draft, stored);
         if (users.Count > 0)
+        {
             draft.Refuse(RefusalKind.Invalid, $"{kind.Noun} '{stored.Content.Name}' is in use by the following service{(users.Count == 1 ? "" : "s")}: {string.Join(", ", users)}");
-        else
-            draft.Remove(stored);
+            return;
+        }
+
+        foreach (var version in IdsWithRetired(draft, stored))
+            draft.Remove(StoredKinds.RetiredPayloads, version);
+        draft.Remove(stored);
     }
 
-    /// <summary>The names of the services whose spec refers to it.</summary>
+    /// <summary>The names of the services whose spec refers to it, or to an earlier version if it is the present one.</summary>
     internal static IReadOnlyList<string> Users(Draft draft, StoredPayload stored) =>
     [
-        .. draft.ServiceIndex.References.Using(stored.Id).Select(id => draft.Services[id])
-            .Where(s => s.Spec.TaskTemplate.ContainerSpec is { } container
-                && (stored is Secret
-                    ? container.Secrets.Any(r => r.SecretId == stored.Id)
-                    : container.Configs.Any(r => r.ConfigId == stored.Id)))
-            .Select(s => s.Spec.Name),
+        .. IdsWithRetired(draft, stored).SelectMany(version => draft.ServiceIndex.References.Using(version).Select(id => draft.Services[id])
+                .Where(s => s.Spec.TaskTemplate.ContainerSpec is { } container
+                    && (stored is Secret
+                        ? container.Secrets.Any(r => r.SecretId == version)
+                        : container.Configs.Any(r => r.ConfigId == version))))
+            .DistinctBy(s => s.Id).Select(s => s.Spec.Name),
     ];
+
+    private static List<string> IdsWithRetired(Draft draft, StoredPayload stored) => draft.State.RetiredPayloads.ContainsKey(stored.Id)
+        ? [stored.Id]
+        : [stored.Id, .. RetiredPayloadSteps.VersionsOf(draft, stored).Select(p => p.Id)];
+
+    /// <summary>Compares the data, if the wanted spec has any, and the template drivers.</summary>
+    internal static bool HasSameContent(PayloadSpec stored, PayloadSpec wanted) =>
+        !OtherData(stored, wanted) && (stored.Templating?.Name ?? "") == (wanted.Templating?.Name ?? "");
 
     internal static bool OtherData(PayloadSpec stored, PayloadSpec wanted) =>
         wanted.Data is { } data && !CryptographicOperations.FixedTimeEquals(stored.Data ?? [], data);
 
-    internal static StoredPayload Labelled(StoredPayload stored, IReadOnlyDictionary<string, string> labels) => stored switch
+    internal static StoredPayload With(StoredPayload stored, IReadOnlyDictionary<string, string> labels, byte[]? data) => stored switch
     {
-        Secret secret => secret with { Spec = secret.Spec with { Labels = labels } },
-        Config config => config with { Spec = config.Spec with { Labels = labels } },
+        Secret secret => secret with { Spec = secret.Spec with { Labels = labels, Data = data } },
+        Config config => config with { Spec = config.Spec with { Labels = labels, Data = data } },
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 
@@ -82,17 +117,18 @@ internal static class PayloadSteps
         if (spec.Secrets.Count + spec.Configs.Count == 0)
             return spec;
         var missing = (Secrets: new List<string>(), Configs: new List<string>());
+        var (secrets, configs) = (WithRetired(draft, Secrets(draft)), WithRetired(draft, Configs(draft)));
         var resolved = spec with
         {
             Secrets =
             [
-                .. spec.Secrets.Select(r => Find(Secrets(draft), r.SecretId, r.SecretName, missing.Secrets) is { } found
+                .. spec.Secrets.Select(r => Find(secrets, r.SecretId, r.SecretName, missing.Secrets) is { } found
                     ? r with { SecretId = found.Id, SecretName = found.Content.Name }
                     : r),
             ],
             Configs =
             [
-                .. spec.Configs.Select(r => Find(Configs(draft), r.ConfigId, r.ConfigName, missing.Configs) is { } found
+                .. spec.Configs.Select(r => Find(configs, r.ConfigId, r.ConfigName, missing.Configs) is { } found
                     ? r with { ConfigId = found.Id, ConfigName = found.Content.Name }
                     : r),
             ],
@@ -106,6 +142,9 @@ internal static class PayloadSteps
 
         return resolved;
     }
+
+    private static PayloadKind WithRetired(Draft draft, PayloadKind kind) =>
+        kind with { Find = id => draft.State.FindPayload(id) is { } found && found.Noun == kind.Noun ? found : null };
 
     private static StoredPayload? Find(PayloadKind kind, string id, string name, List<string> missing)
     {

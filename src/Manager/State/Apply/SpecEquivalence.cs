@@ -67,16 +67,17 @@ internal static class SpecEquivalence
     }
 
     private static bool IsSameContent(TaskSpec a, TaskSpec b) =>
-        a.ContainerSpec?.Image is { } image && image.Contains('@', StringComparison.Ordinal) && image == b.ContainerSpec?.Image;
+        a.WithPinnedImage().ContainerSpec?.Image is { } image && image.Contains('@', StringComparison.Ordinal)
+        && image == b.WithPinnedImage().ContainerSpec?.Image;
 
     /// <summary>
     /// The spec as any other one with the same meaning: with defaults filled in, lists without an order sorted, and nothing that is there
     /// but empty.
     /// </summary>
-    private static ServiceSpec Plain(ServiceSpec spec)
+    internal static ServiceSpec Plain(ServiceSpec spec)
     {
         spec = ServiceDefaults.Fill(spec);
-        var (task, endpoint) = (spec.TaskTemplate, spec.EndpointSpec!);
+        var (task, endpoint) = (spec.TaskTemplate.WithPinnedImage(), spec.EndpointSpec!);
         return spec with
         {
             Labels = Sorted(spec.Labels),

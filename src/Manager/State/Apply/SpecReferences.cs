@@ -50,6 +50,7 @@ internal static class SpecReferences
             TaskTemplate = spec.TaskTemplate with
             {
                 Networks = networks,
+                ImageDigest = draft.Has(ClusterCapabilities.ImageDigests) ? spec.TaskTemplate.ImageDigest : null,
                 ContainerSpec = spec.TaskTemplate.ContainerSpec is { } container
                     ? PayloadSteps.Resolve(draft, WithoutEmpty(container), where)
                     : null,

@@ -25,11 +25,12 @@ internal static class StackSteps
         for (var i = 0; i < spec.Configs.Count; i++)
             changes.Add(StackPayloads.Put(draft, command.Name, new Config { Id = command.ConfigIds[i], Spec = spec.Configs[i] }));
         if (spec.Prune)
-            changes.AddRange(Prune(draft, command));
+            changes.AddRange(Prune(draft, command.Name, spec.Services.Select(s => s.Name)));
 
         var services = new DeployedServices();
-        for (var i = 0; i < spec.Services.Count; i++)
-            changes.Add(Service(draft, command, spec.Services[i], command.ServiceIds[i], services));
+        var successors = RetiredPayloadSteps.Successors(draft, changes);
+        foreach (var (service, id) in spec.Services.Zip(command.ServiceIds))
+            changes.Add(Service(draft, command, RetiredPayloadSteps.WithSuccessors(service, successors), id, services));
 
         // Ports are checked when every service has its new ones, so that two services of a stack can exchange theirs.
         var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));
@@ -39,9 +40,16 @@ internal static class StackSteps
             DependencySteps.Refuse(draft, stored, where, cycle);
         }
 
+        // Services that the file does not have may use its secrets and configs, too.
+        changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, successors));
+
         // Last, when no service of the stack needs them any more.
         if (spec.Prune)
-            changes.AddRange(StackPayloads.Prune(draft, command));
+        {
+            changes.AddRange(StackPayloads.Prune(
+                draft, command.Name, spec.Secrets.Select(s => ("secret", s.Name)).Concat(spec.Configs.Select(c => ("config", c.Name)))));
+        }
+
         return new() { Changes = changes };
     }
 
@@ -62,11 +70,11 @@ internal static class StackSteps
         return new("network", wanted.Name, existing.Id.Value, StackAction.Unchanged);
     }
 
-    private static IEnumerable<StackChange> Prune(Draft draft, DeployStack command)
+    /// <summary>Removes the stack's services that do not have one of these names.</summary>
+    internal static IEnumerable<StackChange> Prune(Draft draft, string stack, IEnumerable<string> wanted)
     {
-        var kept = command.Spec.Services.Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
-        var gone = draft.Services.Values.Where(s => !s.PendingDelete && InStack(s.Spec.Labels, command.Name) && !kept.Contains(s.Spec.Name))
-            .ToList();
+        var kept = wanted.ToHashSet(StringComparer.Ordinal);
+        var gone = draft.ServiceIndex.InStack(stack).Where(s => !kept.Contains(s.Spec.Name)).ToList();
         foreach (var service in gone)
         {
             draft.Put(service with { PendingDelete = true });

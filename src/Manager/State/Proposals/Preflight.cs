@@ -27,6 +27,12 @@ internal static class Preflight
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             DeployStack deploy => Stack(state, deploy),
+            RestoreService or RestoreStack => ClusterCapabilities.History.Check(state.NodeIndex.Outdated.Values),
+            ReplacePayload replace =>
+            [
+                .. ClusterCapabilities.PayloadVersions.Check(state.NodeIndex.Outdated.Values),
+                .. PayloadValidation.Check(replace.ToPayload().Content),
+            ],
             SetRegistry set => Registry(state, set.Spec is { } spec ? RegistryValidation.Check(spec) : []),
             CreateRegistryToken create => Registry(state, RegistryValidation.Check(create.Token)),
             RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),

@@ -33,7 +33,7 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     internal Refusal? Reserve(Command command, out long tasks)
     {
         tasks = 0;
-        if (command is not (CreateService or UpdateService or DeployStack))
+        if (command is not (CreateService or UpdateService or DeployStack or RestoreService or RestoreStack))
             return null;
         lock (guard)
         {
@@ -74,12 +74,13 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
         UpdateService update when state.Services.GetValueOrDefault(update.Id) is { PendingDelete: false } service =>
             Tasks(state, update.Rollback ? service.PreviousSpec ?? service.Spec : update.Spec) - Tasks(state, service.Spec),
         DeployStack deploy => deploy.Spec.Services.Sum(spec => Tasks(state, spec)) - Replaced(state, deploy).Sum(s => Tasks(state, s.Spec)),
+        RestoreService or RestoreStack => Asked(Apply.CommandApplier.DryRun(state, command).State) - Asked(state),
         _ => 0,
     };
 
     /// <summary>The services that the stack updates or prunes.</summary>
     private static IEnumerable<Service> Replaced(ClusterState state, DeployStack deploy) => deploy.Spec.Prune
-        ? state.ServiceIndex.ByName.Values.Where(s => Apply.StackSteps.InStack(s.Spec.Labels, deploy.Name))
+        ? state.ServiceIndex.InStack(deploy.Name)
         : deploy.Spec.Services.Select(spec => state.ServiceIndex.Named(spec.Name)).OfType<Service>();
 
     private static long Tasks(ClusterState state, ServiceSpec spec) =>

@@ -14,6 +14,9 @@ internal sealed record ServiceIndex
     /// <summary>Each service under the name of every service that it depends on.</summary>
     internal BTreeMap<NameKey, Service> ByDependency { get; private init; } = BTreeMap<NameKey, Service>.Empty;
 
+    /// <summary>Each service of a stack under the stack's name.</summary>
+    internal BTreeMap<NameKey, Service> ByStack { get; private init; } = BTreeMap<NameKey, Service>.Empty;
+
     internal ServiceReferences References { get; private init; } = ServiceReferences.Empty;
 
     internal BTreeMap<ServiceId, Service> Removing { get; private init; } = BTreeMap<ServiceId, Service>.Empty;
@@ -36,17 +39,20 @@ internal sealed record ServiceIndex
 
     internal Service? Named(string name) => Under(ByName, name).FirstOrDefault();
 
+    internal IEnumerable<Service> InStack(string name) => Under(ByStack, name);
+
     internal IEnumerable<Service> DependentsOf(string name) => ByDependency.Count == 0 ? [] : Under(ByDependency, name);
 
     internal ServiceIndex With(EntryChange<ServiceId, Service> change)
     {
         var (id, before, after) = change;
-        var (byName, byDependency, slots) = (ByName, ByDependency, Slots);
+        var (byName, byDependency, byStack, slots) = (ByName, ByDependency, ByStack, Slots);
         if (before is { PendingDelete: false })
         {
             slots -= SlotsOf(before.Spec.Mode);
             byName = byName.Remove(new(before.Spec.Name, id));
             byDependency = Dependencies(before).Aggregate(byDependency, (map, key) => map.Remove(key));
+            byStack = Stack(before) is { } stack ? byStack.Remove(stack) : byStack;
         }
 
         if (after is { PendingDelete: false })
@@ -54,6 +60,7 @@ internal sealed record ServiceIndex
             slots += SlotsOf(after.Spec.Mode);
             byName = byName.SetItem(new(after.Spec.Name, id), after);
             byDependency = Dependencies(after).Aggregate(byDependency, (map, key) => map.SetItem(key, after));
+            byStack = Stack(after) is { } stack ? byStack.SetItem(stack, after) : byStack;
         }
 
         var global = Global.SetOrRemove(id, after is { PendingDelete: false, Spec.Mode.IsGlobal: true } ? after : null);
@@ -62,12 +69,16 @@ internal sealed record ServiceIndex
             Global = global,
             ByName = byName,
             ByDependency = byDependency,
+            ByStack = byStack,
             References = References.With(change),
             Endpoints = Endpoints.With(change),
             Removing = Removing.SetOrRemove(id, after is { PendingDelete: true } ? after : null),
             Slots = slots,
         };
     }
+
+    private static NameKey? Stack(Service service) =>
+        service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } name ? new(name, service.Id) : null;
 
     private static IEnumerable<NameKey> Dependencies(Service service) =>
         (service.Spec.Orch?.DependsOn ?? []).Select(need => new NameKey(need.Service, service.Id));

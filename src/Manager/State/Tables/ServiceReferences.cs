@@ -44,7 +44,10 @@ internal sealed record ServiceReferences
         ? []
         : (service.Spec.EndpointSpec?.Ports ?? []).Concat(service.Endpoint.Ports).Select(p => (long)p.PublishedPort).Where(p => p != 0);
 
-    private static IEnumerable<string> Payloads(Service? service) => service?.Spec.TaskTemplate.ContainerSpec is { } container
+    private static IEnumerable<string> Payloads(Service? service) => PayloadsOf(service?.Spec.TaskTemplate);
+
+    /// <summary>The ids of the template's secrets and configs.</summary>
+    internal static IEnumerable<string> PayloadsOf(TaskSpec? template) => template?.ContainerSpec is { } container
         ? container.Secrets.Select(r => r.SecretId).Concat(container.Configs.Select(r => r.ConfigId))
         : [];
 }

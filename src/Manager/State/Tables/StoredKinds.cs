@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tables;
@@ -65,6 +66,24 @@ internal static class StoredKinds
         ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin, Part = StateParts.Work,
     };
 
+    internal static readonly StoredKind<string, RetiredPayload> RetiredPayloads = new()
+    {
+        Key = r => r.Payload.Id, Get = state => state.RetiredPayloads, Set = (state, table) => state with { RetiredPayloads = table },
+        ToRecord = r => new() { RetiredPayload = r }, FromRecord = record => record.RetiredPayload,
+    };
+
+    internal static readonly StoredKind<ServiceId, ServiceHistory> ServiceHistories = new()
+    {
+        Key = h => h.ServiceId, Get = state => state.ServiceHistories, Set = (state, table) => state with { ServiceHistories = table },
+        ToRecord = h => new() { ServiceHistory = h }, FromRecord = record => record.ServiceHistory,
+    };
+
+    internal static readonly StoredKind<string, StackHistory> StackHistories = new()
+    {
+        Key = h => h.Name, Get = state => state.StackHistories, Set = (state, table) => state with { StackHistories = table },
+        ToRecord = h => new() { StackHistory = h }, FromRecord = record => record.StackHistory,
+    };
+
     internal static readonly StoredKind<int, CommandPart> CommandParts = new()
     {
         Key = p => p.Number, Get = state => state.CommandParts, Set = (state, table) => state with { CommandParts = table },
@@ -73,5 +92,8 @@ internal static class StoredKinds
 
     /// <summary>In the order of a snapshot.</summary>
     internal static readonly ImmutableArray<StoredKind> All =
-        [Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts];
+    [
+        Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
+        RetiredPayloads, ServiceHistories, StackHistories,
+    ];
 }

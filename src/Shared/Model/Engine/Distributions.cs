@@ -9,6 +9,10 @@ public sealed record DistributionReply
     public IReadOnlyList<DistributionPlatform> Platforms { get; init => field = value ?? []; } = [];
 }
 
+/// <summary>The digest that a tag leads to.</summary>
+/// <param name="IsOutdated">The registry did not respond: this is the digest with which the host last pulled or pushed the tag.</param>
+public sealed record ResolvedTag(string Digest, bool IsOutdated = false);
+
 /// <summary>An OCI content descriptor.</summary>
 public sealed record DistributionDescriptor
 {

@@ -39,6 +39,11 @@ public static class RegistryNames
     /// <summary>Whether two names mean one registry. Host names have no case, and 443 is the port of a name without one.</summary>
     public static bool AreSame(string left, string right) => Canonical(left).Equals(Canonical(right), StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether a login's server is a common way to write the registry: its host without the port, or a name of the Hub.</summary>
+    public static bool IsAlias(string server, string registry) => registry == Hub
+        ? server is "hub.docker.com" or "registry.hub.docker.com" or "registry.docker.io"
+        : registry.StartsWith(server + ":", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The registry's key in a file of credentials.</summary>
     public static string KeyOf(string registry) => registry == Hub ? HubKey : registry;
 

@@ -161,6 +161,8 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(StackSpec))]
 [JsonSerializable(typeof(StackReply))]
 [JsonSerializable(typeof(StackPreview))]
+[JsonSerializable(typeof(IReadOnlyList<HistoryEntry>))]
+[JsonSerializable(typeof(PayloadData))]
 [JsonSerializable(typeof(IReadOnlyList<StackSummary>))]
 [JsonSerializable(typeof(ProblemsReply))]
 [JsonSerializable(typeof(ErrorReply))]

@@ -117,6 +117,22 @@ public static class ClusterCapabilities
         StoredMembers = ["RegistryLogin.Previous"],
     });
 
+    /// <summary>A template holds the digest that the manager found for its image's tag.</summary>
+    public static ClusterCapability ImageDigests { get; } = Add(new("a digest beside an image's name", Release11, Managers)
+    {
+        StoredMembers = ["TaskTemplate.ImageDigest", "Spec.ImageDigest"],
+    });
+
+    public static ClusterCapability History { get; } = Add(new("a rollback to a version of the history", Release11, Managers)
+    {
+        StoredMembers = ["(kind=service-restore)", "(kind=stack-restore)", "snapshot.ServiceHistory", "snapshot.StackHistory"],
+    });
+
+    public static ClusterCapability PayloadVersions { get; } = Add(new("new data for a secret or config", Release11, Managers)
+    {
+        StoredMembers = ["(kind=payload-replace)", "snapshot.RetiredPayload"],
+    });
+
     /// <summary>A service remembers the nodes of its slots' local volumes when their tasks are deleted.</summary>
     public static ClusterCapability VolumeLocations { get; } = Add(new("the locations of local volumes", Release11, Managers)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent.Execution;
@@ -25,8 +26,13 @@ internal sealed record NodePayloads(
         Logins = Logins.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Logins.Select(l => KeyValuePair.Create(l.Id, l))),
     };
 
-    /// <summary>The credentials of the task's service for the registry of the task's own image, which may be an older one.</summary>
-    internal RegistryAuth LoginOf(ServiceTask task) =>
-        Logins.Values.FirstOrDefault(l => l.ServiceId == task.ServiceId && l.Credentials.IsFor(task.Spec.ContainerSpec?.Image ?? ""))
-            ?.Credentials ?? RegistryAuth.Anonymous;
+    /// <summary>The credentials of the task's service for the task's own image, which may be an older one.</summary>
+    internal RegistryAuth LoginOf(ServiceTask task)
+    {
+        var image = task.Spec.ContainerSpec?.Image ?? "";
+        var repository = ImageReference.TryParse(image, out var name, out _) ? name!.Repository : null;
+        var logins = Logins.Values.Where(l => l.ServiceId == task.ServiceId && l.Credentials.IsFor(image)).ToList();
+        return (logins.Find(l => l.Repository == repository) ?? logins.Find(l => l.Repository is null))?.Credentials
+            ?? RegistryAuth.Anonymous;
+    }
 }

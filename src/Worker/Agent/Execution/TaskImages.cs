@@ -15,9 +15,12 @@ internal sealed record ImageWait(string Reason, DateTimeOffset Until);
 /// <summary>Downloads the images of tasks.</summary>
 internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger log)
 {
-    /// <summary>Whether this host has the task's image.</summary>
+    /// <summary>Null: an image that this host has is always used as it is.</summary>
+    internal UnresolvedTags? Tags { get; init; }
+
+    /// <summary>Whether this host has the task's image, and need not ask whether its tag has moved.</summary>
     /// <exception cref="ImageException">The image's name is invalid.</exception>
-    internal bool Has(ServiceTask task) => source.IsHere(ImageOf(task));
+    internal bool Has(ServiceTask task) => source.IsHere(ImageOf(task)) && Tags?.IsDue(task) != true;
 
     /// <summary>Credentials may have changed: tasks that wait check theirs again.</summary>
     internal void RecheckCredentials() => pulls.WakeWaiters();
@@ -29,6 +32,8 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
         ServiceTask task, Func<RegistryAuth> credentials, Func<ImageWait?, ValueTask> report, CancellationToken stop)
     {
         var image = ImageOf(task);
+        if (Tags?.IsDue(task) == true)
+            await Tags.RefreshAsync(task, credentials(), stop);
         try
         {
             await pulls.PullAsync(

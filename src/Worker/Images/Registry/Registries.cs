@@ -19,7 +19,7 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
     private static readonly TimeSpan MaxTaskRetryAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The time that an update of a service may wait for a registry that does not respond. It then uses what this host knows.
+    /// The time that a deploy may wait for a registry that does not respond. It then uses what this host knows.
     /// </summary>
     private static readonly TimeSpan PinTimeout = TimeSpan.FromSeconds(5);
 
@@ -145,26 +145,40 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
             : await AskRegistryAsync(reference, credentials, stop);
     }
 
-    /// <summary>Returns the name with the digest that it leads to now; null if neither the registry nor this host knows it.</summary>
-    internal async Task<string?> PinAsync(string reference, RegistryAuth credentials, CancellationToken stop)
+    /// <summary>Returns the digest that the tag leads to now; null if neither the registry nor this host knows it.</summary>
+    internal async Task<ResolvedTag?> PinAsync(string reference, RegistryAuth credentials, CancellationToken stop)
     {
         if (content.Find(reference) is { } found && (found.Id == reference || found.Id == Digests.Sha256 + reference))
             return null; // the name is the image's ID, which needs no digest
-        var name = ImageReference.Parse(reference);
         using var late = new CancellationTokenSource(PinTimeout, host.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        string? digest;
         try
         {
-            digest = (await DescribeAsync(reference, credentials, either.Token)).Manifest.Digest;
+            return new((await DescribeAsync(reference, credentials, either.Token)).Manifest.Digest);
         }
         catch (Exception e) when (e is ImageException or OperationCanceledException && !stop.IsCancellationRequested)
         {
-            var state = content.Catalog.State;
-            digest = state.ImageOf(reference) is { } here ? DigestIn(state, here, name) : null;
+            // If the registry refuses the service's login, the operator pulls the image with another one, so this host's copy is current.
+            var isOutdated = e is not ImageException { Fault: ImageFault.Denied };
+            return PulledDigest(reference) is { } digest ? new(digest, isOutdated) : null;
         }
+    }
 
-        return digest is null ? null : $"{name.Familiar}@{digest}";
+    /// <summary>Whether the name is a tag without a digest, and this host's image of that name is one that a registry had.</summary>
+    internal bool IsPulledTag(string reference) =>
+        ImageReference.TryParse(reference, out var name, out _) && name!.Digest is null && PulledDigest(reference) is not null;
+
+    /// <summary>Pulls a tag that this host has from its registry, if it has moved there.</summary>
+    internal async Task RefreshAsync(string reference, RegistryAuth credentials, CancellationToken stop)
+    {
+        if (await PinAsync(reference, credentials, stop) is { } now && now.Digest != PulledDigest(reference))
+            await PullForTaskAsync(reference, [], credentials, stop);
+    }
+
+    private string? PulledDigest(string reference)
+    {
+        var state = content.Catalog.State;
+        return state.ImageOf(reference) is { } here ? DigestIn(state, here, ImageReference.Parse(reference)) : null;
     }
 
     /// <summary>The digest with which this host pulled the image from a repository or pushed it there; null if it did neither.</summary>

@@ -157,6 +157,7 @@ public sealed class StackImageTests
         Assert.Equal(0, (await DeployAsync(engine, $"image: shop:1, pull_policy: {policy}")).Code);
         Assert.Contains($"\"Image\":\"{image}\"", Sent(engine), StringComparison.Ordinal);
         Assert.Equal(isAsked, engine.Calls.Exists(c => c.Call.StartsWith("GET /distribution/", StringComparison.Ordinal)));
+        Assert.Equal(policy == "never", engine.Calls.Exists(c => c.Call == "PUT /orch/stacks/shop?unresolved=shop_web"));
     }
 
     private static async Task<FakeEngine> StartAsync() =>
@@ -166,5 +167,5 @@ public sealed class StackImageTests
         Run.OrchAsync(["-H", "unix://" + engine.Socket, "stack", "deploy", "--detach", "-c", "-", "shop"], folder,
             $"services: {{web: {{{service}}}}}");
 
-    private static string Sent(FakeEngine engine) => engine.Calls.Single(c => c.Call == "PUT /orch/stacks/shop").Body;
+    private static string Sent(FakeEngine engine) => engine.Calls.Single(c => c.Call.Split('?')[0] == "PUT /orch/stacks/shop").Body;
 }

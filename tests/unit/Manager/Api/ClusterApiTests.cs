@@ -42,23 +42,6 @@ public sealed class ClusterApiTests : ShopScene
     }
 
     [Theory]
-    [InlineData(1, "web:1", "web:1@sha256:aa")]
-    [InlineData(0, "web:1", "web:1")]
-    [InlineData(1, "only-elsewhere:1", "only-elsewhere:1")]
-    [InlineData(1, "web:1@sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb",
-        "web:1@sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb")]
-    public async Task A_forced_update_gives_every_task_the_image_that_the_tag_means_now(int forced, string image, string sent)
-    {
-        var node = Node();
-        node.Digests["web:1"] = "web:1@sha256:aa";
-        var call = await node.SendAsync(
-            "POST", "/services/web111/update?version=1",
-            $$$$"""{"Name":"shop_web","TaskTemplate":{"ForceUpdate":{{{{forced}}}},"ContainerSpec":{"Image":"{{{{image}}}}"}}}""");
-        Assert.Equal(200, call.Status);
-        Assert.Equal(sent, Assert.IsType<UpdateService>(Assert.Single(node.Proposed)).Spec.TaskTemplate.ContainerSpec!.Image);
-    }
-
-    [Theory]
     [InlineData(RefusalKind.Invalid, 400)]
     [InlineData(RefusalKind.NotFound, 404)]
     [InlineData(RefusalKind.Conflict, 409)]

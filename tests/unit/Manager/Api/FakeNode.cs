@@ -22,8 +22,11 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     internal Channel<StateChange> Changes { get; } = Channel.CreateUnbounded<StateChange>();
     internal Action BeforeRead { get; set; } = () => { };
 
-    /// <summary>The names of images with their digest, by the name without it.</summary>
-    internal Dictionary<string, string?> Digests { get; } = [];
+    /// <summary>Resolves the tags of images; by default no tag is known.</summary>
+    internal PinImage Pin { get; set; } = (_, _, _) => Task.FromResult<ResolvedTag?>(null);
+
+    /// <summary>Applies each proposal; null: proposals only get <see cref="NextOutcome"/>.</summary>
+    internal Func<Command, Outcome>? Apply { get; set; }
     internal Outcome NextOutcome { get; set; } = new(7);
     internal bool IsManager { get; set; } = true;
 
@@ -62,8 +65,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     internal ApiRouter Router()
     {
         var router = ApiCall.Router();
-        ClusterApi.Map(router, this, new(this, (image, _, _) => Task.FromResult(Digests.GetValueOrDefault(image))), TimeProvider.System,
-            NullLoggerFactory.Instance);
+        ClusterApi.Map(router, this, new(this, Pin), TimeProvider.System, NullLoggerFactory.Instance);
         return router;
     }
 
@@ -72,7 +74,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     public Task<Outcome> ProposeAsync(Command command, CancellationToken stop)
     {
         Proposed.Add(command);
-        return IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(NextOutcome);
+        return IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(Apply?.Invoke(command) ?? NextOutcome);
     }
 
     public Task<ClusterState> FreshAsync(CancellationToken stop) =>

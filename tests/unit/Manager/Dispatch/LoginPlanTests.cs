@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Tests.Unit.Manager.Api;
+using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch;
 
@@ -60,6 +61,51 @@ public sealed class LoginPlanTests
             return;
         RollBack(isManual);
         Assert.Equal("bob", Users(image));
+    }
+
+    [Fact]
+    public void A_task_of_an_earlier_version_gets_that_version_s_login_and_a_rollback_to_it_brings_the_login_back()
+    {
+        const string Third = "third.example/app:3";
+        Create(Login("ann", First));
+        Update(Second, Login("bob", Second));
+        Update(Third, Login("carl", Third));
+        Assert.Equal("ann bob carl", Users(First, Second, Third));
+        Update("second.example/app:4", null);
+        Assert.Equal("bob", Users("second.example/app:4"));
+        Update("first.example/app:5", Login("dora", First));
+
+        Do(new RestoreService(Id, 1) { At = scene.Now });
+
+        Assert.Equal("ann", Users(First));
+    }
+
+    [Fact]
+    public void A_rollback_brings_back_the_login_of_the_spec_that_it_restores_whatever_login_was_the_previous_one()
+    {
+        Create(Login("ann", First));
+        Update(Second, Login("bob", Second));
+        var previous = Service.PreviousSpec;
+        Update(Second, Login("carl", Second));
+        var restored = new Scene(
+            scene.State with { Services = scene.State.Services.SetItem(Id, Service with { PreviousSpec = previous }) });
+
+        restored.Do(new RollBackService(Id, Service.SpecVersion.Index, "the update failed") { At = scene.Now, Rules = rules });
+
+        Assert.Equal("ann", Users(restored.State, TaskOf(First, TaskState.Assigned)));
+    }
+
+    [Fact]
+    public void A_node_pulls_two_repositories_of_one_registry_each_with_the_login_of_its_own_version()
+    {
+        const string Moved = "first.example/other:2";
+        Create(Login("ann", First));
+        Update(Moved, Login("bob", Moved));
+        ServiceTask[] tasks = [TaskOf(First, TaskState.Assigned), TaskOf(Moved, TaskState.Assigned)];
+
+        var node = NodePayloads.None.After(new() { SessionId = "s", Sequence = 1, Logins = LoginPlan.Plan(scene.State, tasks) });
+
+        Assert.Equal(["ann", "bob"], tasks.Select(task => node.LoginOf(task).Username));
     }
 
     [Fact]

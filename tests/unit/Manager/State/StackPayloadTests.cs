@@ -23,7 +23,7 @@ public sealed class StackPayloadTests
     }
 
     [Fact]
-    public void Other_data_under_the_same_name_is_refused_with_what_to_do_and_nothing_is_changed()
+    public void By_the_rules_of_older_managers_other_data_under_the_same_name_is_refused_with_what_to_do()
     {
         Deploy(Stack("one"));
         var before = scene.State;

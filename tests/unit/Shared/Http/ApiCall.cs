@@ -17,16 +17,18 @@ internal sealed record ApiCall(int Status, IHeaderDictionary Headers, byte[] Byt
     internal static ApiRouter Router() => new("1.2.3", TimeProvider.System, NullLogger<ApiRouter>.Instance);
 
     internal static async Task<ApiCall> SendAsync(
-        ApiRouter router, string method, string pathAndQuery, string? body = null, CancellationToken stop = default)
+        ApiRouter router, string method, string pathAndQuery, string? body = null, CancellationToken stop = default) =>
+        await SendAsync(router, new DefaultHttpContext { RequestAborted = stop }, method, pathAndQuery, body);
+
+    /// <param name="http">It may have headers.</param>
+    internal static async Task<ApiCall> SendAsync(ApiRouter router, HttpContext http, string method, string pathAndQuery, string? body)
     {
-        var http = new DefaultHttpContext();
         var parts = pathAndQuery.Split('?', 2);
         http.Request.Method = method;
         http.Request.Path = parts[0];
         http.Request.QueryString = parts.Length > 1 ? new QueryString("?" + parts[1]) : QueryString.Empty;
         http.Request.Body = new MemoryStream(Encoding.UTF8.GetBytes(body ?? ""));
         http.Request.ContentLength = http.Request.Body.Length;
-        http.RequestAborted = stop;
         var response = new MemoryStream();
         http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(response));
         await router.DispatchAsync(http);

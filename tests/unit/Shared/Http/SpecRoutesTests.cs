@@ -3,6 +3,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Worker.Api;
 
@@ -73,7 +74,7 @@ public sealed class SpecRoutesTests
             Builds = null!, Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
         });
         ClusterApi.Map(
-            router, Cluster(), new(Cluster(), (_, _, _) => Task.FromResult<string?>(null)), TimeProvider.System,
+            router, Cluster(), new(Cluster(), (_, _, _) => Task.FromResult<ResolvedTag?>(null)), TimeProvider.System,
             NullLoggerFactory.Instance);
         var wrong = new List<string>();
         foreach (var route in ApiSpec.Routes.Where(r => r.Method != "HEAD"))

@@ -10,7 +10,7 @@ public sealed class SpecShapeTests
     [Theory]
     [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
-    [InlineData("TaskSpec", typeof(TaskSpec), "")]
+    [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask), "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]

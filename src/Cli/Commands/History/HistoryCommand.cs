@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.History;
+
+/// <summary><c>orch service history</c> and <c>orch stack history</c></summary>
+internal static partial class HistoryCommand
+{
+    private const int MaxChangesLength = 120;
+
+    /// <param name="noun"><c>service</c> or <c>stack</c>.</param>
+    internal static Command Create(Shell shell, string noun)
+    {
+        var (format, noTrunc, quiet) = (Flags.Format(), Flags.NoTrunc(), Flags.Quiet("Only display version numbers"));
+        var name = Flags.One(noun.ToUpperInvariant());
+        return new Command("history", $"Show the last versions of a {noun}")
+            .WithAction(shell, [format, noTrunc, quiet, name], async (call, stop) =>
+        {
+            var entries = await call.Client.GetAsync<IReadOnlyList<HistoryEntry>>(
+                $"/orch/{noun}s/{EngineClient.Name(call.Get(name))}/history", stop);
+            var listing = new Listing<HistoryEntry>(
+                [
+                    new("Version", "VERSION", e => e.Number.ToString(CultureInfo.InvariantCulture)),
+                    new("CreatedSince", "CREATED", e => Humanized.Ago(e.At, call.Now)),
+                    new("CreatedAt", "CREATED AT", e => CellFormat.Time(e.At)),
+                    new("By", "BY", e => e.By ?? ""),
+                    new("Action", "ACTION", Action),
+                    new("Changes", "CHANGES", Changes) { InTable = e => call.Get(noTrunc) ? Changes(e) : Truncate(Changes(e)) },
+                ],
+                ["Version", "CreatedSince", "By", "Action", "Changes"]);
+            await call.WriteAsync(listing, entries.Reverse(), call.FormatOf(null, format, quiet, "{{.Version}}"));
+            return 0;
+        });
+
+        string Changes(HistoryEntry entry) => string.Join("; ", entry.Changes.Select(c => noun == "stack" ? Describe(c) : Settings(c)));
+    }
+
+    /// <summary>The flag <c>--to</c> of the rollback commands.</summary>
+    internal static Option<string?> ToFlag(string noun) =>
+        Flags.Text("--to", $"Version to go back to, from \"orch {noun} history\" (default: the previous one)", "uint");
+
+    private static string Action(HistoryEntry entry) => entry.Cause.ToWireName().Replace('_', ' ')
+        + (entry.RestoredNumber is { } number ? FormattableString.Invariant($" to {number}") : "");
+
+    private static string Describe(HistoryChange change) => change is { Action: StackAction.Updated, Settings.Count: > 0 }
+        ? $"{change.Name}: {Settings(change)}"
+        : $"{change.Kind} {change.Name} {Word(change.Action)}";
+
+    private static string Settings(HistoryChange change) => string.Join(", ", change.Settings.Select(setting => setting switch
+    {
+        { Before: { } before, After: { } after } => $"{setting.Name} {before} -> {after}",
+        { After: { } after } => $"{setting.Name} {after} added",
+        _ => $"{setting.Name} {Word(setting.Action)}",
+    }));
+
+    private static string Word(StackAction action) => action switch
+    {
+        StackAction.Created => "added",
+        StackAction.Removed => "removed",
+        _ => "changed",
+    };
+
+    private static string Truncate(string changes)
+    {
+        var text = new StringInfo(LongDigest().Replace(changes, "@$1"));
+        return text.LengthInTextElements <= MaxChangesLength ? text.String : text.SubstringByTextElements(0, MaxChangesLength - 1) + "…";
+    }
+
+    [GeneratedRegex("@sha256:([0-9a-f]{12})[0-9a-f]{52}", RegexOptions.CultureInvariant)]
+    private static partial Regex LongDigest();
+}

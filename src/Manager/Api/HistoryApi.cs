@@ -1,0 +1,53 @@
+using System.Globalization;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>The histories of services and stacks, and rollbacks to their versions.</summary>
+internal sealed class HistoryApi(ClusterAccess access)
+{
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/services/{id}/history", r => r.ReplyAsync(HistoryPlan.Describe(ReadService(r))));
+        router.Map("POST", "/orch/services/{id}/rollback", RollBackServiceAsync);
+        router.Map("GET", "/orch/stacks/{name}/history", r => r.ReplyAsync(HistoryPlan.Describe(ReadStack(r))));
+        router.Map("POST", "/orch/stacks/{name}/rollback", RollBackStackAsync);
+    }
+
+    private ServiceHistory ReadService(ApiRequest request)
+    {
+        var state = access.State;
+        return ServiceHistory.Read(state, ClusterLookup.Service(state, request.Argument("id")));
+    }
+
+    private StackHistory ReadStack(ApiRequest request) =>
+        StackHistory.Read(access.State, request.Argument("name")) is { Revisions.Count: > 0 } history
+            ? history
+            : throw new ApiException(404, $"stack {request.Argument("name")} not found");
+
+    private async Task RollBackServiceAsync(ApiRequest request)
+    {
+        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        await access.ProposeAsync(new RestoreService(service.Id, ToNumber(request.Number("to"))) { At = access.Now }, request);
+        await request.ReplyAsync(new ServiceUpdateReply());
+    }
+
+    private async Task RollBackStackAsync(ApiRequest request)
+    {
+        var (history, state) = (ReadStack(request), access.State);
+        var number = request.OptionalNumber("to") is { } asked ? ToNumber(asked)
+            : history.Revisions is [.., var previous, _] ? previous.Stamp.Number
+            : throw new ApiException(400, $"stack {history.Name} does not have a previous version");
+        var ids = history.MembersAt(number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
+            .ToDictionary(m => m.Name, _ => ClusterAccess.NewId(), StringComparer.Ordinal);
+        var outcome = await access.ProposeAsync(new RestoreStack(history.Name, number) { At = access.Now, ServiceIds = ids }, request);
+        await request.ReplyAsync(outcome.Stack ?? new StackReply());
+    }
+
+    private static int ToNumber(ulong number) => number <= int.MaxValue
+        ? (int)number
+        : throw new ApiException(400, string.Create(CultureInfo.InvariantCulture, $"query parameter 'to': {number} is not a version"));
+}

@@ -1,0 +1,120 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>Rolls a service or a stack back to a version of its history. The old specs are checked as new ones are.</summary>
+internal static class RestoreSteps
+{
+    internal static void Restore(Draft draft, RestoreService command)
+    {
+        if (!draft.Services.TryGetValue(command.Id, out var service) || service.PendingDelete)
+        {
+            draft.Refuse(RefusalKind.NotFound, $"service {command.Id} not found");
+            return;
+        }
+
+        var history = ServiceHistory.Read(draft.State, service);
+        if (history.Find(command.Number) is not { } revision)
+        {
+            RefuseNumber(draft, $"service {service.Spec.Name}", command.Number, [.. history.Revisions.Select(r => r.Stamp.Number)]);
+            return;
+        }
+
+        Put(draft, service, revision, "");
+        ServiceSteps.RefuseTakenPorts(draft, service.Id, revision.Spec, "");
+        DependencySteps.Refuse(draft, revision.Spec, "");
+    }
+
+    internal static StackReply? Restore(Draft draft, RestoreStack command)
+    {
+        var history = StackHistory.Read(draft.State, command.Name);
+        if (history.Revisions.Count == 0)
+            draft.Refuse(RefusalKind.NotFound, $"stack {command.Name} not found");
+        else if (!history.Has(command.Number))
+            RefuseNumber(draft, $"stack {command.Name}", command.Number, [.. history.Revisions.Select(r => r.Stamp.Number)]);
+        if (draft.Refused is not null)
+            return null;
+
+        var members = history.MembersAt(command.Number).Values;
+        var (services, payloads) = (members.Where(m => m.Service is not null).ToList(), members.Where(m => m.Service is null).ToList());
+        var changes = payloads.ConvertAll(member => Payload(draft, command.Name, member));
+        changes.AddRange(StackSteps.Prune(draft, command.Name, services.Select(m => m.Name)));
+        var restored = services.ConvertAll(member => Service(draft, command, member));
+        changes.AddRange(restored);
+
+        // As in a deploy, ports and dependencies are checked when every service has its spec.
+        var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));
+        foreach (var (member, change) in services.Zip(restored))
+        {
+            ServiceSteps.RefuseTakenPorts(draft, new(change.Id), member.Service!.Spec, Where(member));
+            DependencySteps.Refuse(draft, member.Service.Spec, Where(member), cycle);
+        }
+
+        changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, RetiredPayloadSteps.Successors(draft, changes), command.Name));
+        changes.AddRange(StackPayloads.Prune(draft, command.Name, payloads.Select(m => (m.Kind, m.Name))));
+        return new() { Changes = changes };
+    }
+
+    private static StackChange Payload(Draft draft, string stack, StackMember member)
+    {
+        var (noun, name) = (member.Kind, member.Name);
+        if (draft.State.FindPayload(member.Id) is not { } wanted)
+        {
+            draft.Refuse(RefusalKind.Invalid, $"{noun} {name} was removed, and its data is gone: deploy the stack's file", Where(member));
+            return new(noun, name, member.Id, StackAction.Unchanged);
+        }
+
+        var present = PayloadSteps.KindOf(draft, wanted).Named(name);
+        if (present?.Id == wanted.Id)
+            return new(noun, name, wanted.Id, StackAction.Unchanged);
+        if (present is not null && !StackSteps.InStack(present.Content.Labels, stack))
+            draft.Refuse(RefusalKind.Conflict, $"{noun} {name} exists and is not part of stack {stack}", Where(member));
+        RetiredPayloadSteps.MakeCurrent(draft, wanted);
+        return new(noun, name, wanted.Id, present is null ? StackAction.Created : StackAction.Updated);
+    }
+
+    private static StackChange Service(Draft draft, RestoreStack command, StackMember member)
+    {
+        // The service's own history has a login that was renewed after the stack's version was recorded.
+        var revision = draft.State.ServiceHistories.GetValueOrDefault(new(member.Id))?.Find(member.Service!.Stamp.Number)
+            ?? member.Service!;
+        var (name, where) = (member.Name, Where(member));
+        if (draft.ServiceIndex.Named(name) is not { } existing)
+        {
+            var id = command.ServiceIds.GetValueOrDefault(name) ?? member.Id;
+            if (!command.ServiceIds.ContainsKey(name))
+                draft.Refuse(RefusalKind.Conflict, $"service {name} was removed during the rollback: try again", where);
+            SpecReferences.Resolve(draft, revision.Spec, where);
+            ServiceSteps.Put(draft, new(id), revision.Spec);
+            LoginSteps.Set(draft, new(id), revision.Login);
+            return new(member.Kind, name, id, StackAction.Created);
+        }
+
+        if (!StackSteps.InStack(existing.Spec.Labels, command.Name))
+            draft.Refuse(RefusalKind.Conflict, $"service {name} exists and is not part of stack {command.Name}", where);
+        if (SpecEquivalence.IsSame(existing.Spec, revision.Spec))
+            return new(member.Kind, name, existing.Id.Value, StackAction.Unchanged);
+        Put(draft, existing, revision, where);
+        return new(member.Kind, name, existing.Id.Value, StackAction.Updated);
+    }
+
+    private static void Put(Draft draft, Service service, ServiceRevision revision, string where)
+    {
+        SpecReferences.Resolve(draft, revision.Spec, where); // refuses networks, secrets and configs that are gone
+        ServiceSteps.RefuseChangedIdentity(draft, service, revision.Spec, where);
+        ServiceSteps.Replace(draft, service, revision.Spec, UpdateSteps.ManualRollback(draft));
+        LoginSteps.Update(draft, service, revision.Spec);
+        LoginSteps.Set(draft, service.Id, revision.Login);
+    }
+
+    private static void RefuseNumber(Draft draft, string subject, int number, List<int> kept)
+    {
+        var range = kept.Count == 1 ? FormattableString.Invariant($"only version {kept[0]}") : FormattableString.Invariant(
+            $"the versions {kept[0]} to {kept[^1]}");
+        draft.Refuse(RefusalKind.Invalid, FormattableString.Invariant($"{subject} has no version {number}: its history has {range}"));
+    }
+
+    private static string Where(StackMember member) => $"{member.Kind}s.{member.Name}";
+}

@@ -1,0 +1,106 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.History;
+
+/// <summary>A service, secret or config in a version of a stack.</summary>
+/// <param name="Id">The id of the service, or of the version of the secret or config. Empty: the revision removes the member.</param>
+internal sealed record StackMember(string Kind, string Name, string Id)
+{
+    internal const string ServiceKind = "service";
+
+    /// <summary>Set for a service. It is a copy, because the stack's history may outlast the service's own.</summary>
+    public ServiceRevision? Service { get; init; }
+
+    internal string Key => KeyOf(Kind, Name);
+
+    internal bool IsRemoved => Id.Length == 0;
+
+    internal static string KeyOf(string kind, string name) => $"{kind} {name}";
+}
+
+/// <summary>One version of a stack, as its difference from the version before it.</summary>
+internal sealed record StackRevision(RevisionStamp Stamp, IReadOnlyList<StackMember> Changes)
+{
+    public IReadOnlyList<StackMember> Changes { get; init => field = value ?? []; } = Changes ?? [];
+}
+
+/// <summary>Consecutive requests of one client for different members of a stack. The stock client deploys a stack in this way.</summary>
+/// <param name="At">The time of the last request.</param>
+/// <param name="Keys">The members that the requests wrote, also without a difference.</param>
+/// <param name="HasRevision">Whether the requests made the newest revision.</param>
+internal sealed record RequestSeries(string? By, DateTimeOffset At, IReadOnlyList<string> Keys, bool HasRevision)
+{
+    public IReadOnlyList<string> Keys { get; init => field = value ?? []; } = Keys ?? [];
+}
+
+/// <summary>The newest versions of a stack. Apply derives them from clients' changes, so they add nothing to a log entry.</summary>
+/// <param name="Revisions">Oldest first.</param>
+internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Revisions)
+{
+    /// <summary>Beyond this size of the changed specs the oldest versions are dropped, down to two.</summary>
+    internal const int MaxBytes = 16 << 20;
+
+    public IReadOnlyList<StackRevision> Revisions { get; init => field = value ?? []; } = Revisions ?? [];
+
+    /// <summary>The members before the oldest revision.</summary>
+    public IReadOnlyList<StackMember> Base { get; init => field = value ?? []; } = [];
+
+    /// <summary>The requests that a further one may continue.</summary>
+    public RequestSeries? Series { get; init; }
+
+    internal int NewestNumber => Revisions.Count == 0 ? 0 : Revisions[^1].Stamp.Number;
+
+    /// <summary>
+    /// Returns the stack's history; it has no revision if there is no such stack. A stack that was deployed while a manager ran an older
+    /// release gets a first revision without an author.
+    /// </summary>
+    internal static StackHistory Read(ClusterState state, string name)
+    {
+        if (state.StackHistories.TryGetValue(name, out var stored))
+            return stored;
+        var members = ReadMembers(state, name);
+        var at = members.Select(m => m.Service?.Stamp.At ?? state.FindPayload(m.Id)!.UpdatedAt).DefaultIfEmpty().Max();
+        return new(name, members.Count == 0 ? [] : [new(new(1, at, RevisionCause.Create), members)]);
+    }
+
+    /// <summary>The stack as it is now. Secrets and configs have no index by stack, so this passes over all of them.</summary>
+    internal static List<StackMember> ReadMembers(ClusterState state, string name) =>
+    [
+        .. state.Secrets.Values.Concat<StoredPayload>(state.Configs.Values)
+            .Where(p => p.Content.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) == name)
+            .Select(p => new StackMember(p.Noun, p.Content.Name, p.Id)),
+        .. state.ServiceIndex.InStack(name).Select(s =>
+            new StackMember(StackMember.ServiceKind, s.Spec.Name, s.Id.Value) { Service = ServiceHistory.Read(state, s).Newest }),
+    ];
+
+    internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);
+
+    /// <summary>The members after the revisions up to this number, by <see cref="StackMember.Key"/>.</summary>
+    internal SortedDictionary<string, StackMember> MembersAt(int number)
+    {
+        var members = new SortedDictionary<string, StackMember>(StringComparer.Ordinal);
+        foreach (var member in Base.Concat(Revisions.TakeWhile(r => r.Stamp.Number <= number).SelectMany(r => r.Changes)))
+        {
+            if (member.IsRemoved)
+                members.Remove(member.Key);
+            else
+                members[member.Key] = member;
+        }
+
+        return members;
+    }
+
+    /// <summary>The members that a rollback can bring back. Those that only <see cref="Base"/> has are not among them.</summary>
+    internal IEnumerable<StackMember> KeptMembers() => Revisions.Count == 0
+        ? []
+        : MembersAt(Revisions[0].Stamp.Number).Values.Concat(Revisions.Skip(1).SelectMany(r => r.Changes).Where(m => !m.IsRemoved));
+
+    internal StackHistory Append(StackRevision revision)
+    {
+        var next = this with { Revisions = [.. Revisions, revision] };
+        while (next.Revisions.Count > ServiceHistory.MaxRevisions
+            || (next.Revisions.Count > 2 && next.Revisions.SelectMany(r => r.Changes).Sum(m => m.Service?.Bytes ?? 0L) > MaxBytes))
+            next = next with { Base = [.. next.MembersAt(next.Revisions[0].Stamp.Number).Values], Revisions = [.. next.Revisions.Skip(1)] };
+        return next;
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>One version in the response of <c>GET /orch/services/{id}/history</c> or <c>GET /orch/stacks/{name}/history</c>.</summary>
+public sealed record HistoryEntry
+{
+    /// <summary>From 1. A number is never used again, and a rollback makes a new version.</summary>
+    public int Number { get; init; }
+    public DateTimeOffset At { get; init; }
+
+    /// <summary>The client that made it. Null for an automatic rollback, and for a version that is older than the history.</summary>
+    public string? By { get; init; }
+    public RevisionCause Cause { get; init; }
+
+    /// <summary>The version that a rollback went back to, if the history had it.</summary>
+    public int? RestoredNumber { get; init; }
+
+    /// <summary>The differences from the version before it.</summary>
+    public IReadOnlyList<HistoryChange> Changes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The kind of change that made a version of a service or a stack.</summary>
+[JsonConverter(typeof(StrictEnumConverter<RevisionCause>))]
+public enum RevisionCause
+{
+    [JsonStringEnumMemberName("create")] Create,
+    [JsonStringEnumMemberName("update")] Update,
+    [JsonStringEnumMemberName("rollback")] Rollback,
+    [JsonStringEnumMemberName("automatic_rollback")] AutomaticRollback,
+}
+
+/// <summary>An object that differs between two versions.</summary>
+/// <param name="Kind"><c>service</c>, <c>secret</c> or <c>config</c>.</param>
+public sealed record HistoryChange(string Kind, string Name, StackAction Action)
+{
+    /// <summary>The settings that differ, for a service that was updated; the image, for one that was created.</summary>
+    public IReadOnlyList<ChangedSetting> Settings { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>A setting of a service that differs between two versions. Variables, secrets and configs come without their values.</summary>
+/// <param name="Name">The end of its path in the spec, such as <c>Image</c> or <c>Env.PORT</c>.</param>
+public sealed record ChangedSetting(string Name, StackAction Action)
+{
+    public string? Before { get; init; }
+    public string? After { get; init; }
+}
