@@ -16,7 +16,10 @@ internal static class EnvFile
         var found = new List<KeyValuePair<string, string?>>();
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         var lines = text.Split(text.Contains('\n') ? '\n' : '\r'); // files of old Macintoshes have only \r
-        var interpolation = new Interpolation(name => values.GetValueOrDefault(name) ?? variable(name), problems, budget);
+        var interpolation = new Interpolation(name => values.GetValueOrDefault(name) ?? variable(name), problems, budget)
+        {
+            IsEnvFile = true,
+        };
         var parser = new ValueParser(interpolation, problems);
         for (var i = 0; i < lines.Length; i++)
         {

@@ -10,7 +10,8 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// <remarks>
 /// Grammar: compose-spec, 12-interpolation.md. Defaults may contain variables. Keys are not interpolated. A dollar sign that does not begin
 /// a variable is kept, as in <c>^/api$</c>. A string with such dollar signs and with variables that are not set is probably not a template
-/// but a password hash (<c>$2y$05$oZcj…</c>) or a script. Replacing the names with nothing would damage it.
+/// but a password hash (<c>$2y$05$oZcj…</c>) or a script. Replacing the names with nothing would damage it. In default
+/// values and env files, Docker's <c>stack deploy</c> replaces no variables, so a name without braces that is not set stays there.
 /// </remarks>
 internal sealed class Interpolation(Func<string, string?> variable, ProblemList problems, StackBudget budget)
 {
@@ -20,6 +21,9 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     private const int MaxCharacters = FileText.MaxBytes;
 
     private Interpolation? skipping;
+
+    /// <summary>The strings are values of an env file.</summary>
+    internal bool IsEnvFile { get; init; }
 
     /// <summary>The result for a string, or for the default value inside one.</summary>
     private sealed class Filled
@@ -31,6 +35,9 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
 
         /// <summary>The first unset variable that is written without braces.</summary>
         internal string? UnsetName { get; set; }
+
+        /// <summary>An unset variable was kept as it is written.</summary>
+        internal bool HasKeptName { get; set; }
 
         internal bool HasPlainDollar { get; set; }
 
@@ -57,7 +64,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         if (problems.IsWithoutValue(at))
             return "";
         if (!filled.IsNoTemplate)
-            return Warned(filled);
+            return Warned(filled, at);
         problems.AddWithoutValue(at, $"'{text}' contains the variable {filled.UnsetName}, which is not set, and dollar signs that begin no variable: write $$ for each literal dollar sign");
         return "";
     }
@@ -67,7 +74,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     /// probably not a template stays unchanged.
     /// </summary>
     internal string Value(string text, SourceLocation at) =>
-        Fill(text, at) is not { } filled ? "" : filled.IsNoTemplate ? text : Warned(filled);
+        Fill(text, at) is not { } filled ? "" : filled.IsNoTemplate ? text : Warned(filled, at);
 
     private Filled? Fill(string text, SourceLocation at)
     {
@@ -79,8 +86,11 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         return filled;
     }
 
-    private string Warned(Filled filled)
+    private string Warned(Filled filled, SourceLocation at)
     {
+        // The warning does not quote the name, which is often a part of a password.
+        if (filled.HasKeptName)
+            problems.Warn($"{at}: a $NAME that is not set stays as it is written; write ${{NAME}} for a variable, or $$ for a dollar sign");
         foreach (var name in filled.Unset)
             problems.Warn($"The \"{name}\" variable is not set. Defaulting to a blank string.");
         return filled.Text.ToString();
@@ -112,9 +122,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
             }
             else if (Name(text, ref i) is { Length: > 0 } name)
             {
-                if (variable(name) is null)
-                    filled.UnsetName ??= name;
-                Plain(name, filled);
+                Bare(name, filled, level);
             }
             else
             {
@@ -156,13 +164,32 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
             return false;
         var instead = word.IsNoTemplate ? text[start..i] : word.Text.ToString();
         if (!word.IsNoTemplate)
+        {
             into.Unset.AddRange(word.Unset);
+            into.HasKeptName |= word.HasKeptName;
+        }
+
         i++;
         if (op == '?' && !present)
             problems.AddWithoutValue(at, $"required variable {name} is missing a value{(instead.Length > 0 ? ": " + instead : "")}");
         else
             Insert(op == '+' || !present ? (taken ? instead : "") : value!, into);
         return true;
+    }
+
+    private void Bare(string name, Filled into, int level)
+    {
+        var isUnset = variable(name) is null;
+        if (isUnset)
+            into.UnsetName ??= name;
+        if (!isUnset || (level == 0 && !IsEnvFile))
+        {
+            Plain(name, into);
+            return;
+        }
+
+        into.Text.Append('$').Append(name);
+        into.HasKeptName = true;
     }
 
     private void Plain(string name, Filled into)

@@ -16,16 +16,23 @@ internal static class FileModeParser
 
     /// <summary>
     /// The mode of a secret or config. Docker prints these modes in decimal, and people write them in octal. A number that is valid in only
-    /// one of the two is read that way. Three digits below 8 are valid in both and are refused: reading them as Docker does could silently
-    /// make the file readable or unreadable.
+    /// one of the two is read that way. Three digits below 8 are valid in both. They are decimal if only that gives a usual mode, and are
+    /// refused otherwise: reading them as Docker does could silently make the file readable or unreadable.
     /// </summary>
     internal static Parsed<uint> OctalOrDecimal(string text)
     {
         if (text is not [>= '1' and <= '9', _, _] || !uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return Octal(text);
-        return text.Any(c => c > '7') && number <= 0x1ff
+        return number <= 0x1ff && (text.Any(c => c > '7') || (IsUsual(number) && !IsUsual(Convert.ToUInt32(text, 8))))
             ? number
             : Parsed<uint>.Not(
                 $"'{text}' may be octal or decimal: write 0{text}, or 0{Convert.ToString(number, 8)} if the number is decimal");
+    }
+
+    /// <summary>The owner may read, whoever has any right may read, and nobody has more rights than the class before.</summary>
+    private static bool IsUsual(uint mode)
+    {
+        var (owner, group, others) = (mode >> 6, (mode >> 3) & 7, mode & 7);
+        return owner >= 4 && group is 0 or >= 4 && others is 0 or >= 4 && (group & ~owner) == 0 && (others & ~group) == 0;
     }
 }
