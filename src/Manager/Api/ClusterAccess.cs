@@ -70,6 +70,7 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
         refusal.Problems);
 
     /// <summary>Returns 503 when the cluster has no leader: the request itself was right.</summary>
-    internal static ApiException? Translate(Exception failure) =>
-        failure is ClusterUnavailableException unavailable ? new ApiException(503, unavailable.Message, inner: unavailable) : null;
+    internal ApiException? Translate(Exception failure) => failure is ClusterUnavailableException unavailable
+        ? new ApiException(503, node.ExpiredCertificate ?? unavailable.Message, inner: unavailable)
+        : null;
 }

@@ -19,19 +19,20 @@ public static class ClusterApi
     {
         var (host, pin) = at;
         var access = new ClusterAccess(node, time);
-        router.MapFault(ClusterAccess.Translate);
+        router.MapFault(access.Translate);
         new SwarmApi(node, access).Map(router);
         new BackupApi(node, access).Map(router);
         new HealthApi(node, access).Map(router);
         var routes = new ClusterRoutes(router, access);
+        var deploys = new ClusterRoutes(router, access) { Around = (request, run) => LocalNetworkRefusal.RunAsync(host, request, run) };
         new NodeApi(access).Map(routes);
-        new ServiceApi(access, pin).Map(routes);
+        new ServiceApi(access, pin).Map(deploys);
         var logged = new LoggedTasks();
         new LogApi(access, logged, time, logs.CreateLogger("Orchestrator.Manager.Api.LogApi")).Map(routes);
         new TaskApi(access, logged).Map(routes);
         new NetworkApi(access, host).Map(new ClusterRoutes(router, access, orStale: true));
         new PayloadApi(access).Map(routes);
-        new StackApi(access, host, pin).Map(routes);
+        new StackApi(access, host, pin).Map(deploys);
         new HistoryApi(access).Map(routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);

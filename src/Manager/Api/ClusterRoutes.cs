@@ -11,8 +11,12 @@ namespace Orchestrator.Manager.Api;
 /// known.</param>
 internal sealed class ClusterRoutes(ApiRouter router, ClusterAccess access, bool orStale = false)
 {
-    internal void Map(string method, string template, ApiHandler handler)
+    /// <summary>Runs each handler.</summary>
+    internal Func<ApiRequest, ApiHandler, Task> Around { get; init; } = (request, handler) => handler(request);
+
+    internal void Map(string method, string template, ApiHandler inner)
     {
+        ApiHandler handler = request => Around(request, inner);
         if (template.EndsWith("/create", StringComparison.Ordinal))
             router.Map(method, template, handler);
         else

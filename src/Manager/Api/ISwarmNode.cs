@@ -16,6 +16,9 @@ public interface ISwarmNode
     /// <summary>The reason why no manager runs here, and what to do about it: the text of the 503 response.</summary>
     string NoManagerReason { get; }
 
+    /// <summary>The explanation and the remedy if this node's certificate has expired; else null.</summary>
+    string? ExpiredCertificate => null;
+
     /// <summary>The state of this node's scheduled backups; null if it makes none.</summary>
     BackupReport? Backups => null;
 

@@ -58,7 +58,10 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
         var all = await AllAsync(stop);
         return ClusterLookup.Network(scope is null or "" ? all : all.Where(n => n.Scope == scope), reference)
             ?? (scope == "swarm" ? PredefinedNetworks.Find(reference) : null)
-            ?? throw new ApiException(404, $"network {reference} not found");
+            // The stock client asks for the swarm's network of this name before it creates a service.
+            ?? throw new ApiException(404, scope == "swarm" && all.Any(n => n.Name == reference)
+                ? LocalNetworkRefusal.Describe(reference)
+                : $"network {reference} not found");
     }
 
     private async Task ListAsync(ApiRequest request)
