@@ -8,6 +8,7 @@ using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -87,6 +88,13 @@ internal sealed class SwarmMember : IAsyncDisposable
 
     /// <summary>The reason why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
     internal string? RenewalProblem => renewal.Problem;
+
+    /// <summary>The explanation and the remedy if the node's certificate has expired; else null.</summary>
+    internal string? ExpiredCertificate => renewal.Expired;
+
+    /// <summary>Gets a new certificate if the present one has expired.</summary>
+    /// <exception cref="RpcException">No manager issued one.</exception>
+    internal Task RenewIfExpiredAsync(CancellationToken stop) => renewal.Expired is null ? Task.CompletedTask : renewal.RenewAsync(stop);
 
     /// <summary>Opens the cluster port, and starts the agent and the other loops.</summary>
     /// <param name="changeLock">Taken by each change of the node's role.</param>
@@ -217,7 +225,13 @@ internal sealed class SwarmMember : IAsyncDisposable
             }
         }, LoopFailurePolicy.Restart);
 
-        WithManager("cluster events", stop => ClusterEvents.RunAsync(manager.Cluster, manager.Failures, parts.Worker.Events.Publish, stop));
+        // The member number is new for each journal, so it tells this admission from those of the node's earlier times as a manager.
+        var own = Identity.Current;
+        bool IsAdmitted(ClusterState state) =>
+            !own.Joined || (state.Nodes.GetValueOrDefault(own.NodeId)?.ManagerStatus is { } status && status.Member == own.Member);
+
+        WithManager("cluster events",
+            stop => ClusterEvents.RunAsync(manager.Cluster, IsAdmitted, manager.Failures, parts.Worker.Events.Publish, stop));
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
         loops.Start("manager", async stop =>
         {

@@ -38,6 +38,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     public string NoManagerReason => membership.UnavailableReason;
 
+    public string? ExpiredCertificate => membership.Member?.ExpiredCertificate;
+
     public BackupReport? Backups => membership.Backups?.Invoke();
 
     /// <summary>Faults when a loop fails that the daemon cannot do without. Does not complete otherwise.</summary>
@@ -319,6 +321,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         var key = former.UnlockKey;
         await member.Manager.StopAsync();
         await member.Manager.StartAsync(key, CancellationToken.None);
+        await member.RenewIfExpiredAsync(CancellationToken.None); // other nodes can join only a manager with a valid certificate
         await member.Manager.WaitForNodeReadyAsync(stop);
         return identity.NodeId;
     }

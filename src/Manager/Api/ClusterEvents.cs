@@ -7,12 +7,19 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Turns changes of the cluster's state into the events that <c>GET /events</c> shows (scope <c>swarm</c>).</summary>
 public static class ClusterEvents
 {
-    /// <summary>Publishes every change after the call until cancelled.</summary>
+    /// <summary>Publishes every change after the call until cancelled, but not the history that a new manager receives.</summary>
+    /// <param name="isAdmitted">Whether a state records this manager's admission. Changes up to the first such state are history.</param>
     /// <param name="failures">Takes the same changes.</param>
-    public static async Task RunAsync(ICluster cluster, TaskFailures failures, Action<EventMessage> publish, CancellationToken stop)
+    public static async Task RunAsync(
+        ICluster cluster, Func<ClusterState, bool> isAdmitted, TaskFailures failures, Action<EventMessage> publish, CancellationToken stop)
     {
-        await foreach (var change in cluster.WatchAsync(stop))
+        var changes = cluster.WatchAsync(stop);
+        ulong? historyEnd = cluster.Current is var first && isAdmitted(first) ? first.Index : null;
+        await foreach (var change in changes)
         {
+            historyEnd ??= isAdmitted(change.State) ? change.State.Index : null;
+            if (historyEnd is null || change.State.Index <= historyEnd)
+                continue;
             failures.Follow(change);
             if (FromChange(change) is { } message)
                 publish(message);

@@ -36,7 +36,10 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     private volatile string? problem;
 
     /// <summary>The error of a due renewal that keeps failing; null while no renewal fails.</summary>
-    internal string? Problem => problem;
+    internal string? Problem => Expired ?? problem;
+
+    /// <summary>The explanation and the remedy if the certificate in use has expired; else null.</summary>
+    internal string? Expired => ExpiredCertificate.Describe(Role, box.Current.Validity.Ends, time.GetUtcNow());
 
     /// <summary>The role in the certificate that is in use.</summary>
     internal NodeRole Role => box.Current.Role;
@@ -81,7 +84,7 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
             {
                 var delay = retryBackoff.Delay(++failures, spread());
                 var reason = (failure as RpcException)?.Detail ?? failure.Message;
-                log.RenewalFailed(reason, delay.TotalSeconds, own.Validity.Ends);
+                log.RenewalFailed(Expired?.TrimEnd('.') ?? reason, delay.TotalSeconds, own.Validity.Ends);
                 if (plan.Action != RenewalAction.Wait && failures >= FailuresUntilProblem)
                     problem = $"this node's certificate expires at {own.Validity.Ends:u} and cannot be renewed: {reason}";
                 await WaitAsync(delay, stop);
