@@ -30,7 +30,9 @@ internal static class TaskOutcome
     /// <summary>
     /// The message that <c>service ps</c> shows until a container's health check succeeds for the first time; null: none.
     /// </summary>
-    internal static string? NotYetHealthy(TaskHealth health) => health.FailureOutput is { } output ? $"health check: {output}" : null;
+    internal static string? NotYetHealthy(TaskHealth health) => health.FailureOutput is not { } output ? null
+        : output.StartsWith("the health check ", StringComparison.Ordinal) ? output
+        : $"health check: {output}";
 
     /// <summary>A task that fails before its start is rejected, not failed: it never ran on this node.</summary>
     internal static ServiceTaskStatus Failure(TaskState during, TaskFailedException failure, DateTimeOffset now) => new()

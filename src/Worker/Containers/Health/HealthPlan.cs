@@ -51,6 +51,10 @@ internal static class HealthPlan
         if (health.Log.Count == 0 || health.Log[^1] is not { ExitCode: not 0 } probe)
             return null;
         var printed = string.Join(' ', probe.Output.Split(['\n', '\r', '\t', ' '], StringSplitOptions.RemoveEmptyEntries));
+        if (printed.StartsWith("OCI runtime exec failed", StringComparison.Ordinal)
+            && (printed.Contains("not found in $PATH", StringComparison.Ordinal) || printed.Contains("\": stat ", StringComparison.Ordinal))
+            && printed.Split('"') is [var before, var program, ..] && before.EndsWith("exec: ", StringComparison.Ordinal))
+            printed = $"the health check needs {program}, which the image lacks";
         if (printed.Length > MaxFailureOutputLength)
             printed = printed[..MaxFailureOutputLength] + "…";
         return printed.Length > 0 ? printed : $"the health check exited with {probe.ExitCode} and printed nothing";

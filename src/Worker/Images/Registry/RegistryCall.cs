@@ -10,6 +10,9 @@ namespace Orchestrator.Worker.Images.Registry;
 internal sealed record RegistryCall(
     RegistryClientSettings Host, ImmutableArray<RegistryEndpoint> Endpoints, ImmutableArray<string> Scopes, RegistryAuth Credentials)
 {
+    /// <summary>Stands for the responses of all managers that lack the image, which would hide the registry's error.</summary>
+    private const string NotAtManagers = "no manager has it";
+
     /// <summary>Uses the first endpoint that answers. A mirror that fails in any way is skipped.</summary>
     internal async Task<T> RunAsync<T>(Func<RegistrySession, Task<T>> act, CancellationToken stop)
     {
@@ -25,7 +28,9 @@ internal sealed record RegistryCall(
             }
             catch (ImageException e) when (endpoint != Endpoints[^1] && (endpoint.IsMirror || e.Fault == ImageFault.Unreachable))
             {
-                failures.Add(e.Message);
+                var failure = endpoint.Member is not null && e.Fault == ImageFault.NotFound ? NotAtManagers : e.Message;
+                if (!failures.Contains(failure))
+                    failures.Add(failure);
             }
             catch (ImageException e) when (e.Fault == ImageFault.Unreachable && failures.Count > 0 && !session.HasResponded)
             {

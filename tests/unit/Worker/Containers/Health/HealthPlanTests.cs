@@ -24,6 +24,16 @@ public sealed class HealthPlanTests
     private static ContainerHealth Story(params (int Code, double At)[] probes) =>
         probes.Aggregate(HealthPlan.Begin(null), (health, p) => HealthPlan.After(Check, health, Probe(p.Code, p.At), Start));
 
+    [Theory]
+    [InlineData("curl", "executable file not found in $PATH")]
+    [InlineData("/bin/check", "stat /bin/check: no such file or directory")]
+    public void A_probe_without_its_program_says_that_the_image_lacks_it(string program, string error)
+    {
+        var output = $"OCI runtime exec failed: exec failed: unable to start container process: exec: \"{program}\": {error}: unknown";
+        var health = HealthPlan.After(Check, HealthPlan.Begin(null), Probe(127, 1) with { Output = output }, Start);
+        Assert.Equal($"the health check needs {program}, which the image lacks", HealthPlan.FailureOutput(health));
+    }
+
     [Fact]
     public void The_first_success_makes_it_healthy() => Assert.Equal(HealthStatus.Healthy, Story((0, 2)).Status);
 
