@@ -3,10 +3,10 @@ using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
-using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Lab;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Commands;
 

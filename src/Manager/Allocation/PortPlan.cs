@@ -7,6 +7,7 @@ namespace Orchestrator.Manager.Allocation;
 
 /// <summary>
 /// Decides every service's published ports: given numbers stay as they are, the others are chosen from Swarm's range 30000 to 32767.
+/// Nodes choose those in host mode.
 /// </summary>
 internal static class PortPlan
 {
@@ -25,7 +26,7 @@ internal static class PortPlan
         return new(
         [
             .. open.Select(s => new SetServicePorts(s.Id, s.Spec.EndpointSpec ?? new(), Settle(state, s, taken)) { At = now })
-                .Where(c => c.Ports.All(p => p.PublishedPort != 0)), // while the range is used up, the service waits
+                .Where(c => c.Ports.All(ServiceEndpoints.IsSettled)), // while the range is used up, the service waits
         ]);
     }
 
@@ -44,7 +45,7 @@ internal static class PortPlan
         var next = new Dictionary<string, int>(StringComparer.Ordinal); // by protocol: every port below it is taken
         foreach (var port in service.Spec.EndpointSpec?.Ports ?? [])
         {
-            settled.Add(port.PublishedPort != 0 ? port : port with { PublishedPort = Earlier(port) ?? Free(port.Protocol) });
+            settled.Add(ServiceEndpoints.IsSettled(port) ? port : port with { PublishedPort = Earlier(port) ?? Free(port.Protocol) });
             used.Add((port.Protocol, settled[^1].PublishedPort));
             taken.Add((port.Protocol, settled[^1].PublishedPort));
         }

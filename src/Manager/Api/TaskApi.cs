@@ -24,7 +24,7 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
         // Swarm numbers a replicated job's slots from 0, and so do stock clients. The task's name keeps the number from 1.
         Slot = task is { JobIteration: not null, Slot: > 0 } ? task.Slot - 1 : task.Slot,
 
-        Status = task is { HostPorts.Count: > 0, Status.State: TaskState.Running }
+        Status = task is { HostPorts.Count: > 0, Status: { State: TaskState.Running, PortStatus: null or { Ports.Count: 0 } } }
             ? task.Status with { PortStatus = new() { Ports = task.HostPorts } }
             : task.Status,
 

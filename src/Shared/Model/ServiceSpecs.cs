@@ -56,6 +56,9 @@ public sealed record ReplicatedJobMode
 /// <summary>The pace, order and failure handling of a service's rolling update or rollback.</summary>
 public sealed record UpdateConfig
 {
+    /// <summary>The value of <see cref="Monitor"/> if it is zero.</summary>
+    public static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
+
     public ulong Parallelism { get; init; }
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Delay { get; init; }
     public string? FailureAction { get; init; }
@@ -89,9 +92,12 @@ public sealed record PortConfig
     /// </summary>
     public string? HostIp { get; init; }
 
+    /// <summary>The port is in host mode and has no number, so each task's node chooses a free one.</summary>
+    [JsonIgnore] public bool IsChosenByNode => PublishedPort == 0 && PublishMode == "host";
+
     /// <summary>Whether the two ports conflict on one host.</summary>
     public bool ConflictsWith(PortConfig other) =>
-        PublishedPort == other.PublishedPort && Protocol == other.Protocol
+        !IsChosenByNode && PublishedPort == other.PublishedPort && Protocol == other.Protocol
         && (string.IsNullOrEmpty(HostIp) || string.IsNullOrEmpty(other.HostIp) || HostIp == other.HostIp);
 }
 

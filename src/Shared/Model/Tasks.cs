@@ -147,7 +147,10 @@ public sealed record ServiceTaskStatus
     /// next task can wait for them. May be empty for a task with a health check, which shows that better.
     /// </summary>
     public IReadOnlyList<string> Listens { get; init => field = value ?? []; } = [];
+    /// <summary>Set while the task's program, after its time to start, does not listen on a port that its service publishes.</summary>
+    public PortMismatch? PortMismatch { get; init; }
     public TaskContainerStatus? ContainerStatus { get; init; }
+    /// <summary>Stored only if the node has chosen a port. The API fills it in for other tasks with ports in host mode.</summary>
     public TaskPortStatus? PortStatus { get; init; }
 }
 

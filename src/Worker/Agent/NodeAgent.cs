@@ -189,6 +189,7 @@ internal sealed class NodeAgent(
             // Started before the tasks of the same message, so that no container is created with an older table.
             applying = work.TryAsync("applying endpoints", () => executor.ApplyEndpointsAsync(table, stop), stop);
             endpoints = table;
+            services.Targets.Set(table);
         }
 
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState < TaskState.Shutdown))

@@ -153,6 +153,9 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ListeningPortsAsync(kernel.NetnsPath(sandboxId));
 
+    public Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
+        sockets.LocalOnlyPortsAsync(kernel.NetnsPath(sandboxId));
+
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));
 

@@ -109,6 +109,9 @@ internal sealed class SteppedNetworks(INetworks real, StepGate gate) : INetworks
     public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
         real.ListListeningPortsAsync(sandboxId, stop);
 
+    public Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
+        real.ListLocalOnlyPortsAsync(sandboxId, stop);
+
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) => real.ReadClientsAsync(sandboxId, stop);
 
     public Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop) => real.ApplyServicesAsync(table, stop);

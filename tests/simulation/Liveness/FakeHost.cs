@@ -129,6 +129,9 @@ internal sealed class FakeHost : ITaskExecutor
         await Task.Delay(Timeout.InfiniteTimeSpan, time, stop);
     }
 
+    public Task<ImmutableHashSet<ContainerPort>> ReadLocalOnlyPortsAsync(TaskAssignment task, CancellationToken stop) =>
+        Task.FromResult(ImmutableHashSet<ContainerPort>.Empty);
+
     /// <summary>Every program listens on all that is published.</summary>
     public Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(
         running.ContainsKey(task.Task.Id)

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Tests.Unit.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
 
@@ -74,8 +74,10 @@ public sealed partial class TemplateFuzzTests
         }
 
         var task = new TaskTemplate(TestNode.Assign(3), "box");
-        task.Expand(text, []);
-        PayloadTemplate.Expand(text, task, new(_ => "variable", _ => "secret", _ => null));
+        Assert.NotEqual("", TaskTemplates.Check(text));
+        Assert.NotNull(text.Length % 2 == 0
+            ? task.Expand(text)
+            : task.ExpandPayload(text, new(_ => "variable", _ => "secret", _ => null)));
     }
 
     /// <summary>The reference: right, but cubic for braces that are not closed.</summary>

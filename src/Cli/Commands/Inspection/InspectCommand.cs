@@ -5,10 +5,10 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Output;
-using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Commands.Inspection;
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -82,7 +83,7 @@ internal static class SwarmCommands
             var swarm = await call.Client.GetJsonAsync("/swarm", stop);
             await call.Shell.Out.WriteLineAsync(call.Get(format) is null or "" or "json"
                 ? swarm.GetRawText()
-                : Output.Templates.Template.Parse(call.Get(format)!).Render(swarm));
+                : Template.Parse(call.Get(format)!).Render(swarm));
             return 0;
         });
     }

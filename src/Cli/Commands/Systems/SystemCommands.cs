@@ -4,12 +4,12 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Output;
-using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Commands.Systems;
 

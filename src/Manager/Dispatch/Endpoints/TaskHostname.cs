@@ -1,8 +1,7 @@
-using System.Globalization;
-using System.Text;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
@@ -15,6 +14,9 @@ internal static class TaskHostname
     /// <summary>Without a hostname in its spec, a container has the first digits of its id.</summary>
     private const int IdDigits = 12;
 
+    /// <summary>The characters and steps that one template may cost the dispatch loop.</summary>
+    private const int MaxWork = 4096;
+
     /// <summary>Null if the hostname is invalid, or depends on a container that the node has not reported yet.</summary>
     internal static string? Find(ClusterState state, ServiceTask task)
     {
@@ -25,27 +27,19 @@ internal static class TaskHostname
 
     private static string? Expand(string template, ClusterState state, ServiceTask task)
     {
-        var (result, at) = (new StringBuilder(), 0);
-        foreach (var (start, end, name) in TaskPlaceholders.Find(template))
+        if (!template.Contains("{{", StringComparison.Ordinal))
+            return template;
+        if (state.Nodes.GetValueOrDefault(task.NodeId)?.Description is not { } node
+            || state.Services.GetValueOrDefault(task.ServiceId) is not { } service)
+            return null;
+        try
         {
-            var slot = task.Slot > 0 ? task.Slot.ToString(CultureInfo.InvariantCulture) : task.NodeId.Value;
-            result.Append(template, at, start - at).Append(name switch
-            {
-                ".Service.ID" => task.ServiceId.Value,
-                ".Service.Name" => task.ServiceName,
-                ".Node.ID" => task.NodeId.Value,
-                ".Node.Hostname" => state.Nodes.GetValueOrDefault(task.NodeId)?.Description?.Hostname,
-                ".Task.ID" => task.Id.Value,
-                ".Task.Name" => $"{task.ServiceName}.{slot}.{task.Id}",
-                ".Task.Slot" => slot,
-                _ => state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels
-                    .GetValueOrDefault(TaskPlaceholders.ParseLabel(name) ?? ""),
-            });
-            if (result.Length > MaxLength)
-                return null;
-            at = end;
+            var context = TaskTemplates.Context(task, service.Spec.Labels, node.Hostname ?? "", node.Platform?.Architecture ?? "");
+            return TaskTemplates.Render(template, context, new("hostname", MaxWork, MaxWork));
         }
-
-        return result.Append(template.AsSpan(at)).ToString();
+        catch (TemplateException)
+        {
+            return null; // the task's node reports an invalid template
+        }
     }
 }

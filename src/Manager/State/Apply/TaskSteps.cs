@@ -138,25 +138,33 @@ internal static class TaskSteps
     {
         foreach (var report in command.Nodes)
         {
-            foreach (var update in report.Updates.Select(u => u.Status.AwaitsListener && !draft.Has(ClusterCapabilities.ListenerStatus)
-                ? u with { Status = u.Status with { AwaitsListener = false } }
-                : u))
+            foreach (var update in report.Updates)
             {
                 if (draft.FindTask(update.TaskId) is not { } task || task.NodeId != report.NodeId
                     || task.Status.State.IsTerminal() || update.Status.State < task.Status.State || task.Status.State < TaskState.Assigned)
                     continue;
-                var container = update.Status.ContainerStatus ?? task.Status.ContainerStatus;
-                var listens = update.Status.Listens.Count > 0 ? update.Status.Listens : task.Status.Listens;
-                var ranFor = draft.Has(ClusterCapabilities.SingleClockDurations) ? RanFor(task.Status, update.Status) : default;
                 draft.Put(task, task with
                 {
-                    Status = TaskCompaction.Compact(draft.Has(ClusterCapabilities.TaskNetworkStatus)
-                        ? update.Status with { ContainerStatus = container, Listens = listens, RanFor = ranFor }
-                        : update.Status with { ContainerStatus = container, Listens = [], RangeTaken = false, RanFor = ranFor }),
+                    Status = TaskCompaction.Compact(Merge(draft, task.Status, update.Status)),
                     RunningSince = task.RunningSince ?? (update.Status.State == TaskState.Running ? draft.At : null),
                 });
             }
         }
+    }
+
+    /// <summary>Keeps what a report does not repeat, and drops what a manager of an older release would drop.</summary>
+    private static ServiceTaskStatus Merge(Draft draft, ServiceTaskStatus stored, ServiceTaskStatus reported)
+    {
+        var hasNetworkStatus = draft.Has(ClusterCapabilities.TaskNetworkStatus);
+        return reported with
+        {
+            ContainerStatus = reported.ContainerStatus ?? stored.ContainerStatus,
+            Listens = !hasNetworkStatus ? [] : reported.Listens.Count > 0 ? reported.Listens : stored.Listens,
+            RangeTaken = reported.RangeTaken && hasNetworkStatus,
+            AwaitsListener = reported.AwaitsListener && draft.Has(ClusterCapabilities.ListenerStatus),
+            PortMismatch = draft.Has(ClusterCapabilities.PortMismatches) ? reported.PortMismatch : null,
+            RanFor = draft.Has(ClusterCapabilities.SingleClockDurations) ? RanFor(stored, reported) : default,
+        };
     }
 
     /// <summary>Both timestamps are the node's. A clock that was set back counts as one that stood still.</summary>

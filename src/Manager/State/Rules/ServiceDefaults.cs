@@ -13,7 +13,7 @@ internal static class ServiceDefaults
     {
         Parallelism = 1,
         FailureAction = "pause",
-        Monitor = TimeSpan.FromSeconds(5),
+        Monitor = UpdateConfig.DefaultMonitor,
         Order = "stop-first",
     };
 

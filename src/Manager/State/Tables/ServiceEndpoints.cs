@@ -36,8 +36,11 @@ internal sealed record ServiceEndpoints
     {
         var spec = service.Spec.EndpointSpec ?? new();
         return service.Endpoint.Spec.Mode == spec.Mode && service.Endpoint.Spec.Ports.SequenceEqual(spec.Ports)
-            && service.Endpoint.Ports.Count == spec.Ports.Count && service.Endpoint.Ports.All(p => p.PublishedPort != 0);
+            && service.Endpoint.Ports.Count == spec.Ports.Count && service.Endpoint.Ports.All(IsSettled);
     }
+
+    /// <summary>Whether the allocator has no number to choose for the port.</summary>
+    internal static bool IsSettled(PortConfig port) => port.PublishedPort != 0 || port.IsChosenByNode;
 
     private static BTreeMap<TKey, NumberSet> Count<TKey>(BTreeMap<TKey, NumberSet> sets, TKey key, uint number, int sign)
         where TKey : IComparable<TKey>

@@ -177,6 +177,12 @@ public static class ClusterCapabilities
         StoredMembers = ["Description.HeapLimitBytes"],
     });
 
+    /// <summary>A task's status names the published ports on which its program does not listen.</summary>
+    public static ClusterCapability PortMismatches { get; } = Add(new("a task's closed ports", Release11, Managers)
+    {
+        StoredMembers = ["Status.PortMismatch"],
+    });
+
     /// <summary>A command that is too large for one log entry is written in several.</summary>
     public static ClusterCapability CommandParts { get; } = Add(new("a change in several log entries", Release11, Managers)
     {
@@ -201,6 +207,20 @@ public static class ClusterCapabilities
     {
         IsUsedBy = spec => AppArmorModes.ProfileOf(spec.TaskTemplate.ContainerSpec?.Privileges) is not (null or AppArmorModes.Unconfined),
     });
+
+    /// <summary>An older leader would choose one number for all tasks, and an older node would not report the one that it chose.</summary>
+    public static ClusterCapability ChosenHostPorts { get; } = Add(new("a port in host mode without a number", Release11, AllNodes)
+    {
+        IsUsedBy = spec => spec.EndpointSpec?.Ports.Any(p => p.IsChosenByNode) ?? false,
+    });
+
+    /// <summary>An older node knows only a few placeholders, and rejects a task with any other action.</summary>
+    public static ClusterCapability TemplateActions { get; } = Add(
+        new("a template with conditions, functions or .Node.Platform", Release11, AllNodes)
+        {
+            IsUsedBy = spec => spec.TaskTemplate.ContainerSpec is { } container
+                && TaskTemplates.TextsOf(container).Any(found => !TaskPlaceholders.AreAllPlain(found.Text)),
+        });
 
     private static ClusterCapability Add(ClusterCapability capability)
     {

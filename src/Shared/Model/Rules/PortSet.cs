@@ -15,7 +15,7 @@ public sealed class PortSet
     public void Remove(PortConfig port) => Change(port, -1);
 
     public bool ConflictsWith(PortConfig port) =>
-        string.IsNullOrEmpty(port.HostIp) ? Has(port, null) : Has(port, "") || Has(port, port.HostIp);
+        !port.IsChosenByNode && (string.IsNullOrEmpty(port.HostIp) ? Has(port, null) : Has(port, "") || Has(port, port.HostIp));
 
     private bool Has(PortConfig port, string? address) => counts.GetValueOrDefault((port.PublishedPort, port.Protocol, address)) > 0;
 

@@ -1,14 +1,10 @@
 namespace Orchestrator.Shared.Model.Rules;
 
-/// <summary>
-/// Swarm's placeholders in hostname, environment and mounts (<c>docker service create</c>, "create services using templates").
-/// </summary>
+/// <summary>The plain placeholders, such as <c>{{.Task.Slot}}</c>: the templates that nodes of every release know.</summary>
+/// <remarks>Beside plain placeholders, braces that Go would refuse are text. Stored services have such values.</remarks>
 public static class TaskPlaceholders
 {
     private const string LabelPrefix = "index .Service.Labels \"";
-
-    /// <summary>A message quotes its text for each unknown placeholder, so both are limited.</summary>
-    private const int MaxReported = 10, MaxQuoted = 1000;
 
     private static readonly string[] Fields =
         [".Service.ID", ".Service.Name", ".Node.ID", ".Node.Hostname", ".Task.ID", ".Task.Name", ".Task.Slot"];
@@ -28,20 +24,11 @@ public static class TaskPlaceholders
         }
     }
 
-    /// <summary>The label's name in <c>index .Service.Labels "name"</c>; null for any other placeholder.</summary>
-    public static string? ParseLabel(string name) =>
-        name.Length > LabelPrefix.Length && name.StartsWith(LabelPrefix, StringComparison.Ordinal) && name[^1] == '"'
-            ? name[LabelPrefix.Length..^1]
-            : null;
+    /// <summary>Whether the text has no placeholders but plain ones.</summary>
+    public static bool AreAllPlain(string text) => Find(text).All(found => Fields.Contains(found.Name) || IsLabel(found.Name));
 
-    /// <summary>The first placeholders in a text that have no meaning.</summary>
-    public static IEnumerable<string> Unknown(string? text) => text is null || !text.Contains("{{", StringComparison.Ordinal)
-        ? []
-        : Find(text).Select(found => found.Name).Where(name => !Fields.Contains(name) && ParseLabel(name) is null)
-            .Distinct(StringComparer.Ordinal).Take(MaxReported);
-
-    /// <summary>A text as messages quote it.</summary>
-    public static string Quote(string text) => text.Length <= MaxQuoted ? $"'{text}'" : $"'{text.AsSpan(0, MaxQuoted)}…'";
+    private static bool IsLabel(string name) => name.StartsWith(LabelPrefix, StringComparison.Ordinal)
+        && name.IndexOf('"', LabelPrefix.Length) == name.Length - 1;
 
     /// <summary>The first braces after which the rest is on one line.</summary>
     private static int? Opening(ReadOnlySpan<char> text)

@@ -85,26 +85,12 @@ internal static class ContainerSpecValidation
             found.Add(Root + ".DNSConfig.Nameservers", $"'{server}' is not an IP address");
     }
 
-    /// <summary>Checks the placeholders in all texts that are filled in for each task.</summary>
     private static void Templates(ProblemCollector found, ContainerSpec spec)
     {
-        void Check(string? text, string field)
+        foreach (var (member, text) in TaskTemplates.TextsOf(spec))
         {
-            foreach (var what in TaskPlaceholders.Unknown(text))
-                found.Add(Root + field,
-                    $"the template {TaskPlaceholders.Quote(text!)} has an unknown placeholder {TaskPlaceholders.Quote(what)}");
-        }
-
-        Check(spec.Hostname, ".Hostname");
-        foreach (var variable in spec.Env)
-            Check(variable, ".Env");
-        foreach (var mount in spec.Mounts)
-        {
-            Check(mount.Source, ".Mounts");
-            Check(mount.Target, ".Mounts");
-            foreach (var value in (mount.VolumeOptions?.Labels ?? Empty.Map).Values.Concat(
-                (mount.VolumeOptions?.DriverConfig?.Options ?? Empty.Map).Values))
-                Check(value, ".Mounts");
+            if (TaskTemplates.Check(text) is { } problem)
+                found.Add($"{Root}.{member}", problem);
         }
     }
 

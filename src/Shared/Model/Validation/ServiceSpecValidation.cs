@@ -198,9 +198,6 @@ public static class ServiceSpecValidation
                 $"'{port.HostIp}' is not an IPv4 address, so port {name} cannot be published on it");
             found.When(port.TargetPort is < 1 or > 65535, where, $"target port {port.TargetPort} is outside 1-65535");
             found.When(port.PublishedPort is < 0 or > 65535, where, $"published port {port.PublishedPort} is outside 0-65535");
-            found.When(
-                port is { PublishMode: "host", PublishedPort: 0 }, where,
-                $"a port in host mode needs a published port; automatic choice is not supported yet ({name})");
         }
 
         foreach (var twice in DuplicatePorts(endpoint.Ports))

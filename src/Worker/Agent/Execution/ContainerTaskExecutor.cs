@@ -174,7 +174,10 @@ internal sealed class ContainerTaskExecutor(
         }
 
         var now = containers.TryFind(found.Id) ?? found;
-        return new TaskStart(Status(now)!, earlier, now.State.StartedAt ?? default);
+        return new TaskStart(Status(now)!, earlier, now.State.StartedAt ?? default)
+        {
+            ChosenPorts = HostPortPlan.Chosen(task.Task.HostPorts, now.State.Ports),
+        };
     }
 
     public async Task<ExecResult?> RunHookAsync(TaskAssignment task, LifecycleHook hook, CancellationToken stop)
@@ -232,6 +235,11 @@ internal sealed class ContainerTaskExecutor(
         containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
             ? await networks.ListListeningPortsAsync(found.Id, stop)
             : null;
+
+    public async Task<ImmutableHashSet<ContainerPort>> ReadLocalOnlyPortsAsync(TaskAssignment task, CancellationToken stop) =>
+        containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
+            ? await networks.ListLocalOnlyPortsAsync(found.Id, stop)
+            : [];
 
     public Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop) =>
         containers.Usage.ReadCpuTimeAsync(TaskContainerPlan.NameOf(task.Task), stop);

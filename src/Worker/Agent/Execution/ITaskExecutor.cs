@@ -63,6 +63,9 @@ internal interface ITaskExecutor
     /// </summary>
     Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop);
 
+    /// <summary>The ports on which the task's program listens where no client can reach it: on loopback, or only on IPv6.</summary>
+    Task<ImmutableHashSet<ContainerPort>> ReadLocalOnlyPortsAsync(TaskAssignment task, CancellationToken stop);
+
     /// <summary>The CPU time that the task's program has used so far.</summary>
     Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop);
 
@@ -93,7 +96,11 @@ internal interface ITaskExecutor
 
 /// <summary>The result of starting a task: its container and the time at which that started.</summary>
 /// <param name="Earlier">An earlier daemon started the container.</param>
-internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, DateTimeOffset At);
+internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, DateTimeOffset At)
+{
+    /// <summary>The task's ports in host mode with their numbers, if this host has chosen any of them.</summary>
+    public TaskPortStatus? ChosenPorts { get; init; }
+}
 
 /// <summary>The exit status of a task's container.</summary>
 internal sealed record TaskExit

@@ -19,10 +19,9 @@ internal static class TaskContainerPlan
         ? string.Create(CultureInfo.InvariantCulture, $"{task.ServiceName}.{task.Slot}.{task.Id}")
         : $"{task.ServiceName}.{task.NodeId}.{task.Id}";
 
-    /// <exception cref="TaskFailedException">The spec contains unsupported or invalid settings; the message lists all of them.</exception>
+    /// <exception cref="TaskFailedException">The task has no container, or a template fails.</exception>
     internal static ContainerCreateRequest Build(TaskAssignment assignment, string nodeHostname)
     {
-        var problems = new List<Problem>();
         var task = assignment.Task;
         var spec = task.Spec.ContainerSpec ?? throw new TaskFailedException(
             "the task has no container: plugin and attachment tasks are not supported");
@@ -31,16 +30,15 @@ internal static class TaskContainerPlan
         {
             try
             {
-                return template.Expand(text, problems);
+                return template.Expand(text);
             }
             catch (TemplateFailedException e)
             {
-                throw new TaskFailedException(e.Message);
+                throw new TaskFailedException(e.Message, e);
             }
         }
 
-
-        var request = new ContainerCreateRequest
+        return new ContainerCreateRequest
         {
             Image = spec.Image,
             Hostname = spec.Hostname is { Length: > 0 } hostname ? Expand(hostname) : null,
@@ -60,7 +58,6 @@ internal static class TaskContainerPlan
             HostConfig = Host(task, spec, Expand),
             NetworkingConfig = new NetworkingConfig { EndpointsConfig = Endpoints(task) },
         };
-        return problems.Count == 0 ? request : throw new TaskFailedException(string.Join("; ", problems.Select(p => p.Message)));
     }
 
     private static HostConfig Host(ServiceTask task, ContainerSpec spec, Func<string, string> expand) =>

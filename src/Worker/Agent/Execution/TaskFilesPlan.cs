@@ -27,9 +27,7 @@ internal static class TaskFilesPlan
         var template = new TaskTemplate(assignment, nodeHostname);
         Dictionary<string, string>? variables = null;
         var sources = new TemplateSources(
-            name => (variables ??= EnvironmentList.ByName(spec.Env)).TryGetValue(name, out var value)
-                ? template.Expand(template.Count(value), [])
-                : null,
+            name => (variables ??= EnvironmentList.ByName(spec.Env)).GetValueOrDefault(name),
             name => Text(spec.Secrets.FirstOrDefault(r => r.File?.Name == name || r.SecretName == name) is { } r
                 ? payloads.Secrets.GetValueOrDefault(r.SecretId)
                 : null),
@@ -57,7 +55,7 @@ internal static class TaskFilesPlan
             try
             {
                 var bytes = payload.Template
-                    ? Utf8.GetBytes(PayloadTemplate.Expand(Utf8.GetString(payload.Data), template, sources))
+                    ? Utf8.GetBytes(template.ExpandPayload(Utf8.GetString(payload.Data), sources))
                     : payload.Data;
                 files.Add(new(target, uint.Parse(file.Uid, CultureInfo.InvariantCulture),
                     uint.Parse(file.Gid, CultureInfo.InvariantCulture), file.Mode, bytes));

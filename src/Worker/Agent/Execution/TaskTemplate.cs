@@ -1,58 +1,61 @@
-using System.Text;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent.Execution;
 
-/// <summary>
-/// Swarm's placeholders in hostname, environment and mounts (<c>docker service create</c>, "create services using templates").
-/// </summary>
+/// <summary>The values that a secret or config can refer to besides its task. Each function returns null for an unknown name.</summary>
+internal sealed record TemplateSources(Func<string, string?> Environment, Func<string, string?> Secret, Func<string, string?> Config);
+
+/// <summary>Expands the templates of one task, within one budget.</summary>
 internal sealed class TaskTemplate(TaskAssignment assignment, string nodeHostname)
 {
     /// <summary>The limit for the results of all templates, because a short placeholder can stand for a long label or config.</summary>
     internal const int MaxCharacters = 32 << 20;
 
-    private long characters;
+    private readonly RenderBudget budget = new("task", MaxCharacters);
 
-    /// <exception cref="TemplateFailedException">The results are too long.</exception>
-    internal string Expand(string text, List<Problem> problems)
+    private TemplateRecord Context => field ??=
+        TaskTemplates.Context(assignment.Task, assignment.ServiceLabels, nodeHostname, HostPlatform.Machine);
+
+    /// <summary>Expands a hostname, a variable or a part of a mount.</summary>
+    /// <exception cref="TemplateFailedException">The template fails for this task.</exception>
+    internal string Expand(string text)
     {
-        if (!text.Contains("{{", StringComparison.Ordinal))
-            return text;
-        problems.AddRange(TaskPlaceholders.Unknown(text).Select(name => new Problem(
-            "ContainerSpec",
-            $"the template {TaskPlaceholders.Quote(text)} contains the unknown placeholder {TaskPlaceholders.Quote(name)}")));
-        var (result, at) = (new StringBuilder(), 0);
-        foreach (var (start, end, name) in TaskPlaceholders.Find(text))
+        try
         {
-            result.Append(text, at, start - at).Append(Count(Value(name) ?? ""));
-            at = end;
+            return text.Contains("{{", StringComparison.Ordinal) ? TaskTemplates.Render(text, Context, budget) : text;
         }
-
-        return result.Append(text.AsSpan(at)).ToString();
-    }
-
-    /// <summary>Counts a part of a result, and returns it.</summary>
-    /// <exception cref="TemplateFailedException">The results are too long.</exception>
-    internal string Count(string text) => (characters += text.Length) <= MaxCharacters
-        ? text
-        : throw new TemplateFailedException($"the templates of the task give more than {MaxCharacters >> 20} MiB of text");
-
-    /// <summary>The value of a placeholder; null when the placeholder is unknown.</summary>
-    internal string? Value(string placeholder)
-    {
-        var task = assignment.Task;
-        return placeholder switch
+        catch (TemplateException wrong)
         {
-            ".Service.ID" => task.ServiceId.Value,
-            ".Service.Name" => task.ServiceName,
-            ".Node.ID" => task.NodeId.Value,
-            ".Node.Hostname" => nodeHostname,
-            ".Task.ID" => task.Id.Value,
-            ".Task.Name" => TaskContainerPlan.NameOf(task),
-            ".Task.Slot" => task.Slot > 0 ? task.Slot.ToString(System.Globalization.CultureInfo.InvariantCulture) : task.NodeId.Value,
-            _ => TaskPlaceholders.ParseLabel(placeholder) is { } label ? assignment.ServiceLabels.GetValueOrDefault(label, "") : null,
-        };
+            throw new TemplateFailedException(TaskTemplates.Describe(text, wrong), wrong);
+        }
     }
+
+    /// <summary>Expands a secret or config with the template driver <c>golang</c>. The error does not quote its text.</summary>
+    /// <exception cref="TemplateFailedException">The template fails for this task.</exception>
+    internal string ExpandPayload(string text, TemplateSources sources)
+    {
+        var lookups = new Dictionary<string, TemplateLookup>(StringComparer.Ordinal)
+        {
+            ["env"] = (name, _) => sources.Environment(name) is { } value ? Expand(budget.Count(value)) : "",
+            ["secret"] = (name, column) => sources.Secret(name) ?? throw Missing("secret", name, column),
+            ["config"] = (name, column) => sources.Config(name) ?? throw Missing("config", name, column),
+        };
+        try
+        {
+            return Template.Parse(text).Render(Context, budget, lookups);
+        }
+        catch (TemplateException wrong)
+        {
+            var line = 1 + text.AsSpan(0, Math.Min(wrong.Column - 1, text.Length)).Count('\n');
+            throw new TemplateFailedException($"line {line}: {wrong.Reason}", wrong);
+        }
+    }
+
+    private static TemplateException Missing(string noun, string name, int column) =>
+        new(column, $"the service has no {noun} with the target or name '{name}'");
 }
+
+/// <summary>A template cannot be expanded; the message says where and why.</summary>
+internal sealed class TemplateFailedException(string message, Exception inner) : Exception(message, inner);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Tasks;
@@ -10,7 +11,11 @@ namespace Orchestrator.Worker.Agent.Readiness;
 /// <summary>A change of a task's readiness.</summary>
 /// <param name="WaitReason">The reason why the task waits; null: it can get traffic.</param>
 /// <param name="Ports">The ports to report to the managers; empty: none, or no change.</param>
-internal sealed record ReadinessUpdate(string? WaitReason, IReadOnlyList<string> Ports);
+internal sealed record ReadinessUpdate(string? WaitReason, IReadOnlyList<string> Ports)
+{
+    /// <summary>Set if the task waits without a time limit, because its program listens on a wrong port.</summary>
+    public PortMismatch? Mismatch { get; init; }
+}
 
 /// <summary>Checks a started task until its program listens on the ports that clients will use.</summary>
 /// <param name="task">A task with a started container and no health check.</param>
@@ -71,6 +76,13 @@ internal sealed class ReadinessProbe(
                 if (missing is not null && Waited >= ReportDelay && ReadinessPlan.WaitMessage(missing) is var waits && waits != reported)
                     yield return new(reported = waits, []);
                 await Task.Delay(ReadinessPlan.PollInterval(Waited), services.Time, stop);
+                continue;
+            }
+
+            if (missing is { IsEmpty: false } && await PortMonitor.FindRegressionAsync(services, task, stop) is { } mismatch)
+            {
+                yield return new(mismatch.Describe(), []) { Mismatch = mismatch };
+                await Task.Delay(ReportDelay, services.Time, stop);
                 continue;
             }
 

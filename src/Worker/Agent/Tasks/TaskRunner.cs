@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -6,15 +5,6 @@ using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;
 
 namespace Orchestrator.Worker.Agent.Tasks;
-
-/// <summary>The dependencies that the task runners of one agent share.</summary>
-internal sealed record TaskRunnerServices(
-    ITaskExecutor Executor, StatusReporter Reporter, TaskRecords Records, BackendAddresses Backends, Func<EndpointTable?> Endpoints,
-    AgentOptions Options, SemaphoreSlim Slots,
-    TimeProvider Time, ILogger Log)
-{
-    internal required LoopWork Work { get; init; }
-}
 
 /// <summary>Runs one task on this node, as its only owner: brings the task to its desired state one step at a time.</summary>
 internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssignment first)
@@ -39,6 +29,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private ReadinessProbe? listening;
     private string? listenWait;
     private IReadOnlyList<string> listens = first.Task.Status.Listens;
+    private PortMismatch? mismatch = first.Task.Status.PortMismatch;
+    private Task? portWatch;
     private DateTimeOffset notReadyReportedAt;
     private bool started;
     private bool finished;
@@ -79,8 +71,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 if (work == TaskAction.None)
                 {
                     await ReportNotReadyAsync(stop);
-                    if (status.State == TaskState.Running && !listens.SequenceEqual(status.Listens))
-                        await ReportAsync(status with { Listens = listens }, stop);
+                    if (status.State == TaskState.Running && (!listens.SequenceEqual(status.Listens) || mismatch != status.PortMismatch))
+                        await ReportAsync(status with { Listens = listens, PortMismatch = mismatch }, stop);
+                    if (status.State == TaskState.Running)
+                        portWatch ??= WatchPortsAsync(ends.Token);
                     if (!await inbox.Reader.WaitToReadAsync(stop))
                         return;
                 }
@@ -107,9 +101,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         {
             ends.Cancel();
             await EndHooksAsync();
-            if (watch is not null)
-                await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            watch = null; // after a failure the runner runs again
+            await Task.WhenAll(watch ?? Task.CompletedTask, portWatch ?? Task.CompletedTask)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            watch = portWatch = null; // after a failure the runner runs again
         }
     }
 
@@ -134,6 +128,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 {
                     var start = await services.Executor.StartAsync(assignment, stop);
                     started = true;
+                    status = status with { PortStatus = start.ChosenPorts };
                     health = await HealthAsync(stop);
                     hookState = TaskHookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
                     listening = health.State == HealthState.Unchecked
@@ -161,6 +156,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 await ReportStartAsync(status.ContainerStatus, stop);
                 break;
             case TaskAction.Run:
+                await services.Work.TryAsync($"comparing the ports of task {Id}", () => ScanPortsAsync(stop), stop);
                 await ReportAsync(TaskState.Running, "started", stop);
                 break;
             case TaskAction.Fail:
@@ -289,6 +285,19 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         }, stop);
     }
 
+    private async Task ScanPortsAsync(CancellationToken stop)
+    {
+        mismatch = null;
+        (mismatch, var open) = await PortMonitor.ScanAsync(services, assignment, stop);
+        listens = listens.Count > 0 ? listens : open;
+    }
+
+    private Task WatchPortsAsync(CancellationToken stop) => services.Work.UntilDoneAsync(
+        $"comparing the ports of task {Id}",
+        () => PortMonitor.WatchAsync(
+            services, assignment, mismatch, now => inbox.SendAsync(new Message { Scanned = true, Mismatch = now }, stop).AsTask(), stop),
+        stop);
+
     private async Task WatchAsync(CancellationToken stop)
     {
         await services.Work.UntilDoneAsync($"waiting for the end of task {Id}", async () =>
@@ -321,6 +330,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 (listening, listenWait) = (update.WaitReason is null ? null : listening, update.WaitReason);
             if (message.Listening is { Ports: { Count: > 0 } ports })
                 listens = ports;
+            if (message.Scanned || message.Listening is { Mismatch: not null })
+                mismatch = message.Mismatch ?? message.Listening?.Mismatch;
             if (message.Hooks is { } end)
                 (hookState, hookFailure) = (end.Failure is null ? HookState.Succeeded : HookState.Failed, end.Failure);
             if (message.Image is { } image)
@@ -337,6 +348,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         RunsHooks = state == TaskState.Starting && hookState != HookState.Done,
         AwaitsListener = state == TaskState.Starting && hookState == HookState.Done && listening is not null,
         Listens = listens,
+        PortMismatch = state.IsTerminal() ? null : mismatch,
+        PortStatus = state.IsTerminal() ? null : status.PortStatus,
     };
 
     private ValueTask<bool> ReportAsync(TaskState state, string message, CancellationToken stop) =>
@@ -365,6 +378,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         public TaskExit? Exit { get; init; }
         public TaskHealth? Health { get; init; }
         public HooksResult? Hooks { get; init; }
+        public bool Scanned { get; init; }
+        public PortMismatch? Mismatch { get; init; }
         public PullStatus? Image { get; init; }
         public ReadinessUpdate? Listening { get; init; }
     }

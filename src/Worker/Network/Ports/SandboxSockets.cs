@@ -18,6 +18,10 @@ internal sealed class SandboxSockets : IDisposable
         thread.RunAsync(() => Read(netnsPath, diagnostics => Reachable(SocketDiagnostics.ReadListening(diagnostics))) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
+    internal Task<ImmutableHashSet<ContainerPort>> LocalOnlyPortsAsync(string netnsPath) =>
+        thread.RunAsync(() => Read(netnsPath, diagnostics => LocalOnly(SocketDiagnostics.ReadListening(diagnostics))) ?? []);
+
+    /// <summary>None for a namespace that is gone.</summary>
     internal Task<ClientActivity> ClientsAsync(string netnsPath) => thread.RunAsync(() => Read<ClientActivity?>(
         netnsPath, diagnostics =>
             Clients(SocketDiagnostics.ReadListening(diagnostics), TcpConnections.Read(diagnostics))) ?? ClientActivity.None);
@@ -27,6 +31,11 @@ internal sealed class SandboxSockets : IDisposable
     /// </summary>
     internal static ImmutableHashSet<ContainerPort> Reachable(IEnumerable<BoundSocket> sockets) =>
         [.. sockets.Where(s => !s.IsIpv6Only && !IPAddress.IsLoopback(s.Address))
+            .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
+
+    /// <summary>Other addresses of the loopback are left out, because the embedded resolver listens on one of them.</summary>
+    internal static ImmutableHashSet<ContainerPort> LocalOnly(IEnumerable<BoundSocket> sockets) =>
+        [.. sockets.Where(s => s.IsIpv6Only || s.Address.Equals(IPAddress.IPv6Loopback) || s.Address.MapToIPv4().Equals(IPAddress.Loopback))
             .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
 
     /// <summary>Counts only connections to listening ports: a program's own connections to others may stay open for ever.</summary>

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using FsCheck;
 using FsCheck.Fluent;
-using Orchestrator.Cli.Output.Templates;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Tests.Unit.Cli.Output;
 

@@ -12,7 +12,7 @@ public sealed class SpecShapeTests
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask), "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief")]
-    [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens")]
+    [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey HeapLimitBytes")]

@@ -104,15 +104,19 @@ public sealed class ServiceSpecValidationTests
             Image = "a", Mounts = [new() { Type = "tmpfs", Target = "/t", TmpfsOptions = new() { Options = [["huge", "some"]] } }],
         }, "the tmpfs at '/t': "
             + TmpfsValidation.Problem("huge=some") },
-        { new() { Image = "a", Env = ["A={{.Foo}}"] }, "the template 'A={{.Foo}}' has an unknown placeholder '.Foo'" },
+        { new()
+        {
+            Image = "a", Env = ["A={{.Foo}}"],
+        }, "the template 'A={{.Foo}}' fails at column 5: there is no field 'Foo'; the fields are Service, Node, Task" },
         { new()
         {
             Image = "a", Hostname = "{{.Service.Name}}-{{.Slot}}",
-        }, "the template '{{.Service.Name}}-{{.Slot}}' has an unknown placeholder '.Slot'" },
+        }, "the template '{{.Service.Name}}-{{.Slot}}' fails at column 21: "
+            + "there is no field 'Slot'; the fields are Service, Node, Task" },
         { new()
         {
-            Image = "a", Mounts = [new() { Type = "volume", Source = "v-{{.Task}}", Target = "/d" }],
-        }, "the template 'v-{{.Task}}' has an unknown placeholder '.Task'" },
+            Image = "a", Mounts = [new() { Type = "volume", Source = "v-{{slot}}", Target = "/d" }],
+        }, "the template 'v-{{slot}}' fails at column 5: function \"slot\" not defined" },
     };
 
     [Theory]

@@ -15,15 +15,16 @@ public sealed class TaskFilesTests
     [InlineData("{{ env \"WHERE\" }}|{{ env \"NOWHERE\" }}", "at web|")]
     [InlineData("{{ secret \"target\" }}{{ secret \"token\" }}{{ config `conf` }}", "hunter2hunter2raw {{ .Task.ID }}")]
     [InlineData("{{ index .Service.Labels \"tier\" }}{{ index .Service.Labels \"none\" }}", "front")]
+    [InlineData("{{ if eq (env \"WHERE\") \"at web\" }}{{ \"token\" | secret | printf \"%q\" }}{{ end }}", "\"hunter2\"")]
     public void A_template_is_filled_in(string text, string expected) => Assert.Equal(expected, Expand(text));
 
     [Theory]
     [InlineData("\n{{ password 1 }}", "expanding config failed: c: line 2: function \"password\" not defined")]
-    [InlineData("{{ .Service.Password }}", "expanding config failed: c: line 1: '.Service.Password' is not a known placeholder")]
-    [InlineData("{{ if .Task.ID }}x{{ end }}", "expanding config failed: c: line 1: 'if .Task.ID' is not supported in templates of secrets and configs; use placeholders, env, secret and config")]
+    [InlineData("{{ .Service.Password }}", "expanding config failed: c: line 1: there is no field 'Password'; the fields are ID, Name, Labels")]
+    [InlineData("{{ secret \"token\" | printf \"%d\" }}", "expanding config failed: c: line 1: %d cannot print a string")]
     [InlineData("{{ secret \"other\" }}", "expanding config failed: c: line 1: the service has no secret with the target or name 'other'")]
     [InlineData("{{ env }}", "expanding config failed: c: line 1: env takes one name in quotes, as in {{ env \"NAME\" }}")]
-    [InlineData("{{ .Task.ID", "expanding config failed: c: line 1: '{{' is not closed")]
+    [InlineData("{{ .Task.ID", "expanding config failed: c: line 1: the action is not closed with }}")]
     public void What_cannot_be_filled_in_fails_the_task_with_a_message(string text, string problem) =>
         Assert.Equal(problem, Assert.Throws<TaskFailedException>(() => Expand(text)).Message);
 
@@ -49,7 +50,7 @@ public sealed class TaskFilesTests
     {
         var template = new string('x', 500_000) + string.Concat(Enumerable.Repeat("{{config `c`}}", 30_000));
         Assert.Equal(
-            "expanding config failed: c: the templates of the task give more than 32 MiB of text",
+            "expanding config failed: c: line 1: the template makes more than 32 MiB of text for one task",
             Assert.Throws<TaskFailedException>(() => Expand(template)).Message);
     }
 

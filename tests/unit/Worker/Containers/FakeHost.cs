@@ -365,6 +365,11 @@ internal sealed class FakeNetworks : INetworks
     public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
         Task.FromResult(Listened(sandboxId));
 
+    internal ImmutableHashSet<ContainerPort> LocalOnly { get; set; } = [];
+
+    public Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
+        Task.FromResult(LocalOnly);
+
     internal Func<ClientActivity> Clients { get; set; } = () => ClientActivity.None;
 
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) => Task.FromResult(Clients());

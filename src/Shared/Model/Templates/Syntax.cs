@@ -1,4 +1,4 @@
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
 /// <summary>A part of a template: text, or an action in <c>{{ }}</c>.</summary>
 internal abstract record TemplatePart;
@@ -21,7 +21,11 @@ internal sealed record RangePart(
 
 /// <summary>A chain of template calls joined by <c>|</c>, each of which passes its value to the next.</summary>
 /// <param name="Into">The variable to which the value is assigned. The value is then not printed.</param>
-internal sealed record Pipeline(string? Into, IReadOnlyList<TemplateCall> Calls);
+internal sealed record Pipeline(string? Into, IReadOnlyList<TemplateCall> Calls)
+{
+    /// <summary>The variable exists already (<c>=</c>), possibly outside of the current block.</summary>
+    public bool IsReassignment { get; init; }
+}
 
 /// <summary>A function and its arguments, or one value.</summary>
 internal sealed record TemplateCall(IReadOnlyList<TemplateOperand> Words);

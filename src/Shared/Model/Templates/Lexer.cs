@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
-/// <summary>The lexical classes of an output template: plain text, the delimiters of an action, and the items between them.</summary>
+/// <summary>The lexical classes of a template: plain text, the delimiters of an action, and the items between them.</summary>
 internal enum TokenKind
 {
     Text,
@@ -17,11 +17,11 @@ internal enum TokenKind
     Symbol,
 }
 
-/// <summary>A lexical unit of an output template, which the lexer passes to the parser.</summary>
+/// <summary>A lexical unit of a template, which the lexer passes to the parser.</summary>
 /// <param name="Column">The column where the token begins, counted from 1.</param>
 internal readonly record struct Token(TokenKind Kind, string Text, int Column);
 
-/// <summary>Splits a template into tokens. It knows the part of Go's text/template grammar that is used with <c>--format</c>.</summary>
+/// <summary>Splits a template into tokens. It knows the grammar of Go's text/template without character constants.</summary>
 internal static class Lexer
 {
     internal static List<Token> Read(string template)

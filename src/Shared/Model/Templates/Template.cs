@@ -1,42 +1,54 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
-/// <summary>A Go template (pkg.go.dev/text/template) over JSON, with docker's functions.</summary>
-internal sealed class Template
+/// <summary>A Go template (pkg.go.dev/text/template) with docker's functions: <c>--format</c>, and the templates of services.</summary>
+public sealed class Template
 {
     private readonly IReadOnlyList<TemplatePart> parts;
 
     private Template(IReadOnlyList<TemplatePart> parts) => this.parts = parts;
 
     /// <exception cref="TemplateException">The text is not a valid template.</exception>
-    internal static Template Parse(string text) => new(TemplateParser.Parse(text));
+    public static Template Parse(string text) => new(TemplateParser.Parse(text));
 
     /// <exception cref="TemplateException">A field or function does not exist, or an argument has the wrong type.</exception>
-    internal string Render(JsonElement data, Func<string, string>? escape = null) => Render((object)data, escape);
+    public string Render(JsonElement data, Func<string, string>? escape = null) => Render((object)data, escape);
 
     /// <summary>
     /// Renders JSON of a known type. A field that the JSON leaves out is empty, and a field that the type does not have is an error.
     /// </summary>
     /// <param name="escape">Applied to each printed value, but not to the template's own text.</param>
-    internal string Render(TypedJson data, Func<string, string>? escape = null) => Render((object)data, escape);
+    public string Render(TypedJson data, Func<string, string>? escape = null) => Render((object)data, escape);
 
-    private string Render(object data, Func<string, string>? escape)
-    {
-        var run = new Run(data, escape ?? (static text => text));
-        run.Write(parts, data);
-        return run.Text.ToString();
-    }
+    /// <param name="budget">May be shared by several templates.</param>
+    /// <param name="lookups">More functions, by name.</param>
+    /// <exception cref="TemplateException">A field or function does not exist, or an argument has the wrong type.</exception>
+    public string Render(TemplateRecord data, RenderBudget budget, IReadOnlyDictionary<string, TemplateLookup>? lookups = null) =>
+        new Run(data, static text => text, budget, lookups).Render(parts);
 
-    private sealed class Run(object root, Func<string, string> escape)
+    /// <summary>Checks the names of functions and fields, also in branches that this data would not take.</summary>
+    /// <exception cref="TemplateException">A field or function does not exist.</exception>
+    public void Check(TemplateRecord data) => new TemplateChecker(data).Check(parts, data);
+
+    private string Render(object data, Func<string, string>? escape) =>
+        new Run(data, escape ?? (static text => text), new(), null).Render(parts);
+
+    private sealed class Run(
+        object root, Func<string, string> escape, RenderBudget budget, IReadOnlyDictionary<string, TemplateLookup>? lookups)
     {
         private readonly List<(string Name, object? Value)> variables = [("$", root)];
-        private readonly RenderBudget budget = new();
 
-        internal StringBuilder Text { get; } = new();
+        private StringBuilder Text { get; } = new();
 
-        internal void Write(IReadOnlyList<TemplatePart> parts, object? dot)
+        internal string Render(IReadOnlyList<TemplatePart> parts)
+        {
+            Write(parts, variables[0].Value);
+            return Text.ToString();
+        }
+
+        private void Write(IReadOnlyList<TemplatePart> parts, object? dot)
         {
             var scope = variables.Count;
             foreach (var part in parts)
@@ -72,7 +84,8 @@ internal sealed class Template
         private void Range(RangePart range, object? dot)
         {
             var any = false;
-            foreach (var (key, item) in TemplateValues.Items(Value(range.Over, dot)))
+            var over = Value(range.Over, dot);
+            foreach (var (key, item) in over is long count ? TemplateValues.Numbers(count) : TemplateValues.Items(over))
             {
                 any = true;
                 budget.Step();
@@ -93,7 +106,9 @@ internal sealed class Template
             object? value = null;
             for (var i = 0; i < pipeline.Calls.Count; i++)
                 value = Value(pipeline.Calls[i], dot, i > 0, value);
-            if (pipeline.Into is { } name)
+            if (pipeline is { Into: { } known, IsReassignment: true })
+                variables[IndexOf(known, budget.Column)] = (known, value);
+            else if (pipeline.Into is { } name)
                 variables.Add((name, value));
             return value;
         }
@@ -102,11 +117,18 @@ internal sealed class Template
         {
             budget.Step();
             var first = call.Words[0];
-            var arguments = call.Words.Skip(1).Select(w => Value(w, dot)).ToList();
+            var arguments = new List<object?>();
+            foreach (var word in call.Words.Skip(1))
+            {
+                arguments.Add(Value(word, dot));
+                // As in Go, "and" and "or" evaluate no argument after the one that decides.
+                if (first is FunctionOperand { Name: "and" or "or" } logic && TemplateValues.IsTrue(arguments[^1]) == (logic.Name == "or"))
+                    break;
+            }
             if (piped)
                 arguments.Add(previous);
             if (first is FunctionOperand function)
-                return TemplateFunctions.Call(function.Name, arguments, function.Column, budget);
+                return Call(function, arguments);
             if (arguments.Count == 0)
                 return Value(first, dot);
             if (first is DotOperand { Members: [("Label", _)] } && arguments is [string label])
@@ -117,14 +139,14 @@ internal sealed class Template
         private object? Value(TemplateOperand operand, object? dot)
         {
             budget.Column = operand.Column;
-            budget.Step(1 + operand.Members.Count);
+            budget.Step(1 + operand.Members.Sum(member => 1L + (member.Name.Length / 64)));
             var value = operand switch
             {
                 DotOperand => dot,
                 LiteralOperand literal => literal.Value,
-                VariableOperand variable => Variable(variable),
+                VariableOperand variable => variables[IndexOf(variable.Name, variable.Column)].Value,
                 GroupOperand group => Value(group.Inside, dot),
-                FunctionOperand function => TemplateFunctions.Call(function.Name, [], function.Column, budget),
+                FunctionOperand function => Call(function, []),
                 _ => throw new System.Diagnostics.UnreachableException(),
             };
             foreach (var (name, column) in operand.Members)
@@ -132,10 +154,21 @@ internal sealed class Template
             return value;
         }
 
-        private object? Variable(VariableOperand variable)
+        private object? Call(FunctionOperand function, List<object?> arguments)
         {
-            var i = variables.FindLastIndex(v => v.Name == variable.Name);
-            return i >= 0 ? variables[i].Value : throw new TemplateException(variable.Column, $"undefined variable '{variable.Name}'");
+            var (name, column) = (function.Name, function.Column);
+            if (lookups?.GetValueOrDefault(name) is not { } lookup)
+                return TemplateFunctions.Call(name, arguments, column, budget);
+            return arguments is [string key]
+                ? budget.Count(lookup(budget.Count(key), column))
+                : throw new TemplateException(column, $"{name} takes one name in quotes, as in {{{{ {name} \"NAME\" }}}}");
+        }
+
+        private int IndexOf(string variable, int column)
+        {
+            var i = variables.FindLastIndex(v => v.Name == variable);
+            budget.Step((variables.Count - i) * (1L + (variable.Length / 64)) / 8);
+            return i >= 0 ? i : throw new TemplateException(column, $"undefined variable '{variable}'");
         }
     }
 }

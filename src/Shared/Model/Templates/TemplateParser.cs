@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
 /// <summary>Parses tokens into parts, by recursive descent.</summary>
 internal sealed class TemplateParser(List<Token> tokens)
@@ -116,9 +116,10 @@ internal sealed class TemplateParser(List<Token> tokens)
     private Pipeline Pipeline()
     {
         string? into = null;
+        var isReassignment = false;
         if (Peek() is { Kind: TokenKind.Variable } variable && Peek(1) is { Kind: TokenKind.Symbol, Text: ":=" or "=" })
         {
-            into = variable.Text;
+            (into, isReassignment) = (variable.Text, Peek(1)?.Text == "=");
             at += 2;
         }
         var calls = new List<TemplateCall> { Call() };
@@ -127,7 +128,7 @@ internal sealed class TemplateParser(List<Token> tokens)
             at++;
             calls.Add(Call());
         }
-        return new Pipeline(into, calls);
+        return new Pipeline(into, calls) { IsReassignment = isReassignment };
     }
 
     private TemplateCall Call()

@@ -4,15 +4,15 @@ using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Rules;
 
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
 /// <summary>
 /// JSON of a known type. The API leaves out empty fields, but docker's templates work on Go structs, in which every field exists. So a
 /// field that is missing or null in the JSON has its type's zero value, and a field that the type does not have is an error.
 /// </summary>
-internal sealed record TypedJson(JsonElement Json, JsonTypeInfo Type)
+public sealed record TypedJson(JsonElement Json, JsonTypeInfo Type)
 {
-    internal static TypedJson From<T>(JsonElement json) => new(json, ModelJson.TypeInfo<T>());
+    public static TypedJson From<T>(JsonElement json) => new(json, ModelJson.TypeInfo<T>());
 
     /// <summary>Adds the type to an object, list or map whose type is known. Other values stay plain JSON.</summary>
     internal static object? Wrap(JsonElement json, Type type)

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
 /// <summary>The functions of Go's templates and of docker's (docker/cli, templates/templates.go).</summary>
 internal static class TemplateFunctions
@@ -11,15 +11,25 @@ internal static class TemplateFunctions
     /// <summary>The limit for a width, a precision and a padding. Go's printf has the same.</summary>
     internal const int MaxWidth = 1_000_000;
 
+    internal static IReadOnlySet<string> Names { get; } = new HashSet<string>(StringComparer.Ordinal)
+    {
+        "json", "join", "lower", "upper", "title", "split", "truncate", "pad", "len", "slice", "html", "js", "urlquery", "index", "and",
+        "or", "not", "eq", "ne", "lt", "le", "gt", "ge", "print", "println", "printf", "table",
+    };
+
+    internal static TemplateException Unknown(string name, int column) => new(column, $"function \"{name}\" not defined");
+
     internal static object? Call(string name, IReadOnlyList<object?> given, int column, RenderBudget budget)
     {
         budget.Column = column;
-        budget.Step(given.OfType<IReadOnlyList<object?>>().Sum(list => list.Count));
+        budget.Step(given.Sum(TemplateValues.Weight));
         object?[] a = [.. given.Select(TemplateValues.Plain)];
         return name switch
         {
             "json" => budget.Count(Json(At(given, 0))),
-            "join" => Join(Text(1)),
+            // Swarm's join takes the separator and then strings; the client's takes a list and then the separator.
+            "join" when a is [string separator, ..] => Join(a[1..], separator),
+            "join" => Join(At(a, 0), Text(1)),
             "lower" => Text(0).ToLowerInvariant(),
             "upper" => Text(0).ToUpperInvariant(),
             "title" => CultureInfo.InvariantCulture.TextInfo.ToTitleCase(Text(0)),
@@ -30,6 +40,7 @@ internal static class TemplateFunctions
             "len" => Length(At(a, 0)),
             "slice" => Slice(),
             "html" => System.Net.WebUtility.HtmlEncode(string.Concat(a.Select(Print))),
+            "js" => string.Concat(string.Concat(a.Select(Print)).Select(EscapeForScript)),
             "urlquery" => Uri.EscapeDataString(string.Concat(a.Select(Print))),
             "index" => Index(a),
             "and" => a.FirstOrDefault(v => !TemplateValues.IsTrue(v), At(a, a.Length - 1)),
@@ -41,11 +52,11 @@ internal static class TemplateFunctions
             "le" => Compare(At(a, 0), At(a, 1)) <= 0,
             "gt" => Compare(At(a, 0), At(a, 1)) > 0,
             "ge" => Compare(At(a, 0), At(a, 1)) >= 0,
-            "print" => string.Concat(a.Select(Print)),
+            "print" => string.Concat(a.Select((v, i) => (i > 0 && v is not string && a[i - 1] is not string ? " " : "") + Print(v))),
             "println" => string.Join(' ', a.Select(Print)) + "\n",
             "printf" => Printf(Text(0), a[1..], column, budget),
             "table" => "",
-            _ => throw new TemplateException(column, $"unknown function '{name}'"),
+            _ => throw Unknown(name, column),
         };
 
         object? At(IReadOnlyList<object?> from, int i) => i >= 0 && i < from.Count
@@ -56,8 +67,8 @@ internal static class TemplateFunctions
 
         string Spaces(long count) => budget.Count(new string(' ', Width(count, column)));
 
-        string Join(string separator) => string.Concat(
-            TemplateValues.Items(At(a, 0)).Select((item, i) => (i == 0 ? "" : budget.Count(separator)) + Print(item.Item)));
+        string Join(object? list, string separator) => string.Concat(
+            TemplateValues.Items(list).Select((item, i) => (i == 0 ? "" : budget.Count(separator)) + Print(item.Item)));
 
         List<object?> Split(string source, string separator)
         {
@@ -111,9 +122,16 @@ internal static class TemplateFunctions
                 Convert.ToDouble(left, CultureInfo.InvariantCulture).CompareTo(Convert.ToDouble(right, CultureInfo.InvariantCulture)),
             (string or bool or null, string or bool or null) =>
                 string.CompareOrdinal(TemplateValues.Print(left), TemplateValues.Print(right)),
-            _ => throw new TemplateException(column, $"'{name}' cannot compare {TemplateValues.Print(left)} with {TemplateValues.Print(right)}"),
+            _ => throw new TemplateException(column, $"'{name}' cannot compare {TemplateValues.Kind(left)} with {TemplateValues.Kind(right)}"),
         };
     }
+
+    private static string EscapeForScript(char c) => c switch
+    {
+        '\\' or '\'' or '"' => $"\\{c}",
+        '<' or '>' or '&' or '=' or < ' ' => string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:X4}"),
+        _ => c.ToString(),
+    };
 
     private static string Json(object? value)
     {
@@ -151,6 +169,21 @@ internal static class TemplateFunctions
                     Write(writer, item);
                 writer.WriteEndArray();
                 break;
+            case IReadOnlyDictionary<string, string> map:
+                writer.WriteStartObject();
+                foreach (var (key, text) in map.OrderBy(p => p.Key, StringComparer.Ordinal))
+                    writer.WriteString(key, text);
+                writer.WriteEndObject();
+                break;
+            case TemplateRecord record:
+                writer.WriteStartObject();
+                foreach (var (name, member) in record.Fields)
+                {
+                    writer.WritePropertyName(name);
+                    Write(writer, member);
+                }
+                writer.WriteEndObject();
+                break;
             default:
                 writer.WriteNullValue();
                 break;
@@ -172,7 +205,7 @@ internal static class TemplateFunctions
             while (i < format.Length && (char.IsAsciiDigit(format[i]) || format[i] is '-' or '.' or '+'))
                 i++;
             if (i >= format.Length)
-                throw new TemplateException(column, $"'{format}' ends inside a verb");
+                throw new TemplateException(column, "the format of printf ends inside a verb");
             if (format[i] == '%')
             {
                 text.Append('%');
@@ -198,7 +231,7 @@ internal static class TemplateFunctions
                 .ToString($"F{(width is [_, var digits] ? Width(digits, column) : 6)}", CultureInfo.InvariantCulture),
             't' when value is bool => TemplateValues.Print(value),
             'x' when value is long number => number.ToString("x", CultureInfo.InvariantCulture),
-            _ => throw new TemplateException(column, $"%{verb} cannot print '{TemplateValues.Print(value)}'"),
+            _ => throw new TemplateException(column, $"%{verb} cannot print {TemplateValues.Kind(value)}"),
         };
         var wide = Width(width[0], column);
         return flags.StartsWith('-') ? body.PadRight(wide) : body.PadLeft(wide, flags.StartsWith('0') ? '0' : ' ');

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Orchestrator.Cli.Output.Templates;
+namespace Orchestrator.Shared.Model.Templates;
 
-/// <summary>The values in templates: JSON, strings, integers, fractions, booleans and lists. They are printed as Go prints them.</summary>
+/// <summary>The values in templates: JSON, records, strings, numbers, booleans, lists and maps. They print as in Go.</summary>
 internal static class TemplateValues
 {
     internal static object? Member(object? value, string name, int column)
@@ -22,10 +22,14 @@ internal static class TemplateValues
                 // Docker's templates use the names of Go's fields: APIVersion and ID where the JSON has ApiVersion and Id.
                 return map.EnumerateObject().Where(p => string.Equals(p.Name, name, StringComparison.OrdinalIgnoreCase))
                     .Select(p => (object?)p.Value).FirstOrDefault();
+            case TemplateRecord record:
+                return record.Member(name, column);
+            case IReadOnlyDictionary<string, string> labels:
+                return labels.GetValueOrDefault(name) ?? throw new TemplateException(column, $"the map has no entry for the key '{name}'");
             case null:
                 return null;
             default:
-                throw new TemplateException(column, $"'{Print(value)}' has no field '{name}'");
+                throw new TemplateException(column, $"{Kind(value)} has no field '{name}'");
         }
     }
 
@@ -60,6 +64,7 @@ internal static class TemplateValues
         JsonElement { ValueKind: JsonValueKind.Array } list => list.GetArrayLength() > 0,
         JsonElement map => map.EnumerateObject().Any(),
         IReadOnlyList<object?> list => list.Count > 0,
+        IReadOnlyDictionary<string, string> map => map.Count > 0,
         _ => true,
     };
 
@@ -70,7 +75,36 @@ internal static class TemplateValues
         JsonElement map =>
             map.EnumerateObject().OrderBy(p => p.Name, StringComparer.Ordinal).Select(p => ((object?)p.Name, (object?)p.Value)),
         IReadOnlyList<object?> list => list.Select((item, i) => ((object?)(long)i, item)),
+        IReadOnlyDictionary<string, string> map =>
+            map.OrderBy(p => p.Key, StringComparer.Ordinal).Select(p => ((object?)p.Key, (object?)p.Value)),
         _ => [],
+    };
+
+    /// <summary>The items of <c>range 3</c>.</summary>
+    internal static IEnumerable<(object? Key, object? Item)> Numbers(long count)
+    {
+        for (var i = 0L; i < count; i++)
+            yield return (i, i);
+    }
+
+    /// <summary>The work of one pass over a value, in steps.</summary>
+    internal static long Weight(object? value) => value switch
+    {
+        string text => text.Length / 64,
+        IReadOnlyList<object?> list => list.Count,
+        IReadOnlyDictionary<string, string> map => map.Sum(p => 1L + (p.Key.Length / 64)),
+        _ => 0,
+    };
+
+    /// <summary>The type of a value, for a message.</summary>
+    internal static string Kind(object? value) => Plain(value) switch
+    {
+        null => "no value",
+        string => "a string",
+        bool => "a boolean",
+        long or double => "a number",
+        JsonElement { ValueKind: JsonValueKind.Array } or IReadOnlyList<object?> => "a list",
+        _ => "an object",
     };
 
     internal static string Print(object? value) => Plain(value) switch
@@ -83,6 +117,8 @@ internal static class TemplateValues
         JsonElement { ValueKind: JsonValueKind.Array } list => $"[{string.Join(' ', list.EnumerateArray().Select(i => Print(i)))}]",
         JsonElement map => $"map[{string.Join(' ', map.EnumerateObject().OrderBy(p => p.Name, StringComparer.Ordinal).Select(p => $"{p.Name}:{Print(p.Value)}"))}]",
         IReadOnlyList<object?> list => $"[{string.Join(' ', list.Select(Print))}]",
+        IReadOnlyDictionary<string, string> map => $"map[{string.Join(' ', Items(map).Select(p => $"{p.Key}:{p.Item}"))}]",
+        TemplateRecord record => $"{{{string.Join(' ', record.Fields.Select(f => Print(f.Value)))}}}",
         var other => other.ToString() ?? "",
     };
 }

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Tasks;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Worker.Agent.Readiness;
+
+/// <summary>The result of one look at a task's sockets.</summary>
+/// <param name="Mismatch">Null if every published port is open, or if the container has ended.</param>
+/// <param name="Listens">The ports to report, so that the service's next tasks can be compared with this one; empty: none.</param>
+internal readonly record struct PortScan(PortMismatch? Mismatch, IReadOnlyList<string> Listens);
+
+/// <summary>Compares a task's published ports with those on which its program listens.</summary>
+internal static class PortMonitor
+{
+    private const int MaxReported = 16;
+
+    /// <summary>A few tasks of a service are enough to show its ports. The others save the memory on every manager.</summary>
+    private const int ReportingSlots = 3;
+
+    private static readonly TimeSpan MinScanDelay = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxScanDelay = TimeSpan.FromMinutes(1);
+
+    internal static async Task<PortScan> ScanAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
+    {
+        if (!ReadinessPlan.HasClients(task.Task) || services.Endpoints() is not { } table
+            || ReadinessPlan.Published(task.Task, table) is not { IsEmpty: false } published
+            || await services.Executor.ReadListeningPortsAsync(task, stop) is not { } open)
+            return new(null, []);
+        var closed = published.Except(open);
+        var mismatch = closed.IsEmpty ? null : new PortMismatch
+        {
+            Closed = Names(closed),
+            Open = Names(ReadinessPlan.StablePorts(open).Union(published.Intersect(open))),
+            LocalOnly = Names(closed.Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop))),
+            IsTotal = closed.Count == published.Count,
+        };
+        return new(mismatch, task.Task.Slot <= ReportingSlots ? ReadinessPlan.Reported(open) : []);
+    }
+
+    /// <summary>
+    /// Returns the mismatch of a program that listens on a wrong port, if an earlier task of its service listened on one of the routing
+    /// mesh. Such a task must not get traffic: it would refuse every client, and an update would stop the tasks that do not.
+    /// </summary>
+    internal static async Task<PortMismatch?> FindRegressionAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
+    {
+        var earlier = ReadinessPlan.Read(task.OthersListen);
+        return services.Targets.For(task.Task.ServiceId).Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
+            && await ScanAsync(services, task, stop) is { Mismatch: { IsWrongPort: true } mismatch }
+            ? mismatch
+            : null;
+    }
+
+    /// <summary>
+    /// Reports each change of the mismatch. While all ports are open, it scans only when the service's ports change: that replaces no task.
+    /// </summary>
+    /// <param name="known">The mismatch that was last reported.</param>
+    internal static async Task WatchAsync(
+        TaskRunnerServices services, TaskAssignment task, PortMismatch? known, Func<PortMismatch?, Task> report, CancellationToken stop)
+    {
+        var (service, began) = (task.Task.ServiceId, services.Time.GetTimestamp());
+        while (true)
+        {
+            var targets = services.Targets.For(service);
+            var found = (await ScanAsync(services, task, stop)).Mismatch;
+            if (found != known && services.Endpoints() is not null)
+            {
+                await report(known = found);
+                began = services.Time.GetTimestamp();
+            }
+
+            var unchanged = services.Time.GetElapsedTime(began);
+            var delay = TimeSpan.FromTicks(Math.Clamp(unchanged.Ticks / 8, MinScanDelay.Ticks, MaxScanDelay.Ticks));
+            await services.Targets.WaitForChangeAsync(
+                service, targets, known is null ? Timeout.InfiniteTimeSpan : delay, services.Time, stop);
+        }
+    }
+
+    private static IReadOnlyList<string> Names(ImmutableHashSet<ContainerPort> ports) =>
+        [.. ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol).Take(MaxReported).Select(p => p.ToString())];
+}

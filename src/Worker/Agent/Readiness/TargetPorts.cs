@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Agent.Readiness;
+
+/// <summary>The target ports of the routing mesh, as a signal. Most endpoint tables only change backends, and wake no task.</summary>
+internal sealed class TargetPorts
+{
+    private readonly AsyncSignal changed = new();
+    private volatile ILookup<ServiceId, (string Protocol, int Port)>? byService;
+    private ImmutableArray<(ServiceId Service, string Protocol, int Port)> all = [];
+
+    internal void Set(EndpointTable table)
+    {
+        var next = table.Ports.Select(p => (Service: p.ServiceId, p.Protocol, Port: p.TargetPort));
+        if (next.SequenceEqual(all))
+            return;
+        all = [.. next];
+        byService = all.ToLookup(p => p.Service, p => (p.Protocol, p.Port));
+        changed.NotifyAll();
+    }
+
+    internal IReadOnlyList<(string Protocol, int Port)> For(ServiceId service) => [.. byService?[service] ?? []];
+
+    /// <summary>Waits until the service's target ports differ from <paramref name="known"/>, or until the time is over.</summary>
+    internal async Task WaitForChangeAsync(
+        ServiceId service, IReadOnlyList<(string Protocol, int Port)> known, TimeSpan timeout, TimeProvider time, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            await changed.UntilAsync(() => For(service) is var now && !now.SequenceEqual(known) ? now : null, either.Token);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            // The time is over.
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
+
+namespace Orchestrator.Tests.Unit.Shared.Model;
+
+public sealed class TaskTemplateTests
+{
+    [Theory]
+    [InlineData("{{.Node.Platform.OS}}", "linux")]
+    [InlineData("{{if eq .Task.Slot \"1\"}}primary{{else}}replica{{end}}", "replica")]
+    [InlineData("{{printf \"db-%02s\" .Task.Slot}}", "db-02")]
+    [InlineData("db- {{- .Task.Slot}}", "db-2")]
+    [InlineData("{{\"{{\"}}.Name}}", "{{.Name}}")]
+    [InlineData("{{join \"-\" .Service.Name .Task.Slot}}", "web-2")]
+    [InlineData("{{.Service.Labels.tier}} {{index .Service.Labels \"none\" | printf \"%q\"}}", "front \"\"")]
+    [InlineData("{{range $k, $v := .Service.Labels}}{{$k}}={{$v}}{{end}}", "tier=front")]
+    [InlineData("{{with .Node}}{{slice .Hostname 0 2}}{{$.Task.Slot}}{{end}}", "bo2")]
+    [InlineData("{{$role := \"a\"}}{{if true}}{{$role = \"b\"}}{{end}}{{$role}}", "b")]
+    [InlineData("{{if and false (slice .Task.Slot 0 9)}}x{{end}}{{range 3}}{{.}}{{end}}", "012")]
+    [InlineData("{{js \"<'\"}} {{print 1 2}}", "\\u003C\\' 1 2")]
+    public void A_template_has_the_conditions_and_functions_of_go_and_needs_new_nodes(string text, string expected)
+    {
+        Assert.Null(TaskTemplates.Check(text));
+        Assert.Equal(expected, Render(text));
+        Assert.Equal([ClusterCapabilities.TemplateActions], Needs(text));
+    }
+
+    [Theory]
+    [InlineData("a{{b", "a{{b")]
+    [InlineData("{{ .Task.Slot }} {{index .Service.Labels \"tier\"}} {{", "2 front {{")]
+    public void Plain_placeholders_need_no_new_nodes_and_braces_beside_them_are_text(string text, string expected)
+    {
+        Assert.Null(TaskTemplates.Check(text));
+        Assert.Equal(expected, Render(text));
+        Assert.Empty(Needs(text));
+    }
+
+    [Theory]
+    [InlineData("{{if false}}{{.Task.Slott}}{{end}}", "column 20: there is no field 'Slott', did you mean 'Slot'?")]
+    [InlineData("{{with .Node}}{{.Slot}}{{end}}", "column 17: there is no field 'Slot'; the fields are ID, Hostname, Platform")]
+    [InlineData("{{secret \"a\"}}", "column 3: function \"secret\" not defined")]
+    [InlineData("{{if true}}", "column 3: {{if}} has no {{end}}")]
+    public void A_mistake_in_any_branch_is_refused(string text, string problem) =>
+        Assert.Equal($"the template '{text}' fails at {problem}", TaskTemplates.Check(text));
+
+    [Theory]
+    [InlineData("{{range 9000000000000}}{{end}}", "the template takes more than 5000000 steps for one task")]
+    [InlineData("{{$x := \"ab\"}}{{range 99}}{{$x = print $x $x}}{{end}}", "the template makes more than 1 MiB of text for one task")]
+    public void The_time_and_the_output_of_a_template_are_bounded(string text, string problem) =>
+        Assert.Equal(problem, Assert.Throws<TemplateException>(() => Render(text)).Reason);
+
+    private static IEnumerable<ClusterCapability> Needs(string text) =>
+        ServiceCapabilities.UsedBy(new() { TaskTemplate = new() { ContainerSpec = new() { Env = [text] } } });
+
+    private static string Render(string text)
+    {
+        var task = new ServiceTask { Id = new("t"), ServiceName = "web", Slot = 2, Spec = new() };
+        var labels = new Dictionary<string, string> { ["tier"] = "front" };
+        return TaskTemplates.Render(text, TaskTemplates.Context(task, labels, "box", "x86_64"), new("task", 1 << 20));
+    }
+}
