@@ -24,7 +24,7 @@ internal static class RepairBench
         await lab.RunAsync("exec", "host1", "--", "orch", "network", "create", "--driver", "overlay", "bench");
         await lab.RunAsync(
             "exec", "host1", "--", "orch", "service", "create", "--quiet", "--name", "web", "--mode", "global", "--network", "bench",
-            "--publish", $"{Port}:80", "busybox:latest", "httpd", "-f", "-h", "/etc");
+            "--update-monitor", "1s", "--publish", $"{Port}:80", "busybox:latest", "httpd", "-f", "-h", "/etc");
         var hosts = Enumerable.Range(1, Hosts).Select(number => $"host{number}").ToList();
         var loads = new List<RequestLoad>();
         foreach (var host in hosts)

@@ -125,7 +125,7 @@ internal static class DemoCommand
         };
         await PrintAsync(shell, "Deploying the stack 'hello'");
         return await StackDeploy.RunAsync(call, await StackFiles.ReadAsync(at, [path]), Stack,
-            new StackImages(call, "never", sendsCredentials: false), new(), stop);
+            new StackImages(call, "never", sendsCredentials: false), new() { Monitor = TimeSpan.Zero }, stop); // it fetches the page
     }
 
     private static async Task LoadBaseAsync(Invocation call, CancellationToken stop)
@@ -176,12 +176,14 @@ internal static class DemoCommand
     {
         await PrintAsync(call.Shell, $"Scaling {ServiceName} to {replicas}");
         var service = await call.ServiceAsync(ServiceName, stop);
-        var wait = new ServiceWaiter(call);
+        var wait = new ServiceWaiter(call) { IsScaling = true };
         await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
         await ServiceUpdateCommand.SendAsync(
             call, service, service.Spec with { Mode = new ServiceMode { Replicated = new ReplicatedMode { Replicas = replicas } } }, stop);
-        if (await wait.RunAsync([service.Id.Value], stop) is { } reason)
-            throw new CommandException(reason);
+        var code = await wait.WaitAsync([service.Id.Value], $"orch service ps {ServiceName}", stop);
+        stop.ThrowIfCancellationRequested();
+        if (code != 0)
+            throw new CommandException($"{ServiceName} could not be scaled");
     }
 
     private static string Next(int port) => $"""

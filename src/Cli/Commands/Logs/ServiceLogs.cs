@@ -13,32 +13,25 @@ internal static class ServiceLogs
 {
     internal static Command Create(Shell shell)
     {
-        var flags = new LogFlags();
-        var raw = Flags.Switch("--raw", "Do not neatly format logs");
-        var noTrunc = Flags.NoTrunc();
-        var noResolve = Flags.Switch("--no-resolve", "Do not map IDs to Names in output");
-        var noTaskIds = Flags.Switch("--no-task-ids", "Do not include task IDs in output");
+        var flags = new ServiceLogFlags();
         var name = Flags.One("SERVICE|TASK");
         return new Command("logs", "Fetch the logs of a service or task").WithAction(
-            shell, [.. flags.All, raw, noTrunc, noResolve, noTaskIds, name], async (call, stop) =>
+            shell, [.. flags.All, name], async (call, stop) =>
         {
             var (resource, id, tty) = await FindAsync(call, call.Get(name), stop);
             using var response = await call.Client.OpenAsync(
-                HttpMethod.Get, flags.Path(call, $"/{resource}/{id}/logs", details: !call.Get(raw)), null, stop);
+                HttpMethod.Get, flags.Common.Path(call, $"/{resource}/{id}/logs", details: !flags.IsRaw(call)), null, stop);
             await using var stream = await response.Content.ReadAsStreamAsync(stop);
             if (tty)
             {
                 await stream.CopyToAsync(shell.RawOut, stop);
                 return 0;
             }
-            var names = new LogNames(call)
-            {
-                NoResolve = call.Get(noResolve), NoTrunc = call.Get(noTrunc), NoTaskIds = call.Get(noTaskIds),
-            };
+            var names = flags.Names(call);
             await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
             {
                 var to = kind == 2 ? shell.RawError : shell.RawOut;
-                await to.WriteAsync(call.Get(raw) ? text : await names.PrefixAsync(text, flags.Timestamps(call), stop), stop);
+                await to.WriteAsync(flags.IsRaw(call) ? text : await names.PrefixAsync(text, flags.Common.Timestamps(call), stop), stop);
             }, stop);
             return 0;
         });

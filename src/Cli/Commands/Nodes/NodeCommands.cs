@@ -76,7 +76,8 @@ internal static class NodeCommands
             var code = await call.EachAsync(given, async name => ids.Add(await ResolveAsync(call, name, stop)));
             var rows = ids.Count == 0
                 ? []
-                : await call.TaskRowsAsync(Flags.Filters(call.Get(filter), [.. ids.Select(id => ("node", id))]), call.Get(noResolve), stop);
+                : (await call.TaskRowsAsync(
+                    Flags.Filters(call.Get(filter), [.. ids.Select(id => ("node", id))]), call.Get(noResolve), stop)).Rows;
             await call.WriteAsync(TaskRow.Listing(rows, call.Get(noTrunc), call.Now), rows,
                 call.FormatOf("tasksFormat", format, quiet));
             return code;

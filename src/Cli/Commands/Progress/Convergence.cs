@@ -34,13 +34,22 @@ internal sealed record WaitState(IReadOnlySet<TaskId> Before, TimeSpan BlockedFo
 /// </remarks>
 internal static class Convergence
 {
+    internal const string Verifying = "verifying that they keep running";
+
     /// <summary>This many failures of one slot since the wait began are a crash loop.</summary>
     private const int CrashLoop = 3;
 
-    /// <summary>
-    /// This many rejections of a task count as a failure, because further attempts would be rejected for the same reason.
-    /// </summary>
-    private const int MaxRejections = 2;
+    /// <summary>This many rejections by one node count as a failure, because the scheduler has found no better node.</summary>
+    private const int MaxRejectionsByNode = 2;
+
+    /// <summary>This many rejections by different nodes count as a failure, because the others would have the same reason.</summary>
+    private const int MaxRejections = 5;
+
+    /// <summary>A service whose tasks end well and are restarted after more than Swarm's default delay runs periodically.</summary>
+    private static readonly TimeSpan PeriodicDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>The wait ends at a failure if the next attempt is later than this.</summary>
+    private static readonly TimeSpan MaxRestartDelay = TimeSpan.FromMinutes(2);
 
     /// <param name="tasks">The tasks of the service's current spec, of every state.</param>
     internal static ServiceProgress Evaluate(Service service, IReadOnlyList<ServiceTask> tasks, WaitState wait)
@@ -55,7 +64,8 @@ internal static class Convergence
             return new(name, ConvergenceState.Failed, update.Message ?? paused.ToWireName(),
                 $"{name}: {update.Message ?? "the update failed"}", false);
         if (update is { State: UpdateState.RollbackCompleted } && !wait.IsRollback)
-            return new(name, ConvergenceState.Failed, "update failed, rolled back", $"{name}: the update failed and was rolled back", false);
+            return new(name, ConvergenceState.Failed, "update failed, rolled back",
+                $"{name}: the update failed and was rolled back", false);
 
         var desired = DesiredCount(service, tasks);
         var job = service.Spec.Mode.IsJob;
@@ -75,8 +85,11 @@ internal static class Convergence
             else if (live.Count == 0 && slot.Any(t => t.Status.State == TaskState.Complete)
                 && (job || policy.Condition != RestartCondition.Any))
                 finished++;
+            else if (IsBetweenRuns(service, slot, policy))
+                finished++;
             else if (update is not { IsInProgress: true } && Failure(slot, live, before, policy) is { } failure)
-                return new(name, ConvergenceState.Failed, $"{running}/{desired} running, failed: {failure}", $"{name}.{slot.Key}: {failure}", false);
+                return new(name, ConvergenceState.Failed, $"{running}/{desired} running, failed: {WithoutSubject(failure)}",
+                    $"{name}.{slot.Key}: {failure}", false);
             blocked ??= live.Find(t => t.Status.State == TaskState.Pending && !string.IsNullOrEmpty(t.Status.Err));
             waiting ??= live.Where(t => t.Status.State != TaskState.Running).Select(State).FirstOrDefault()
                 ?? slot.Where(t => !before.Contains(t.Id) && Ended(t) && !(job && t.Status.State == TaskState.Complete))
@@ -91,24 +104,28 @@ internal static class Convergence
         if (update is { State: UpdateState.RollbackStarted } && !wait.IsRollback)
             return new(name, ConvergenceState.Waiting, $"rolling back, {count}: {update.Message}", null, false);
         if (!job && running + finished >= desired && update is { IsInProgress: true })
-            return new(name, ConvergenceState.Waiting, $"{count}, verifying that they keep running", null, false);
+            return new(name, ConvergenceState.Waiting, $"{count}, {Verifying}", null, false);
         if ((job ? finished : running + finished) >= desired)
             return new(name, ConvergenceState.Running, count, null, false);
         var held = UpdateWaitMessage.Parse(update?.Message);
         if (update is { State: UpdateState.Updating } && held is not null)
             waiting = held;
         if (blocked is not null && blockedFor > grace && (update is not { IsInProgress: true } || held is not null))
-            return new(name, ConvergenceState.Failed, $"{count}, no suitable node: {blocked.Status.Err}",
+            return new(name, ConvergenceState.Failed, $"{count}, {blocked.Status.Err}",
                 $"{name}.{TaskSlotKey.From(blocked)}: {blocked.Status.Err}", true);
         return new(name, ConvergenceState.Waiting, waiting is null ? count : $"{count}, {waiting}", null, blocked is not null);
     }
 
-    private static ulong DesiredCount(Service service, IReadOnlyList<ServiceTask> tasks) => service.Spec.Mode.IsGlobal
+    internal static ulong DesiredCount(Service service, IReadOnlyList<ServiceTask> tasks) => service.Spec.Mode.IsGlobal
         ? service.ServiceStatus?.DesiredTasks ?? (ulong)tasks.Where(t => t.DesiredState <= TaskState.Running).Select(t => t.NodeId)
             .Distinct().Count()
         : service.Spec.Mode.ReplicatedJob?.TotalCompletions ?? service.Spec.Mode.Replicated?.Replicas ?? 1;
 
-    private static bool Ended(ServiceTask task) => task.Status.State is TaskState.Failed or TaskState.Rejected or TaskState.Complete;
+    private static bool IsBetweenRuns(Service service, IEnumerable<ServiceTask> slot, RestartPolicy policy) =>
+        policy.Delay > PeriodicDelay && !service.Spec.Mode.IsJob && service.Endpoint.Ports.Count == 0
+        && slot.Where(Ended).MaxBy(t => t.Version.Index) is { Status.State: TaskState.Complete };
+
+    internal static bool Ended(ServiceTask task) => task.Status.State is TaskState.Failed or TaskState.Rejected or TaskState.Complete;
 
     private static string? Failure(IEnumerable<ServiceTask> slot, List<ServiceTask> live, IReadOnlySet<TaskId> before, RestartPolicy policy)
     {
@@ -120,22 +137,25 @@ internal static class Convergence
         var attempts = policy.MaxAttempts ?? 0;
         var noMore = live.Count == 0
             && (policy.Condition == RestartCondition.None || (attempts > 0 && (ulong)ended.Count > attempts));
-        var refused = ended.Count(t => t.Status.State == TaskState.Rejected) >= MaxRejections;
-        var again = ended.Count >= CrashLoop;
-        if (!noMore && !refused && !again)
-            return null;
-        return noMore ? FailureReason(ended[0]) : $"{FailureReason(ended[0])} ({ended.Count} times; orch keeps trying)";
+        if (noMore)
+            return FailureReason(ended[0]);
+        var rejected = ended.FindAll(t => t.Status.State == TaskState.Rejected);
+        if (ended.Count - rejected.Count >= CrashLoop || rejected.Count >= MaxRejections
+            || rejected.CountBy(t => t.NodeId).Any(node => node.Value >= MaxRejectionsByNode))
+            return $"{FailureReason(ended[0])} ({ended.Count} times; orch keeps trying)";
+        return policy.Delay is { } delay && delay > MaxRestartDelay && live.TrueForAll(t => t.DesiredState < TaskState.Running)
+            ? $"{FailureReason(ended[0])} (orch tries again after {HumanDuration.Format(delay).ToLowerInvariant()})"
+            : null;
     }
-
-    /// <summary>The error of the newest task that failed since the wait began, also of an older spec; null if none failed.</summary>
-    internal static string? Cause(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> before) =>
-        tasks.Where(t => Ended(t) && !before.Contains(t.Id)).MaxBy(t => t.Status.Timestamp) is { } task ? FailureReason(task) : null;
 
     internal static string FailureReason(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
         : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"
         : task.Status.Message ?? "the task failed";
 
     private static string State(ServiceTask task) => task.Status.Err is { Length: > 0 } error
-        ? $"{task.Status.State.ToString().ToLowerInvariant()}: {error}"
+        ? $"{task.Status.State.ToString().ToLowerInvariant()}: {WithoutSubject(error)}"
         : task.Status.State.ToString().ToLowerInvariant();
+
+    /// <summary>Swarm's errors begin with <c>task: </c>, which reads badly after another label.</summary>
+    private static string WithoutSubject(string error) => error.StartsWith("task: ", StringComparison.Ordinal) ? error[6..] : error;
 }

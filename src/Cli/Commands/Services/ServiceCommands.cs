@@ -43,10 +43,11 @@ internal static class ServiceCommands
             if (found.Count > 0)
             {
                 var filters = Flags.Filters(call.Get(filter), [.. found.Select(id => ("service", id))]);
-                var rows = await call.TaskRowsAsync(filters, call.Get(noResolve), stop);
+                var (rows, warnings) = await call.TaskRowsAsync(filters, call.Get(noResolve), stop);
                 await call.WriteAsync(
                     TaskRow.Listing(rows, call.Get(noTrunc) || call.Get(quiet), call.Now), rows,
                     call.FormatOf("tasksFormat", format, quiet));
+                await call.WarnAsync(call.Has(format) || call.Get(quiet) ? [] : warnings);
                 if (!call.Get(quiet) && !call.Get(noResolve))
                     await AvoidedNodes.WriteAsync(call, rows, stop);
             }
@@ -61,7 +62,7 @@ internal static class ServiceCommands
         return new Command("scale", "Scale one or multiple replicated services").WithAction(shell, [detach, pairs], async (call, stop) =>
         {
             var wants = call.Get(pairs).Select(ParseScale).ToList();
-            var wait = new ServiceWaiter(call);
+            var wait = new ServiceWaiter(call) { IsScaling = true };
             var ids = new List<string>();
             var code = await call.EachAsync(wants.Select(w => w.Name), async name =>
             {

@@ -47,6 +47,7 @@ internal static class ServiceCreateCommand
             if (!call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
             var asked = call.Get(auth) ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop)) : null;
+            var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet) };
             var reply = await call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, "/services/create", spec, stop, asked);
             foreach (var warning in reply.Warnings ?? [])
                 await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
@@ -54,8 +55,7 @@ internal static class ServiceCreateCommand
             await call.Shell.Out.FlushAsync(stop);
             if (call.Get(detach))
                 return 0;
-            return await new ServiceWaiter(call) { Quiet = call.Get(quiet) }.WaitAsync([reply.Id],
-                $"orch service ps {(spec.Name.Length > 0 ? spec.Name : reply.Id)}", stop);
+            return await wait.WaitAsync([reply.Id], $"orch service ps {(spec.Name.Length > 0 ? spec.Name : reply.Id)}", stop);
         });
     }
 }

@@ -15,20 +15,22 @@ internal static class ServiceQueries
         call.Client.GetAsync<IReadOnlyList<Service>>(
             EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(filters))), stop);
 
-    /// <summary>Tasks as rows, with the names of their services and nodes.</summary>
-    internal static async Task<IReadOnlyList<TaskRow>> TaskRowsAsync(
+    /// <summary>Tasks as rows, with the names of their services and nodes, and warnings about the services' ports.</summary>
+    internal static async Task<(IReadOnlyList<TaskRow> Rows, IEnumerable<string> Warnings)> TaskRowsAsync(
         this Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, bool noResolve, CancellationToken stop)
     {
         var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
             EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop);
         if (noResolve)
-            return TaskRow.Order(tasks, t => t.ServiceId.Value, n => n.Value);
-        var services = (await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop)).ToDictionary(s => s.Id, s => s.Spec.Name);
-        var nodes = (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop))
-            .ToDictionary(n => n.Id, n => n.Description?.Hostname ?? n.Id.Value);
-        return TaskRow.Order(
+            return (TaskRow.Order(tasks, t => t.ServiceId.Value, n => n.Value), []);
+        var services = (await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop)).ToDictionary(s => s.Id);
+        var nodes = (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).ToDictionary(n => n.Id);
+        var rows = TaskRow.Order(
             tasks,
-            t => services.GetValueOrDefault(t.ServiceId) ?? (t.ServiceName.Length > 0 ? t.ServiceName : t.ServiceId.Value),
-            n => nodes.GetValueOrDefault(n) ?? n.Value);
+            t => services.GetValueOrDefault(t.ServiceId)?.Spec.Name ?? (t.ServiceName.Length > 0 ? t.ServiceName : t.ServiceId.Value),
+            n => nodes.GetValueOrDefault(n)?.Description?.Hostname ?? n.Value);
+        var troubled = nodes.Values.Where(n => n.Status.Conditions.Count > 0).ToList();
+        return (rows, rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
+            .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled)));
     }
 }

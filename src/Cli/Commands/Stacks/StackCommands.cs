@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.History;
+using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Compose.Conversion;
@@ -17,7 +18,7 @@ internal static class StackCommands
 
     internal static Command Create(Shell shell) => Flags.Group(
         "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell),
-        Services(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell));
+        Services(shell), StackLogs.Create(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell));
 
     private static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
 
@@ -80,12 +81,13 @@ internal static class StackCommands
         return new Command("ps", "List the tasks in the stack")
             .WithAction(shell, [filter, format, noTrunc, noResolve, quiet, name], async (call, stop) =>
         {
-            var rows = await call.TaskRowsAsync(
+            var (rows, warnings) = await call.TaskRowsAsync(
                 Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), call.Get(noResolve), stop);
             if (rows.Count == 0)
                 throw new CommandException($"nothing found in stack: {call.Get(name)}");
             await call.WriteAsync(TaskRow.Listing(rows, call.Get(noTrunc), call.Now), rows,
                 call.FormatOf("tasksFormat", format, quiet));
+            await call.WarnAsync(call.Has(format) || call.Get(quiet) ? [] : warnings);
             return 0;
         });
     }

@@ -20,6 +20,9 @@ internal sealed record DeployOptions
 
     /// <summary>Does not wait until the services run.</summary>
     public bool Detach { get; init; }
+
+    /// <summary>Replaces the time for which new tasks are watched.</summary>
+    public TimeSpan? Monitor { get; init; }
 }
 
 /// <summary>
@@ -31,6 +34,7 @@ internal static class StackDeploy
     {
         var files = Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
+        var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
@@ -41,11 +45,13 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files, detach, prune, quiet, resolve, auth, name], async (call, stop) =>
+            shell, [files, detach, dryRun, prune, quiet, resolve, auth, name], async (call, stop) =>
         {
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
             var file = await StackFiles.ReadAsync(shell, call.Get(files));
             var stack = Name(call.Get(name) ?? file.Name);
+            if (call.Get(dryRun))
+                return await StackDryRun.RunAsync(call, file, stack, images, new() { Prune = call.Get(prune) }, stop);
             return await RunAsync(
                 call, file, stack, images, new() { Prune = call.Get(prune), Quiet = call.Get(quiet), Detach = call.Get(detach) }, stop);
         });
@@ -55,8 +61,8 @@ internal static class StackDeploy
         Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
     {
         var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
+        var wait = new ServiceWaiter(call) { Quiet = options.Quiet, Stack = stack, Period = options.Monitor };
         await images.BuildAsync(file, stack, output, stop);
-        var wait = new ServiceWaiter(call) { Quiet = options.Quiet };
         if (!options.Detach)
             await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);

@@ -41,12 +41,17 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
             new("DesiredState", "DESIRED STATE", r => r.Task.DesiredState.ToString()),
             new("CurrentState", "CURRENT STATE",
                 r => $"{r.Task.Status.State} {Humanized.Ago(r.Task.Status.Timestamp, now).ToLowerInvariant()}"),
-            new("Error", "ERROR", r => Error(r.Task.Status.Err, noTrunc)),
+            new("Error", "ERROR", r => Error(Fault(r.Task.Status), noTrunc)),
             new("Ports", "PORTS", r => CellFormat.HostPorts(r.Task)),
             new("NextAttempt", "NEXT ATTEMPT", r => NextAttempt(r.Task, now)),
         ],
         ["ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports",
             .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : []]);
+
+    /// <summary>The task's error; else the reason why no published port leads to its program; else null.</summary>
+    internal static string? Fault(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
+        : status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch } ? mismatch.Describe()
+        : null;
 
     private static string NextAttempt(ServiceTask task, DateTimeOffset now) => task.Status switch
     {

@@ -103,7 +103,7 @@ internal static class ClusterFailurePlan
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
         // Of thousands of slots, few have a task that failed or waits.
-        var suspects = tasks.Where(t => t.Status.Err is { Length: > 0 } || HasFailed(t, service.Spec)).Select(TaskSlotKey.From)
+        var suspects = tasks.Where(t => TaskRow.Fault(t.Status) is not null || HasFailed(t, service.Spec)).Select(TaskSlotKey.From)
             .ToHashSet(StringComparer.Ordinal);
         if (suspects.Count == 0)
             yield break;
@@ -144,6 +144,8 @@ internal static class ClusterFailurePlan
             .OrderByDescending(t => t.Status.Timestamp)
             .ToList();
         var status = newest.Status;
+        if (status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch })
+            return Found(status, mismatch.Describe()) with { Times = 0, Ended = null };
         if (status.State == TaskState.Running)
         {
             failures = failures.FindAll(t => now - t.Status.Timestamp < CrashLoopWindow);

@@ -71,7 +71,7 @@ internal static class TopTablesPlan
                 state.ToString().ToLowerInvariant(),
                 OverviewPlan.Age(task.Status.Timestamp, now),
                 DisplayText.Clean(
-                    state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : task.Status.Err ?? ""),
+                    state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : TaskRow.Fault(task.Status) ?? ""),
             ])
         {
             Severity = isFormer && state.IsTerminal() ? Severity.Faint

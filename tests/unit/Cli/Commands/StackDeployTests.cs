@@ -1,23 +1,27 @@
+using System.Text;
 using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class StackDeployTests
 {
+    private const string Nodes = """[{"ID":"node1","Spec":{},"Status":{"State":"ready","Addr":"10.0.0.1"}}]""";
+
     [Fact]
     public async Task A_deploy_sends_the_whole_stack_at_once_and_waits_until_it_runs()
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /services", "[]").On("GET /tasks", "[]")
             .On("PUT /orch/stacks/hello", """{"Changes":[{"Kind":"network","Name":"hello_default","Id":"n","Action":"created"},{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"created"}]}""")
+            .On("GET /nodes", Nodes)
             .OnWatch($$"""{"Services":[{{ListedService.Json}}],"Tasks":[{{ListedService.Task("preparing")}}]}""", $$"""{"Tasks":[{{ListedService.Task("running")}}]}""");
-        var ran = await Run.OrchAsync(
-            ["-H", "unix://" + engine.Socket, "stack", "deploy", "-c", "-", "hello"], input: "services: {web: {image: 'web:1'}}");
+        var ran = await DeployAsync(engine);
         Assert.Equal("""
             Creating network hello_default
             Creating service hello_web
             hello_web  0/1 running, preparing
             hello_web  1/1 running
+            hello_web answers at 10.0.0.1:8080, 127.0.0.1:8081
 
             """, ran.Out);
         Assert.Equal(0, ran.Code);
@@ -32,9 +36,10 @@ public sealed class StackDeployTests
             .On("GET /tasks", (http, _) => http.Response.WriteAsync($"[{ListedService.Task(asked++ < 3 ? "preparing" : "running")}]"))
             .On("PUT /orch/stacks/hello",
                 """{"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"created"}]}""");
-        var ran = await Run.OrchAsync(
-            ["-H", "unix://" + engine.Socket, "stack", "deploy", "-c", "-", "hello"], input: "services: {web: {image: 'web:1'}}");
-        Assert.Equal((0, "Creating service hello_web\nhello_web  0/1 running, preparing\nhello_web  1/1 running\n"), (ran.Code, ran.Out));
+        var ran = await DeployAsync(engine);
+        Assert.Equal(0, ran.Code);
+        Assert.StartsWith(
+            "Creating service hello_web\nhello_web  0/1 running, preparing\nhello_web  1/1 running\n", ran.Out, StringComparison.Ordinal);
         Assert.Contains(engine.Calls,
             c => c.Call.StartsWith("GET /services?status=true&filters={\"id\":[\"svc1svc1svc1svc1svc1svc1s\"]}", StringComparison.Ordinal));
     }
@@ -50,9 +55,99 @@ public sealed class StackDeployTests
             .On("PUT /orch/stacks/hello",
                 """{"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"created"}]}""")
             .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{ListedService.Task("failed", "shutdown", "task: non-zero exit (1)")}}]}""");
-        var ran = await Run.OrchAsync(
-            ["-H", "unix://" + engine.Socket, "stack", "deploy", "-c", "-", "hello"], input: "services: {web: {image: 'web:1'}}");
-        Assert.Equal((1, "hello_web.1: task: non-zero exit (1)\n"), (ran.Code, ran.Error));
+        var ran = await DeployAsync(engine);
+        Assert.Equal(
+            (1, "hello_web.1: task: non-zero exit (1)\n"
+                + "hello_web is DOWN (0/1). It has no earlier version. Remove it: orch service rm hello_web\n"),
+            (ran.Code, ran.Error));
+    }
+
+    [Fact]
+    public async Task A_failed_update_ends_with_the_tasks_last_lines_as_text_and_the_way_back()
+    {
+        await using var engine = await PausedUpdateAsync("task: non-zero exit (3)");
+        engine.On("GET /tasks/task1task1task1task1task1t/logs", (http, _) => FramesAsync(http, "starting\n", "FATAL: \e[2Jno URL\n"));
+        var ran = await DeployAsync(engine);
+        Assert.Equal(
+            """
+            hello_web: update paused: task: non-zero exit (3)
+            Last lines of hello_web.1 (all of them: orch service logs task1task1task1task1task1t):
+              | starting
+              | FATAL: ·[2Jno URL
+            hello_web is DOWN (0/1). Go back: orch service rollback hello_web
+
+            """,
+            ran.Error);
+        Assert.Equal(1, ran.Code);
+    }
+
+    [Fact]
+    public async Task A_missing_image_gets_the_nearest_name_and_an_unreadable_log_does_not_hide_the_verdict()
+    {
+        await using var engine = await PausedUpdateAsync("No such image: web:1");
+        engine.On("GET /images/json", """[{"Id":"sha256:1","RepoTags":["db:7","web:11"]}]""");
+        var ran = await DeployAsync(engine);
+        Assert.Contains("\nDid you mean web:11?\n", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("  | (the log cannot be read: ", ran.Error, StringComparison.Ordinal);
+        Assert.EndsWith("Go back: orch service rollback hello_web\n", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_dry_run_names_the_changed_keys_and_deploys_nothing()
+    {
+        static string Stack(string digest, string env) => $$"""
+            {"Services":[{"Name":"hello_web","TaskTemplate":{"ContainerSpec":
+            {"Image":"web:1@sha256:{{digest}}","Env":["A=1","{{env}}"] } } }]}
+            """;
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /networks", "[]").On("POST /orch/stacks/hello/preview", $$"""
+            {"Changes":[{"Kind":"network","Name":"hello_back","Id":"n","Action":"created"},
+            {"Kind":"service","Name":"hello_web","Id":"s","Action":"updated"}],
+            "Before":{{Stack(new('a', 64), "B=2")}},"After":{{Stack(new('b', 64), "C=3")}} }
+            """);
+        var ran = await DeployAsync(engine, "--dry-run");
+        Assert.Equal(
+            """
+            Would create network hello_back
+            Would update service hello_web
+              image: web:1 (aaaaaaaaaaaa) -> web:1 (bbbbbbbbbbbb)
+              environment.B: 2 -> (not set)
+              environment.C: (not set) -> 3
+
+            """,
+            ran.Out);
+        Assert.Equal(0, ran.Code);
+        Assert.DoesNotContain(engine.Calls, c => c.Call.StartsWith("PUT", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_logs_of_a_stack_are_merged_by_time_and_one_that_fails_does_not_end_the_others()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /services", $"[{Listed("a")},{Listed("b")},{Listed("c")}]")
+            .On("GET /services/a/logs", (http, _) => FramesAsync(http, "2026-01-01T00:00:01Z one\n", "2026-01-01T00:00:03Z three"))
+            .On("GET /services/b/logs", (http, _) => FramesAsync(http, "2026-01-01T00:00:02Z two\n", "2026-01-01T00:00:04Z four\n"))
+            .On("GET /services/c/logs", """{"message":"no log"}""", 500);
+        var ran = await engine.RunAsync("stack", "logs", "--raw", "hello");
+        Assert.Equal((1, "one\ntwo\nthree\nfour\n"), (ran.Code, ran.Out));
+        Assert.StartsWith("c: ", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Following_a_stack_includes_a_service_that_is_added_later()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        var added = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        engine.On("GET /services", $"[{Listed("a")}]")
+            .OnWatch($$"""{"Services":[{{Listed("a")}}]}""", $$"""{"Services":[{{Listed("b")}}]}""")
+            .On("GET /services/a/logs", (_, _) => added.Task)
+            .On("GET /services/b/logs", (http, _) =>
+            {
+                added.SetResult();
+                return FramesAsync(http, "2026-01-01T00:00:02Z late\n");
+            });
+        var ran = await engine.RunAsync("stack", "logs", "--raw", "--follow", "hello");
+        Assert.Equal((0, "late\n"), (ran.Code, ran.Out));
     }
 
     [Fact]
@@ -77,5 +172,31 @@ public sealed class StackDeployTests
         var ran = await Run.OrchAsync(
             ["-H", "unix://" + engine.Socket, "stack", "deploy", "-c", "-", "x"], input: "services: {a: {image: y}}");
         Assert.Equal((1, "a: one\nb: two\n"), (ran.Code, ran.Error));
+    }
+
+    private static Task<CliResult> DeployAsync(FakeEngine engine, params string[] flags) => Run.OrchAsync(
+        ["-H", "unix://" + engine.Socket, "stack", "deploy", .. flags, "-c", "-", "hello"], "/", "services: {web: {image: 'web:1'}}",
+        ("ORCH_MONITOR", "1s"));
+
+    private static string Listed(string name) => $$"""{"ID":"{{name}}","Spec":{"Name":"{{name}}"} }""";
+
+    private static async Task<FakeEngine> PausedUpdateAsync(string error)
+    {
+        var service = ListedService.Json.Replace(
+            "\"Endpoint\"", """ "PreviousSpec":{},"UpdateStatus":{"State":"paused","Message":"update paused"},"Endpoint" """,
+            StringComparison.Ordinal);
+        var task = ListedService.Task("failed", "shutdown", error)
+            .Replace("\"Timestamp\"", """ "ContainerStatus":{"ContainerID":"c"},"Timestamp" """, StringComparison.Ordinal);
+        return (await FakeEngine.StartAsync()).On("GET /services", "[]").On("GET /tasks", "[]")
+            .On("GET /distribution/web:1/json", """{"Descriptor":{"digest":"sha256:1"}}""")
+            .On("PUT /orch/stacks/hello",
+                """{"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"updated"}]}""")
+            .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{task}}]}""");
+    }
+
+    private static async Task FramesAsync(HttpContext http, params string[] lines)
+    {
+        foreach (var line in lines)
+            await http.Response.Body.WriteAsync((byte[])[1, 0, 0, 0, 0, 0, 0, (byte)line.Length, .. Encoding.ASCII.GetBytes(line)]);
     }
 }

@@ -11,6 +11,21 @@ public sealed class ClusterFailureTests
             '\n', ClusterFailurePlan.Find(snapshot, Now).Select(t => $"{t.Name}{(t.Tasks.Count > 1 ? $" x{t.Tasks.Count}" : "")}: {t.Describe(Now)}"));
 
     [Fact]
+    public void A_running_task_fails_if_no_published_port_leads_to_its_program()
+    {
+        static ServiceTask Closed(int slot, bool isTotal) => Task("web", slot, TaskState.Running) with
+        {
+            Status = new()
+            {
+                State = TaskState.Running, PortMismatch = new() { Closed = ["81/tcp"], Open = ["80/tcp"], IsTotal = isTotal },
+            },
+        };
+        Assert.Equal(
+            "web.1: listens on 80/tcp, not on 81/tcp",
+            Describe(Snapshot(services: [Service("web", 2, 2)], tasks: [Closed(1, isTotal: true), Closed(2, isTotal: false)])));
+    }
+
+    [Fact]
     public void Nothing_fails_where_all_runs() =>
         Assert.Equal("", Describe(Snapshot(services: [Service("web", 1, 1)], tasks: Task("web", 1, TaskState.Running))));
 

@@ -1,0 +1,27 @@
+using System.Text;
+using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Logs;
+
+/// <summary>Reads the log of a service or task line by line.</summary>
+internal static class LogLines
+{
+    /// <summary>Passes on every line with its kind: 2 is stderr, the others are stdout.</summary>
+    /// <param name="spec">The log of a container with a terminal has no frames.</param>
+    internal static async Task ReadAsync(
+        EngineClient client, string path, TaskSpec spec, Func<int, ReadOnlyMemory<byte>, Task> take, CancellationToken stop)
+    {
+        using var response = await client.OpenAsync(HttpMethod.Get, path, null, stop);
+        await using var stream = await response.Content.ReadAsStreamAsync(stop);
+        if (spec.ContainerSpec is not { Tty: true })
+        {
+            await LogDemultiplexer.CopyAsync(stream, take, stop);
+            return;
+        }
+
+        using var reader = new StreamReader(stream, Encoding.UTF8);
+        while (await reader.ReadLineAsync(stop) is { } line)
+            await take(1, Encoding.UTF8.GetBytes(line + "\n"));
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text;
+using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Logs;
+
+/// <summary>Reads the last lines of a task's log, for the message about its failure.</summary>
+internal static class TaskLogTail
+{
+    private const int MaxLines = 10;
+    private const int MaxLineLength = 500;
+
+    /// <summary>The task's node may be unreachable, and the verdict must not wait for it.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>If the log cannot be read, the last line says why.</summary>
+    internal static async Task<IReadOnlyList<string>> ReadAsync(Invocation call, ServiceTask task, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(Timeout, call.Shell.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        var lines = new List<string>();
+        var path = EngineClient.Query($"/tasks/{task.Id}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{MaxLines}"));
+        try
+        {
+            await LogLines.ReadAsync(call.Client, path, task.Spec, (_, bytes) =>
+            {
+                var line = Encoding.UTF8.GetString(bytes.Span).TrimEnd();
+                lines.Add(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
+                return Task.CompletedTask;
+            }, either.Token);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested
+            && e is EngineException or EngineUnreachableException or IOException or InvalidDataException or OperationCanceledException)
+        {
+            lines.Add($"(the log cannot be read: {(late.IsCancellationRequested ? "its node does not respond" : e.Message)})");
+        }
+
+        return lines;
+    }
+}

@@ -1,0 +1,45 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>Says how much of a service works after a failed change, and names the command that goes back.</summary>
+internal static class OutagePlan
+{
+    /// <param name="tasks">All tasks of the service, also those of earlier specs.</param>
+    internal static string Describe(Service service, IReadOnlyList<ServiceTask> tasks)
+    {
+        var (name, desired) = (service.Spec.Name, Convergence.DesiredCount(service, tasks));
+        if (service.Spec.Mode.IsJob)
+            return $"{name} has not completed.";
+        // In an update that starts first, a slot can have two tasks that serve.
+        var serving = (ulong)tasks.Where(Serves).DistinctBy(t => t.Slot > 0 ? (t.Slot, default) : (0, t.NodeId)).Count();
+        return serving == 0 ? $"{name} is DOWN (0/{desired})."
+            : serving < desired ? $"{name} serves with only {serving} of {desired} replicas."
+            : service.UpdateStatus?.State == UpdateState.RollbackCompleted ? $"{name} serves its previous version ({serving}/{desired})."
+            : $"{name} still serves ({serving}/{desired}).";
+    }
+
+    /// <param name="stack">Set if the deploy has also updated other services of this stack.</param>
+    internal static string Remedy(Service service, string? stack)
+    {
+        var name = ShellQuoting.Quote(service.Spec.Name);
+        // After a rollback the previous spec is the one that failed.
+        if (service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted)
+            return $"See: orch service ps {name}";
+        return service.PreviousSpec is null ? $"It has no earlier version. Remove it: orch service rm {name}"
+            : stack is null ? $"Go back: orch service rollback {name}"
+            : $"Go back: orch service rollback {name}, or with all services: orch stack rollback {ShellQuoting.Quote(stack)}";
+    }
+
+    /// <summary>A task that listens on a wrong port; else the newest one that failed during the wait.</summary>
+    internal static ServiceTask? FindCulprit(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> endedBefore) =>
+        tasks.FirstOrDefault(t => t.Status.PortMismatch is { IsWrongPort: true })
+        ?? tasks.Where(t => Convergence.Ended(t) && !endedBefore.Contains(t.Id))
+            .MaxBy(t => (t.Status.State != TaskState.Complete, t.Version.Index));
+
+    private static bool Serves(ServiceTask task) => task is
+    {
+        DesiredState: TaskState.Running, Status: { State: TaskState.Running, Err: null or "", PortMismatch: not { IsTotal: true } },
+    };
+}

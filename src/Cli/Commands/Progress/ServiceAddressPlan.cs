@@ -1,0 +1,64 @@
+using System.Globalization;
+using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>Finds the addresses at which a running service answers.</summary>
+internal static class ServiceAddressPlan
+{
+    private const int MaxAddresses = 6;
+
+    /// <summary>One line for the routing mesh and one for ports in host mode; without either, one for the service's name.</summary>
+    /// <param name="running">The service's running tasks.</param>
+    /// <param name="nodes">The managers, the nodes with a conflict, and the nodes of tasks with ports in host mode, or more.</param>
+    internal static IEnumerable<string> Describe(Service service, IReadOnlyList<ServiceTask> running, IReadOnlyList<Node> nodes)
+    {
+        var name = service.Spec.Name;
+        var ready = nodes.Where(n => n.Status.State == NodeState.Ready).ToList();
+        var mesh = MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p))).ToList();
+        var addresses = mesh.Select(p => (Port: p, Node: ready.Find(n => !PortWarningPlan.IsHeldOn(n, p))))
+            .Where(found => found.Node is not null).Select(found => Address(found.Node, found.Port));
+        if (List(addresses) is { } shared)
+        {
+            var scope = mesh.Exists(p => !string.IsNullOrEmpty(p.HostIp)) ? ""
+                : ready.Exists(n => mesh.Exists(p => PortWarningPlan.IsHeldOn(n, p))) ? " (not on every node)"
+                : " (on every node)";
+            yield return $"{name} answers at {shared}{scope}";
+        }
+
+        var byId = nodes.ToDictionary(n => n.Id);
+        if (List(running.OrderBy(t => t.Slot).SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p))
+            .Select(p => Address(byId.GetValueOrDefault(t.NodeId), p)))) is { } own)
+            yield return $"{name} answers at {own}";
+        var listens = running.SelectMany(t => t.Status.Listens).Distinct(StringComparer.Ordinal);
+        if (service.Endpoint.Ports.Count == 0 && List(listens.Select(port => $"{name}:{WithoutTcp(port)}")) is { } inside)
+            yield return $"{name} answers at {inside} (in its networks)";
+    }
+
+    /// <summary>Whether the service has only ports of the routing mesh, and other programs hold each of them on every node.</summary>
+    internal static bool IsBlocked(Service service, IReadOnlyList<Node> nodes) =>
+        nodes.Where(n => n.Status.State == NodeState.Ready).ToList() is { Count: > 0 } ready && service.Endpoint.Ports.Count > 0
+        && service.Endpoint.Ports.All(p => p.PublishMode == "ingress" && ready.TrueForAll(n => PortWarningPlan.IsHeldOn(n, p)));
+
+    private static IEnumerable<PortConfig> MeshPorts(Service service) =>
+        service.Endpoint.Ports.Where(p => p.PublishMode == "ingress" && p.PublishedPort > 0);
+
+    private static bool IsOpen(ServiceTask task, PortConfig port) => task.Status.PortMismatch is not { } mismatch
+        || mismatch.Open.Contains(FormattableString.Invariant($"{port.TargetPort}/{port.Protocol}"), StringComparer.Ordinal);
+
+    private static string Address(Node? node, PortConfig port)
+    {
+        var host = port.HostIp is { Length: > 0 } only ? only : node?.Status.Addr is { Length: > 0 } address ? address : "*";
+        return WithoutTcp(string.Create(CultureInfo.InvariantCulture, $"{host}:{port.PublishedPort}/{port.Protocol}"));
+    }
+
+    private static string WithoutTcp(string port) => port.EndsWith("/tcp", StringComparison.Ordinal) ? port[..^4] : port;
+
+    private static string? List(IEnumerable<string> addresses) => addresses.ToList() switch
+    {
+        [] => null,
+        { Count: <= MaxAddresses } all => string.Join(", ", all),
+        var all => $"{string.Join(", ", all[..MaxAddresses])} and {all.Count - MaxAddresses} more",
+    };
+}

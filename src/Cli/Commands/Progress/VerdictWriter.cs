@@ -1,0 +1,112 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>Prints the last lines of a deploy: the services' addresses, or the failure, its extent and the way back.</summary>
+internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
+{
+    /// <summary>The user asked for a rollback. Another one would return to the spec that the user has left.</summary>
+    internal bool IsRollback { get; init; }
+
+    internal string? Stack { get; init; }
+
+    /// <summary>Leaves out the addresses. Warnings and failures are still printed.</summary>
+    internal bool Quiet { get; init; }
+
+    /// <summary>For services that all run. Returns false if other programs hold all ports of one of them.</summary>
+    internal async Task<bool> WriteEndpointsAsync(ClusterWatch watch, CancellationToken stop)
+    {
+        var tasksOf = watch.Tasks.Where(t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running })
+            .ToLookup(t => t.ServiceId);
+        var services = watch.Services.Where(s => tasksOf[s.Id].Any()).OrderBy(s => s.Spec.Name, StringComparer.Ordinal).ToList();
+        var nodes = await ReadNodesAsync(services, watch.Nodes, stop);
+        foreach (var line in Quiet ? [] : services.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
+            await call.Shell.Out.WriteLineAsync($"{line}");
+        await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
+        var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true }));
+        await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} runs, but does NOT answer yet. {Remedy(s, watch)}"));
+        var blocked = services.FindAll(s => ServiceAddressPlan.IsBlocked(s, nodes));
+        await call.WarnAsync(blocked.Select(s => $"{s.Spec.Name} is DOWN: no node can publish its ports. {Remedy(s, watch)}"));
+        return blocked.Count == 0;
+    }
+
+    internal async Task WriteFailureAsync(ClusterWatch watch, IReadOnlyList<ServiceProgress> seen, CancellationToken stop)
+    {
+        var byName = watch.Services.ToDictionary(s => s.Spec.Name, StringComparer.Ordinal);
+        var open = seen.Where(s => s.Outcome != ConvergenceState.Running).OrderBy(s => s.Outcome == ConvergenceState.Failed)
+            .Select(s => (Progress: s, Service: byName[s.Name])).ToList();
+
+        // The watch has only the tasks of the current specs. Older ones may still serve, and after a rollback the failed one is among them.
+        var filters = Flags.Filters(null, [.. open.Select(o => ("service", o.Service.Id.Value))]);
+        var all = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
+            EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop);
+        var tasksOf = watch.Tasks.UnionBy(all, t => t.Id).ToLookup(t => t.ServiceId);
+        foreach (var (progress, service) in open.Where(o => o.Progress.Outcome == ConvergenceState.Failed))
+            await ExplainAsync(service, progress.Reason!, OutagePlan.FindCulprit([.. tasksOf[service.Id]], baseline.Ended), stop);
+        await call.WarnAsync(open.Select(o => o.Progress.Outcome == ConvergenceState.Failed
+            ? $"{OutagePlan.Describe(baseline.WithoutOldUpdate(o.Service), [.. tasksOf[o.Service.Id]])} {Remedy(o.Service, watch)}"
+            : $"{o.Progress.Name} has not settled yet: {o.Progress.Text}"));
+    }
+
+    private string Remedy(Service service, ClusterWatch watch) => IsRollback
+        ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"
+        : OutagePlan.Remedy(service, watch.Services.Any(s => s.Id != service.Id && baseline.WasUpdated(s)) ? Stack : null);
+
+    private async Task ExplainAsync(Service service, string reason, ServiceTask? culprit, CancellationToken stop)
+    {
+        if (culprit is not null && Convergence.Ended(culprit) && Convergence.FailureReason(culprit) is var cause
+            && !reason.Contains(cause, StringComparison.Ordinal))
+            reason += $": {cause}";
+        await call.WarnAsync([reason]);
+        var image = (culprit?.Spec ?? service.Spec.TaskTemplate).ContainerSpec?.Image;
+        if (image is not null && reason.Contains("No such image", StringComparison.Ordinal)
+            && await FindSimilarImageAsync(CellFormat.Image(image, noTrunc: false), stop) is { } similar)
+            await call.WarnAsync([$"Did you mean {similar}?"]);
+        if (culprit?.Status.ContainerStatus is not { ContainerId.Length: > 0 }
+            || await TaskLogTail.ReadAsync(call, culprit, stop) is not { Count: > 0 } lines)
+            return;
+        var task = $"{service.Spec.Name}.{TaskSlotKey.From(culprit)}";
+        await call.WarnAsync([$"Last lines of {task} (all of them: orch service logs {culprit.Id}):", .. lines.Select(l => $"  | {l}")]);
+    }
+
+    private async Task<string?> FindSimilarImageAsync(string image, CancellationToken stop)
+    {
+        var tags = (await ReadOptionalAsync<ImageSummary>("/images/json", stop)).SelectMany(i => i.RepoTags).ToList();
+        var name = ImageReference.TryParse(image, out var parsed, out _) ? parsed!.Familiar : image;
+        return tags.Contains(name, StringComparer.Ordinal) ? null : Spelling.Nearest(name, tags);
+    }
+
+    /// <summary>One address is enough for the routing mesh, so the workers of a large cluster are listed only if they matter.</summary>
+    /// <param name="troubled">The nodes with a condition.</param>
+    private async Task<IReadOnlyList<Node>> ReadNodesAsync(List<Service> services, IEnumerable<Node> troubled, CancellationToken stop)
+    {
+        if (!services.Exists(s => s.Endpoint.Ports.Count > 0))
+            return [];
+        var needsAll = services.Exists(
+            s => PortWarningPlan.Conflicts(s, troubled).Any() || s.Endpoint.Ports.Any(p => p.PublishMode == "host"));
+        var filters = needsAll ? null : EngineClient.Filters(Flags.Filters(null, ("role", "manager")));
+        var nodes = await ReadOptionalAsync<Node>(EngineClient.Query("/nodes", ("filters", filters)), stop);
+        return [.. nodes.OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Reads details that must not change the verdict. A failure is a warning.</summary>
+    private async Task<IReadOnlyList<T>> ReadOptionalAsync<T>(string path, CancellationToken stop)
+    {
+        try
+        {
+            return await call.Client.GetAsync<IReadOnlyList<T>>(path, stop);
+        }
+        catch (Exception e) when (e is EngineException or EngineUnreachableException)
+        {
+            await call.WarnAsync([$"WARNING: some details are missing: {e.Message}"]);
+            return [];
+        }
+    }
+}

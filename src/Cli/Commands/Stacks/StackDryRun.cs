@@ -1,0 +1,27 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary><c>orch stack deploy --dry-run</c>: the manager checks the stack as for a deploy, and says what would change.</summary>
+internal static class StackDryRun
+{
+    internal static async Task<int> RunAsync(
+        Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
+    {
+        var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
+        var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
+            HttpMethod.Post, $"/orch/stacks/{EngineClient.Name(stack)}/preview", spec, stop, await images.CredentialsAsync(spec, stop)));
+        await call.WarnAsync(preview.Warnings);
+        await call.WarnAsync(file.Services.Where(s => s.Build is not null)
+            .Select(s => $"A dry run builds nothing: a deploy may also change the image of service {s.Name}"));
+        var names = (await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", stop))
+            .Select(n => (Id: n.Id.Value, n.Name)).Concat(preview.Changes.Where(c => c.Kind == "network").Select(c => (c.Id, c.Name)))
+            .DistinctBy(n => n.Id, StringComparer.Ordinal).ToDictionary(n => n.Id, n => n.Name, StringComparer.Ordinal);
+        foreach (var line in StackPreviewPlan.Describe(preview, stack, names.GetValueOrDefault))
+            await call.Shell.Out.WriteLineAsync($"{line}");
+        return 0;
+    }
+}

@@ -1,0 +1,48 @@
+using System.Globalization;
+using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Tasks;
+
+/// <summary>Finds the reasons why a service's published ports do not lead to its program.</summary>
+internal static class PortWarningPlan
+{
+    private const int MaxLines = 5;
+
+    /// <param name="tasks">Those of the service.</param>
+    internal static IEnumerable<string> Find(Service service, IEnumerable<ServiceTask> tasks, IEnumerable<Node> nodes) =>
+        Mismatches(service, tasks).Concat(Conflicts(service, nodes)).Select(line => $"WARNING: {line}");
+
+    /// <summary>One line for each port of the routing mesh that another program holds on a node.</summary>
+    internal static IEnumerable<string> Conflicts(Service service, IEnumerable<Node> nodes)
+    {
+        var subjects = service.Endpoint.Ports.Where(p => p.PublishMode == "ingress").Select(Subject).ToHashSet(StringComparer.Ordinal);
+        List<string> lines =
+        [
+            .. nodes.Where(n => n.Status.State != NodeState.Down).OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal)
+                .SelectMany(n => n.Status.Conditions.Where(c => c.Type == ConditionTypes.PortConflict && subjects.Contains(c.Subject))
+                    .Select(c => $"{service.Spec.Name} does not answer on {ClusterSnapshot.NameOf(n)}: {c.Message}")),
+        ];
+        return lines.Count <= MaxLines
+            ? lines
+            : [.. lines[..MaxLines], $"{service.Spec.Name} has {lines.Count - MaxLines} more such conflicts: \"orch top\" lists them"];
+    }
+
+    internal static bool IsHeldOn(Node node, PortConfig port) =>
+        node.Status.Conditions.Any(c => c.Type == ConditionTypes.PortConflict && c.Subject == Subject(port));
+
+    private static IEnumerable<string> Mismatches(Service service, IEnumerable<ServiceTask> tasks)
+    {
+        var running = tasks.Where(t => t is { Status.State: TaskState.Starting or TaskState.Running, DesiredState: TaskState.Running })
+            .ToList();
+        return running.Where(t => t.Status.PortMismatch is not null).OrderBy(t => t.Slot)
+            .GroupBy(t => t.Status.PortMismatch!.Describe(), StringComparer.Ordinal).Take(MaxLines)
+            .Select(same => same.Count() == running.Count && same.All(t => t.Status.State == TaskState.Running)
+                ? $"{service.Spec.Name} {same.Key}"
+                : $"{service.Spec.Name}.{TaskSlotKey.From(same.First())} {same.Key} ({same.Count()} of {running.Count} tasks)");
+    }
+
+    /// <summary>The subject of a <see cref="ConditionTypes.PortConflict"/>.</summary>
+    private static string Subject(PortConfig port) => (string.IsNullOrEmpty(port.HostIp) ? "" : port.HostIp + ":")
+        + string.Create(CultureInfo.InvariantCulture, $"{port.PublishedPort}/{port.Protocol}");
+}

@@ -1,0 +1,138 @@
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands;
+
+public sealed class ServiceMonitorTests
+{
+    private static readonly PortMismatch WrongPort = new() { Closed = ["8000/tcp"], Open = ["80/tcp"], IsTotal = true };
+
+    private readonly WaitBaseline baseline = new();
+    private readonly ServiceMonitor monitor;
+    private Service service = new() { Id = new("s"), Spec = new() { Name = "web", Mode = new() { Replicated = new() } } };
+
+    public ServiceMonitorTests() => monitor = new(baseline);
+
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(30, 30)]
+    public void A_new_task_is_watched_for_the_monitor_period(int stated, int period)
+    {
+        service = service with { Spec = service.Spec with { UpdateConfig = new() { Monitor = TimeSpan.FromSeconds(stated) } } };
+        Assert.Equal("1/1 running, verifying that they keep running", At(2, Running("a")).Text);
+        Assert.Equal((ConvergenceState.Waiting, false), (At(1.9 + period, Running("a")).Outcome, monitor.IsDone));
+        Assert.Equal(("1/1 running", true), (At(2 + period, Running("a")).Text, monitor.IsDone));
+    }
+
+    [Fact]
+    public void A_task_that_ran_before_the_deploy_is_watched_for_a_second()
+    {
+        baseline.Add([service], [Running("a")]);
+        Assert.Equal(("1/1 running", false), (At(0, Running("a")).Text, monitor.IsDone));
+        At(1, Running("a"));
+        Assert.True(monitor.IsDone);
+    }
+
+    [Fact]
+    public void A_task_that_ran_before_the_deploy_is_watched_if_its_slot_has_failed_or_the_ports_have_changed()
+    {
+        baseline.Add([service], [Ended("a"), Running("b")]);
+        Assert.Equal(ConvergenceState.Waiting, At(0, Ended("a"), Running("b")).Outcome);
+        Assert.Equal(ConvergenceState.Running, At(1, Running("b")).Outcome);
+        service = service with { Spec = service.Spec with { EndpointSpec = new() { Ports = [new() { TargetPort = 8000 }] } } };
+        Assert.Equal(ConvergenceState.Waiting, At(2, Running("b")).Outcome);
+    }
+
+    [Fact]
+    public void A_program_that_dies_after_three_seconds_fails_the_deploy_even_if_the_history_keeps_one_task()
+    {
+        foreach (var (id, start) in new[] { ("a", 0), ("b", 8) })
+        {
+            At(start, Running(id));
+            Assert.Equal(ConvergenceState.Waiting, At(start + 2.9, Running(id)).Outcome);
+            Assert.Equal("0/1 running, failed: non-zero exit (3)", At(start + 3, Ended(id)).Text);
+        }
+
+        Assert.Equal("web.1: task: non-zero exit (3) (3 times; orch keeps trying)", At(19, Ended("c")).Reason);
+    }
+
+    [Fact]
+    public void A_program_that_fails_once_and_then_keeps_running_succeeds()
+    {
+        At(3, Ended("a"));
+        At(8, Ended("a"), Running("b"));
+        At(13, Ended("a"), Running("b"));
+        Assert.True(monitor.IsDone);
+    }
+
+    [Theory]
+    [InlineData(TaskState.Complete, "0/1 running, 1 finished", null)]
+    [InlineData(TaskState.Failed, null, "web.1: task: non-zero exit (3) (orch tries again after 3 hours)")]
+    public void A_restart_after_hours_is_not_waited_for(TaskState end, string? text, string? reason)
+    {
+        var policy = new RestartPolicy { Delay = TimeSpan.FromHours(3) };
+        service = service with { Spec = service.Spec with { TaskTemplate = new() { RestartPolicy = policy } } };
+        var next = Running("b") with { DesiredState = TaskState.Ready, Status = new() { State = TaskState.Ready } };
+        var seen = At(3, Ended("a", end), next);
+        Assert.Equal((text ?? seen.Text, reason), (seen.Text, seen.Reason));
+    }
+
+    [Fact]
+    public void Rejections_fail_the_deploy_only_when_a_node_repeats_its_own()
+    {
+        ServiceTask On(string id, string node) => Ended(id, TaskState.Rejected) with { NodeId = new(node) };
+        Assert.Equal(ConvergenceState.Waiting, At(0, On("a", "1"), On("b", "2"), On("c", "3")).Outcome);
+        Assert.Equal(ConvergenceState.Failed, At(1, On("a", "1"), On("b", "2"), On("c", "3"), On("d", "1")).Outcome);
+    }
+
+    [Fact]
+    public void A_program_that_stays_on_another_port_fails_the_deploy()
+    {
+        Assert.Equal("started, but listens on 80/tcp, not on 8000/tcp", At(0, Running("a", WrongPort)).Text);
+        Assert.Equal((ConvergenceState.Waiting, false), (At(19, Running("a", WrongPort)).Outcome, monitor.IsDone));
+        Assert.Equal("web listens on 80/tcp, not on 8000/tcp", At(20, Running("a", WrongPort)).Reason);
+    }
+
+    [Fact]
+    public void A_task_that_its_node_holds_back_for_a_wrong_port_fails_an_update()
+    {
+        service = service with { UpdateStatus = new() { State = UpdateState.Updating } };
+        var held = Running("a") with { Status = new() { State = TaskState.Starting, PortMismatch = WrongPort } };
+        Assert.Equal(ConvergenceState.Waiting, At(0, held).Outcome);
+        Assert.Equal("web listens on 80/tcp, not on 8000/tcp", At(20, held).Reason);
+    }
+
+    [Fact]
+    public void A_program_that_opens_its_published_port_after_another_one_succeeds()
+    {
+        At(0, Running("a", WrongPort));
+        At(15, Running("a"));
+        Assert.True(monitor.IsDone);
+    }
+
+    [Theory]
+    [InlineData(false, "80/tcp")]
+    [InlineData(true)]
+    public void A_program_that_opens_some_published_ports_or_no_port_yet_does_not_fail_the_deploy(bool isTotal, params string[] open)
+    {
+        var task = Running("a", new() { Closed = ["80/udp"], Open = open, IsTotal = isTotal });
+        At(0, task);
+        At(5, task);
+        Assert.True(monitor.IsDone);
+    }
+
+    private ServiceProgress At(double seconds, params ServiceTask[] tasks) =>
+        monitor.Evaluate([service], tasks, TimeSpan.FromSeconds(seconds)).Single();
+
+    private static ServiceTask Running(string id, PortMismatch? mismatch = null) => new()
+    {
+        Id = new(id), ServiceId = new("s"), Slot = 1, Spec = new(), DesiredState = TaskState.Running,
+        Status = new() { State = TaskState.Running, PortMismatch = mismatch },
+    };
+
+    private static ServiceTask Ended(string id, TaskState state = TaskState.Failed) => Running(id) with
+    {
+        DesiredState = TaskState.Shutdown,
+        Status = new() { State = state, Err = state == TaskState.Complete ? null : "task: non-zero exit (3)" },
+    };
+}

@@ -1,0 +1,86 @@
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands;
+
+public sealed class VerdictTests
+{
+    private static readonly PortConfig Http = new() { PublishedPort = 8090, TargetPort = 80 };
+    private static readonly Node Free = NodeAt(2);
+    private static readonly Node Held = NodeAt(
+        1, new NodeCondition { Type = ConditionTypes.PortConflict, Subject = "8090/tcp", Message = "nginx (pid 7) has it" });
+
+    [Fact]
+    public void A_port_that_the_program_does_not_open_is_no_address_but_a_warning()
+    {
+        var service = Web(Http, Http with { Protocol = "udp" });
+        var task = Running(1, new() { PortMismatch = new() { Closed = ["80/udp"], Open = ["80/tcp"] } });
+        Assert.Equal(["web answers at 10.0.0.2:8090 (on every node)"], ServiceAddressPlan.Describe(service, [task], [Free]));
+        Assert.Equal(["WARNING: web listens on 80/tcp, not on 80/udp"], PortWarningPlan.Find(service, [task], [Free]));
+        Assert.Equal(
+            ["WARNING: web.1 listens on 80/tcp, not on 80/udp (1 of 2 tasks)"], PortWarningPlan.Find(service, [task, Running(2)], [Free]));
+    }
+
+    [Fact]
+    public void A_port_that_another_program_holds_is_named_and_the_address_is_another_nodes()
+    {
+        Assert.Equal(
+            ["web answers at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Held, Free]));
+        Assert.Equal(
+            ["WARNING: web does not answer on host1: nginx (pid 7) has it"], PortWarningPlan.Find(Web(Http), [Running(1)], [Held, Free]));
+        Assert.False(ServiceAddressPlan.IsBlocked(Web(Http), [Held, Free]));
+        Assert.False(ServiceAddressPlan.IsBlocked(Web(Http, Http with { PublishedPort = 8091 }), [Held]));
+        Assert.True(ServiceAddressPlan.IsBlocked(Web(Http), [Held]));
+    }
+
+    [Fact]
+    public void Ports_in_host_mode_and_services_without_a_published_port_have_addresses_too()
+    {
+        var own = Http with { PublishMode = "host", PublishedPort = 0 };
+        var task = Running(2, new() { PortStatus = new() { Ports = [own with { PublishedPort = 40001 }] } });
+        Assert.Equal(["web answers at 10.0.0.2:40001"], ServiceAddressPlan.Describe(Web(own), [task], [Held, Free]));
+        Assert.Equal(
+            ["web answers at web:5432 (in its networks)"],
+            ServiceAddressPlan.Describe(Web(), [Running(1, new() { Listens = ["5432/tcp"] })], []));
+    }
+
+    [Fact]
+    public void The_extent_of_an_outage_counts_slots_whose_task_answers()
+    {
+        var deaf = Running(2, new() { PortMismatch = new() { IsTotal = true } });
+        Assert.Equal("web is DOWN (0/2).", OutagePlan.Describe(Web(), [deaf, Running(1) with { DesiredState = TaskState.Shutdown }]));
+        Assert.Equal("web serves with only 1 of 2 replicas.", OutagePlan.Describe(Web(), [Running(1), Running(1), deaf]));
+        Assert.Equal("web still serves (2/2).", OutagePlan.Describe(Web(), [Running(1), Running(2)]));
+    }
+
+    [Fact]
+    public void The_way_back_never_leads_to_the_version_that_failed()
+    {
+        var updated = Web() with { PreviousSpec = new() };
+        Assert.Equal("It has no earlier version. Remove it: orch service rm web", OutagePlan.Remedy(Web(), null));
+        Assert.Equal("Go back: orch service rollback web", OutagePlan.Remedy(updated, null));
+        Assert.EndsWith("or with all services: orch stack rollback shop", OutagePlan.Remedy(updated, "shop"), StringComparison.Ordinal);
+        Assert.Equal(
+            "See: orch service ps web",
+            OutagePlan.Remedy(updated with { UpdateStatus = new() { State = UpdateState.RollbackCompleted } }, "shop"));
+    }
+
+    private static Service Web(params PortConfig[] ports) => new()
+    {
+        Id = new("s"), Spec = new() { Name = "web", Mode = new() { Replicated = new() { Replicas = 2 } } },
+        Endpoint = new() { Ports = ports },
+    };
+
+    private static ServiceTask Running(int slot, ServiceTaskStatus? status = null) => new()
+    {
+        Id = new($"t{slot}"), Slot = slot, NodeId = new($"n{slot}"), Spec = new(), DesiredState = TaskState.Running,
+        Status = (status ?? new()) with { State = TaskState.Running },
+    };
+
+    private static Node NodeAt(int number, params NodeCondition[] conditions) => new()
+    {
+        Id = new($"n{number}"), Spec = new(), Description = new() { Hostname = $"host{number}" },
+        Status = new() { State = NodeState.Ready, Addr = $"10.0.0.{number}", Conditions = conditions },
+    };
+}
