@@ -16,7 +16,7 @@ public sealed partial class ExampleTests : IAsyncLifetime
     {
         var hello = (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("hello.yml"), "hello")).Succeeded();
         Assert.Contains("Successfully tagged hello:latest", hello.Output, StringComparison.Ordinal);
-        Assert.EndsWith("hello_web  3/3 running\n", hello.Output, StringComparison.Ordinal);
+        Assert.Contains("hello_web  3/3 running\nhello_web answers at ", hello.Output, StringComparison.Ordinal);
         (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("agent.yml"), "agent")).Succeeded();
         var names = (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("names.yml"), "names")).Succeeded();
         Assert.Contains("Successfully tagged hello:latest", names.Output, StringComparison.Ordinal);
@@ -73,7 +73,7 @@ public sealed partial class ExampleTests : IAsyncLifetime
         var again = (await host.OrchAsync("stack", "deploy", "-c", one, "-c", two, "s")).Succeeded();
         Assert.Contains("container_name: Setting the container name is not supported.", again.Error, StringComparison.Ordinal);
         Assert.Contains("Unchanged service s_extra", again.Output, StringComparison.Ordinal);
-        Assert.EndsWith("s_web    2/2 running\n", again.Output, StringComparison.Ordinal);
+        Assert.Contains("s_web    2/2 running\n", again.Output, StringComparison.Ordinal);
         var after = await host.TaskPidsAsync("s_web");
         Assert.Empty(before.Keys.Intersect(after.Keys));
         Assert.Equal("[V=2]\n",

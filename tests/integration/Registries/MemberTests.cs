@@ -56,7 +56,7 @@ public sealed class MemberTests
             .OrchAsync("service", "create", "-d", "--name", "lost", "--constraint", "node.role==worker", "127.0.0.1:1/nowhere:1"))
             .Succeeded();
         await Shell.EventuallyAsync("who was asked in vain", () => world[0].OrchAsync("service", "ps", "--no-trunc", "lost"),
-            r => r.Output.Contains($"manager {world[0].Address}:2377 answered 404", StringComparison.Ordinal)
+            r => r.Output.Contains("no manager has it; ", StringComparison.Ordinal)
                 && r.Output.Contains("registry 127.0.0.1:1 at", StringComparison.Ordinal));
     }
 }

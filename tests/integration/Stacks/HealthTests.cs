@@ -86,7 +86,10 @@ public sealed class HealthTests : IAsyncLifetime
                 healthcheck: { test: ["CMD", "sh", "-c", "echo no database here; exit 3"], interval: 100ms, retries: 2 }
                 deploy: { restart_policy: { condition: none } }
             """);
-        Assert.Equal((1, "sick_db.1: unhealthy container: no database here\n"), (ran.ExitCode, ran.Error));
+        Assert.Equal(
+            (1, "sick_db.1: unhealthy container: no database here\n"
+                + "sick_db is DOWN (0/1). It has no earlier version. Remove it: orch service rm sick_db\n"),
+            (ran.ExitCode, ran.Error));
         Assert.Contains("unhealthy container: no database here", (await host.OrchAsync("stack", "ps", "--no-trunc", "sick")).Output,
             StringComparison.Ordinal);
     }
@@ -174,7 +177,9 @@ public sealed class HealthTests : IAsyncLifetime
         await stop.CancelAsync();
         var failed = await load;
         Assert.Equal(
-            (1, "roll_web: the update failed and was rolled back: unhealthy container: broken on purpose\n"), (ran.ExitCode, ran.Error));
+            (1, "roll_web: the update failed and was rolled back: unhealthy container: broken on purpose\n"
+                + "roll_web serves its previous version (3/3). See: orch service ps roll_web\n"),
+            (ran.ExitCode, ran.Error));
         Assert.Equal("rollback_completed", after.GetProperty("UpdateStatus").GetProperty("State").GetString());
         Assert.Contains(
             "127.0.0.1",

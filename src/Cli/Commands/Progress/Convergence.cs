@@ -14,7 +14,11 @@ public enum ConvergenceState
 
 /// <summary>The progress of one service. <c>Text</c> is the line that the user sees.</summary>
 /// <param name="Blocked">A task is waiting for a suitable node, which may never appear. The text has the reason.</param>
-internal sealed record ServiceProgress(string Name, ConvergenceState Outcome, string Text, string? Reason, bool Blocked);
+internal sealed record ServiceProgress(string Name, ConvergenceState Outcome, string Text, string? Reason, bool Blocked)
+{
+    /// <summary>The tasks run, but none of them listens on a published port yet.</summary>
+    public bool IsNotListening { get; init; }
+}
 
 /// <summary>The state of the wait for a service.</summary>
 /// <param name="Before">Tasks that had ended before the wait began. Their failures do not count.</param>

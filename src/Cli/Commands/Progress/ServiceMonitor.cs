@@ -83,6 +83,9 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
                 : progress with { Outcome = ConvergenceState.Waiting, Text = $"started, but {fault}" };
         }
 
+        if (progress.Outcome == ConvergenceState.Running && running is [{ Status.PortMismatch: { } closed }, ..]
+            && running.TrueForAll(t => t.Status.PortMismatch is { IsTotal: true }))
+            progress = progress with { Text = $"{progress.Text}, but {closed.Describe()}", IsNotListening = true };
         if (progress.Outcome != ConvergenceState.Running || IsScaling || period <= StablePeriod)
             return progress;
         var restarted = tasks.Where(Convergence.Ended).Select(TaskSlotKey.From).ToHashSet(StringComparer.Ordinal);

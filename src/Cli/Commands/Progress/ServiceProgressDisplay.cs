@@ -36,9 +36,10 @@ internal sealed class ServiceProgressDisplay(Shell shell)
         var columns = Math.Max(20, Console.WindowWidth - 1);
         foreach (var service in services)
         {
-            var line = DisplayText.Clean($"{Mark(service.Outcome)} {service.Name.PadRight(width)}  {service.Text}");
+            var outcome = service.IsNotListening ? ConvergenceState.Waiting : service.Outcome; // no green tick
+            var line = DisplayText.Clean($"{Mark(outcome)} {service.Name.PadRight(width)}  {service.Text}");
             var cut = line.Length > columns ? line[..(columns - 1)] + "…" : line;
-            await shell.Out.Raw.WriteAsync($"\r\e[K{Coloured(service.Outcome, cut)}\n");
+            await shell.Out.Raw.WriteAsync($"\r\e[K{Coloured(outcome, cut)}\n");
         }
         drawn = services.Count;
     }

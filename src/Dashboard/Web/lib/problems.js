@@ -27,6 +27,7 @@ const advices = [
     [/missing plugin/i, 'Install the plugin on the nodes, or use another driver.'],
     [/non-zero exit \(127\)|not found|no such file/i, 'The program is not in the image: check the command and its arguments.'],
     [/unhealthy|health check/i, 'The program runs, but its health check fails: look at its logs.'],
+    [/listens? on /, 'No published port leads to the program: publish the port on which it listens, or change that port.'],
     [/ends by itself/, 'Give the service a command that keeps running, or make it a job.'],
     [/non-zero exit/i, 'The program ended by itself with an error: its last log lines tell why.'],
 ];

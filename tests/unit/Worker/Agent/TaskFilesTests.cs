@@ -20,7 +20,8 @@ public sealed class TaskFilesTests
 
     [Theory]
     [InlineData("\n{{ password 1 }}", "expanding config failed: c: line 2: function \"password\" not defined")]
-    [InlineData("{{ .Service.Password }}", "expanding config failed: c: line 1: there is no field 'Password'; the fields are ID, Name, Labels")]
+    [InlineData("{{ .Service.Password }}",
+        "expanding config failed: c: line 1: there is no field 'Password'; the fields are ID, Name, Labels")]
     [InlineData("{{ secret \"token\" | printf \"%d\" }}", "expanding config failed: c: line 1: %d cannot print a string")]
     [InlineData("{{ secret \"other\" }}", "expanding config failed: c: line 1: the service has no secret with the target or name 'other'")]
     [InlineData("{{ env }}", "expanding config failed: c: line 1: env takes one name in quotes, as in {{ env \"NAME\" }}")]
