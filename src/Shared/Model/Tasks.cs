@@ -143,8 +143,8 @@ public sealed record ServiceTaskStatus
     /// <summary>Whether the task was rejected because its host uses the addresses of one of its networks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
     /// <summary>
-    /// The ports on which its program listens, such as <c>80/tcp</c>. Reported for a task without a published port, so that the service's
-    /// next task can wait for them. May be empty for a task with a health check, which shows that better.
+    /// The ports on which its program listens, such as <c>80/tcp</c>. Reported by some tasks of a service, so that its next task can
+    /// wait for them. May be empty for a task with a health check, which shows that better.
     /// </summary>
     public IReadOnlyList<string> Listens { get; init => field = value ?? []; } = [];
     /// <summary>Set while the task's program, after its time to start, does not listen on a port that its service publishes.</summary>
