@@ -26,8 +26,15 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
     private readonly Dictionary<TaskId, ServiceTaskStatus> pending = [];
     private string? session;
 
+    /// <summary>One of the pending states is final for now, although it comes before <c>running</c>.</summary>
+    private bool isAwaited;
+
     internal ValueTask<bool> EnqueueAsync(TaskId task, ServiceTaskStatus status, CancellationToken stop) =>
         inbox.SendAsync(new Message(new TaskStatusUpdate { TaskId = task, Status = status }, null), stop);
+
+    /// <summary>Reports a state at once: the task goes no further until the managers have acted on it.</summary>
+    internal ValueTask<bool> EnqueueAwaitedAsync(TaskId task, ServiceTaskStatus status, CancellationToken stop) =>
+        inbox.SendAsync(new Message(new TaskStatusUpdate { TaskId = task, Status = status }, null, IsAwaited: true), stop);
 
     /// <summary>Sends reports through this session from now on.</summary>
     internal ValueTask<bool> UseSessionAsync(string id, CancellationToken stop) => inbox.SendAsync(new Message(null, id), stop);
@@ -44,6 +51,7 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
                 if (session != id)
                     continue;
                 var sent = pending.Take(MaxBatchSize).ToArray();
+                isAwaited = false;
                 try
                 {
                     await ReportAsync(id, sent, stop);
@@ -64,12 +72,13 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
         while (await inbox.Reader.WaitToReadAsync(stop));
     }
 
-    /// <summary>The task is on its way and nothing is wrong. No start or stop of another task waits for these states.</summary>
+    /// <summary>The task is on its way and nothing is wrong.</summary>
     private static bool IsTransient(ServiceTaskStatus status) =>
         status is { State: <= TaskState.Starting, Err: null, ContainerStatus: null, NextAttempt: null };
 
     /// <summary>Waits while all pending states are transient, for <see cref="TransientDelay"/> at most.</summary>
-    private Task HoldAsync(CancellationToken stop) => WaitWhileAsync(() => pending.Values.All(IsTransient), TransientDelay, stop);
+    private Task HoldAsync(CancellationToken stop) =>
+        WaitWhileAsync(() => !isAwaited && pending.Values.All(IsTransient), TransientDelay, stop);
 
     private async Task ReportAsync(string id, KeyValuePair<TaskId, ServiceTaskStatus>[] sent, CancellationToken stop)
     {
@@ -143,8 +152,9 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
                 pending[update.TaskId] = update.Status;
             if (message.Session is { } id)
                 session = id;
+            isAwaited |= message.IsAwaited;
         }
     }
 
-    private sealed record Message(TaskStatusUpdate? Update, string? Session);
+    private sealed record Message(TaskStatusUpdate? Update, string? Session, bool IsAwaited = false);
 }

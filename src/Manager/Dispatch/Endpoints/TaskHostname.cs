@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -14,8 +15,8 @@ internal static class TaskHostname
     /// <summary>Without a hostname in its spec, a container has the first digits of its id.</summary>
     private const int IdDigits = 12;
 
-    /// <summary>The characters and steps that one template may cost the dispatch loop.</summary>
-    private const int MaxWork = 4096;
+    /// <summary>In characters and in steps. The leader expands the template for every task, so it allows less than a node does.</summary>
+    private const int MaxTemplateWork = 4096;
 
     /// <summary>Null if the hostname is invalid, or depends on a container that the node has not reported yet.</summary>
     internal static string? Find(ClusterState state, ServiceTask task)
@@ -29,17 +30,18 @@ internal static class TaskHostname
     {
         if (!template.Contains("{{", StringComparison.Ordinal))
             return template;
-        if (state.Nodes.GetValueOrDefault(task.NodeId)?.Description is not { } node
-            || state.Services.GetValueOrDefault(task.ServiceId) is not { } service)
+        if (template.Length > MaxTemplateWork)
             return null;
+        var node = state.Nodes.GetValueOrDefault(task.NodeId)?.Description;
+        var labels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels ?? FrozenDictionary<string, string>.Empty;
+        var context = TaskTemplates.Context(task, labels, node?.Hostname ?? "", node?.Platform.Architecture ?? "");
         try
         {
-            var context = TaskTemplates.Context(task, service.Spec.Labels, node.Hostname ?? "", node.Platform?.Architecture ?? "");
-            return TaskTemplates.Render(template, context, new("hostname", MaxWork, MaxWork));
+            return TaskTemplates.Render(template, context, new("task", MaxTemplateWork, MaxTemplateWork));
         }
         catch (TemplateException)
         {
-            return null; // the task's node reports an invalid template
+            return null; // the node rejects the task with the reason, unless the template is only too large for the leader
         }
     }
 }

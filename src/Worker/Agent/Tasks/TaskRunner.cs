@@ -365,7 +365,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             services.Log.TaskEnded(Id, TaskContainerPlan.NameOf(assignment.Task), next.State, reason);
         else
             services.Log.TaskStateChanged(Id, TaskContainerPlan.NameOf(assignment.Task), next.State);
-        return services.Reporter.EnqueueAsync(Id, next, stop);
+        return next.State == TaskState.Ready && desired == TaskState.Ready // the slot's old task is stopped on this report
+            ? services.Reporter.EnqueueAwaitedAsync(Id, next, stop)
+            : services.Reporter.EnqueueAsync(Id, next, stop);
     }
 
     private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = status, DesiredState = desired } };

@@ -46,6 +46,7 @@ public sealed class TaskNameTests
     [InlineData("member-{{.Task.Slot}}", "member-1")]
     [InlineData("{{ .Service.Name }}.{{.Node.Hostname}}", "db.host-1")]
     [InlineData("{{index .Service.Labels \"zone\"}}-db", "north-db")]
+    [InlineData("{{if eq .Task.Slot \"1\"}}primary{{else}}replica{{end}}", "primary")]
     public void A_hostname_resolves_on_other_nodes_from_the_start_whatever_the_health(string template, string hostname)
     {
         Create(1, template);
