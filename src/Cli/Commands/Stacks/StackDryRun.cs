@@ -12,8 +12,9 @@ internal static class StackDryRun
         Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
     {
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
+        var path = StackImages.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack);
         var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
-            HttpMethod.Post, $"/orch/stacks/{EngineClient.Name(stack)}/preview", spec, stop, await images.CredentialsAsync(spec, stop)));
+            HttpMethod.Post, path, spec, stop, await images.CredentialsAsync(spec, stop)));
         await call.WarnAsync(preview.Warnings);
         await call.WarnAsync(file.Services.Where(s => s.Build is not null)
             .Select(s => $"A dry run builds nothing: a deploy may also change the image of service {s.Name}"));
