@@ -67,11 +67,11 @@ internal sealed partial class PollingProxies
     /// <summary>Traefik takes a duration, or a number of seconds.</summary>
     private static TimeSpan? ReadInterval(ContainerSpec spec) =>
         IntervalSetting.Match(string.Join(' ', spec.Command.Concat(spec.Args).Concat(spec.Env))) is { Success: true } set
-            ? GoDuration.Parse(set.Groups[1].ValueSpan) ?? GoDuration.Parse(set.Groups[1].Value + "s")
+            ? GoDuration.Parse(set.Groups["time"].ValueSpan) ?? GoDuration.Parse(set.Groups["time"].Value + "s")
             : null;
 
     /// <summary>The flag or the variable of Traefik 3, and of Traefik 2.</summary>
-    [GeneratedRegex("providers[._](?:swarm[._]|docker[._]swarmmode)refreshseconds[= ]([0-9a-z.]+)",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    [GeneratedRegex("providers[._](?:swarm[._]|docker[._]swarmmode)refreshseconds[= ](?<time>[0-9a-z.]+)",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex IntervalSetting { get; }
 }

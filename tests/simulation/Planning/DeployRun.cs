@@ -4,7 +4,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 

@@ -66,10 +66,10 @@ internal static partial class HistoryCommand
 
     private static string Truncate(string changes)
     {
-        var text = new StringInfo(LongDigest().Replace(changes, "@$1"));
+        var text = new StringInfo(LongDigest().Replace(changes, "@${short}"));
         return text.LengthInTextElements <= MaxChangesLength ? text.String : text.SubstringByTextElements(0, MaxChangesLength - 1) + "…";
     }
 
-    [GeneratedRegex("@sha256:([0-9a-f]{12})[0-9a-f]{52}", RegexOptions.CultureInvariant)]
+    [GeneratedRegex("@sha256:(?<short>[0-9a-f]{12})[0-9a-f]{52}", RegexOptions.ExplicitCapture)]
     private static partial Regex LongDigest();
 }

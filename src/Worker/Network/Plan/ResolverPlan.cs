@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.State;
