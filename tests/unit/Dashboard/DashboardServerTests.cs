@@ -216,8 +216,14 @@ public sealed class DashboardServerTests : IAsyncLifetime
     private async Task StreamEventsAsync(PipeWriter page, CancellationToken stop)
     {
         await page.WriteAsync("[1]\n"u8.ToArray(), stop);
-        await using var leaving = stop.Register(left.SetResult);
-        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
+        try
+        {
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
+        }
+        finally
+        {
+            left.SetResult();
+        }
     }
 
     private static async Task<string> MessageAsync(ClientWebSocket socket)
