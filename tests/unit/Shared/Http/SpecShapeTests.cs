@@ -8,11 +8,12 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 public sealed class SpecShapeTests
 {
     [Theory]
-    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations")]
+    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations UpdatesPaused")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
-    [InlineData("Task", typeof(ServiceTask), "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief")]
-    [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch")]
+    [InlineData("Task", typeof(ServiceTask),
+        "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief Handover Penalties")]
+    [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey HeapLimitBytes")]
