@@ -44,11 +44,13 @@ internal static class PortMonitor
     /// Returns the mismatch of a program that listens on a wrong port, if an earlier task of its service listened on one of the routing
     /// mesh. Such a task must not get traffic: it would refuse every client, and an update would stop the tasks that do not.
     /// </summary>
+    /// <remarks>A program whose open ports the earlier task had too has not moved: it may be a standby.</remarks>
     internal static async Task<PortMismatch?> FindRegressionAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
     {
         var earlier = ReadinessPlan.Read(task.OthersListen);
         return services.Targets.For(task.Task.ServiceId).Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
             && await ScanAsync(services, task, stop) is { Mismatch: { IsWrongPort: true } mismatch }
+            && (mismatch.LocalOnly.Count > 0 || mismatch.Open.Except(task.OthersListen, StringComparer.Ordinal).Any())
             ? mismatch
             : null;
     }

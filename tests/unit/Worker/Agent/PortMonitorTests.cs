@@ -26,6 +26,16 @@ public sealed class PortMonitorTests
     }
 
     [Fact]
+    public async Task A_standby_that_opens_only_some_ports_of_the_active_task_runs()
+    {
+        await using var node = new TestNode(listenTimeout: TimeSpan.FromMilliseconds(20));
+        node.Host.Networks.Listened = _ => [new(PortProtocol.Tcp, 9090)];
+        node.Manager.Send(complete: true, [TestNode.Assign(1) with { OthersListen = ["80/tcp", "9090/tcp"] }], TestNode.Table(1));
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
+        Assert.Null(node.Manager.Last[TestNode.Id(1)].Err);
+    }
+
+    [Fact]
     public async Task A_task_reports_a_port_that_is_published_later_until_its_program_opens_it()
     {
         await using var node = new TestNode();
