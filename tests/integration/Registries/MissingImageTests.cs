@@ -59,8 +59,9 @@ public sealed class MissingImageTests : IAsyncLifetime
         await Shell.EventuallyAsync("a task that waits", () => host.OrchAsync("service", "ps", "--no-trunc", "web"),
             r => r.Output.Contains("; next attempt at ", StringComparison.Ordinal)
                 && r.Output.Contains("NEXT ATTEMPT", StringComparison.Ordinal));
-        await Shell.EventuallyAsync("a second attempt", () => Task.FromResult(asked.Count), n => n >= 2);
-        Assert.InRange(asked.Count, 2, 1 + (Stopwatch.GetElapsedTime(began).TotalSeconds / Pause));
+        // The first request is the manager's, which resolves the tag.
+        await Shell.EventuallyAsync("a second attempt", () => Task.FromResult(asked.Count - 1), n => n >= 2);
+        Assert.InRange(asked.Count - 1, 2, 1 + (Stopwatch.GetElapsedTime(began).TotalSeconds / Pause));
 
         var before = asked.Count;
         var pull = await host.OrchAsync("pull", Mistyped);
