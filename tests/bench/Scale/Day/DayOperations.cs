@@ -71,14 +71,9 @@ internal sealed class DayOperations(LoopbackManagers managers, Fleet fleet, Scal
         Count("removals");
     }
 
-    private async Task ScaleAsync(CancellationToken stop)
-    {
-        if (Chance.Pick(services) is not { Replicas: not null } service)
-            return;
-        var replicas = 1 + Chance.Below(maxReplicas);
-        await ReplaceAsync(service, service with { Replicas = replicas }, "scalings", stop);
-        fleet.Context.Ledger!.RemoveSlots(service.Name, replicas);
-    }
+    private Task ScaleAsync(CancellationToken stop) => Chance.Pick(services) is { Replicas: not null } service
+        ? ReplaceAsync(service, service with { Replicas = 1 + Chance.Below(maxReplicas) }, "scalings", stop)
+        : Task.CompletedTask;
 
     private Task UpdateAsync(CancellationToken stop)
     {

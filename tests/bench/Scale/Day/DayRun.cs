@@ -54,6 +54,8 @@ internal sealed class DayRun(LoopbackManagers managers, Fleet fleet, ScaleOption
         while (clock.Elapsed < duration && await steps.WaitForNextTickAsync(stop))
         {
             await operations.StepAsync(stop);
+            if (fleet.Nodes.Count(node => node.IsConnected) - fleet.Context.Sessions > 1 + (options.Agents / 100))
+                ledger.RestartSurplusTimes();
             if (clock.Elapsed >= nextList)
             {
                 history.Check(await managers.Api.GetAsync<IReadOnlyList<ServiceTask>>("tasks", stop));

@@ -9,8 +9,8 @@ internal sealed class TaskLedger
     private const int MaxPrinted = 20;
 
     /// <summary>
-    /// With start-first, a new task does not wait for one that is being stopped. The stop may wait ten seconds for other nodes, and then
-    /// for a new leader. The agents cannot tell such a task from a wanted one, so a surplus counts only if it lasts longer than this.
+    /// With start-first, a new task does not wait for one that is being stopped. The stop may wait ten seconds for other nodes.
+    /// The agents cannot tell such a task from a wanted one, so a surplus counts only if it lasts longer than this.
     /// </summary>
     private static readonly TimeSpan MaxSurplusTime = TimeSpan.FromSeconds(20);
 
@@ -85,16 +85,13 @@ internal sealed class TaskLedger
         }
     }
 
-    /// <summary>Empties the slots that a scaling removes. A slot that is added again does not wait for its former task.</summary>
-    internal void RemoveSlots(string service, int replicas)
+    /// <summary>Counts every surplus from now: a node that is still looking for the leader gets no stop.</summary>
+    internal void RestartSurplusTimes()
     {
         lock (guard)
         {
-            foreach (var entry in tasks.Values.Where(t => t.Slot > replicas && t.Service == service))
-            {
-                entry.HasSlot = false;
-                LeaveSlot(entry);
-            }
+            foreach (var slot in surplusSince.Keys.ToList())
+                surplusSince[slot] = Stopwatch.GetTimestamp();
         }
     }
 
@@ -104,8 +101,6 @@ internal sealed class TaskLedger
             return;
         foreach (var address in task.Addresses.Where(address => !runningByAddress.TryAdd(address, task)))
             Violate($"{task} starts with address {address}, which {runningByAddress[address]} has");
-        if (!task.HasSlot)
-            return;
         if (!runningBySlot.TryGetValue(task.SlotKey, out var slot))
             runningBySlot[task.SlotKey] = slot = [];
         var others = slot.FindAll(other => other.Id != task.Replaces);
@@ -145,8 +140,6 @@ internal sealed class TaskLedger
         internal required string[] Addresses { get; init; }
 
         internal bool IsExcused { get; set; }
-
-        internal bool HasSlot { get; set; } = true;
 
         /// <summary>A global service has a slot for each node.</summary>
         internal string SlotKey => Slot == 0 ? $"{Service}.{Node}" : $"{Service}.{Slot}";
