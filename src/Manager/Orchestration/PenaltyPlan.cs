@@ -18,7 +18,7 @@ internal static class PenaltyPlan
 
     private const int MaxDoublings = 6;
 
-    /// <summary>The penalties of the slot's next task; null if there is none.</summary>
+    /// <summary>The penalties of the slot's next task; null if it has no penalty.</summary>
     internal static IReadOnlyList<NodePenalty>? Plan(Slot slot, TaskSpec template)
     {
         if (slot.Tasks.IsEmpty || slot.Service.Spec.Mode.IsGlobal

@@ -40,7 +40,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>Null if the update was never resumed.</summary>
     internal DateTimeOffset? ResumedAt => service.UpdateStatus is { IsResumed: true } status ? status.ResumedAt ?? now : null;
 
-    /// <summary>The canary to which the update is limited, also before its first status is written; null if there is none.</summary>
+    /// <summary>The canary that limits the update, also before its first status is written; null without a canary.</summary>
     internal CanaryConfig? Canary { get; } = service.UpdateStatus is null or { State: UpdateState.Updating, IsPromoted: false }
         ? CanaryLabels.Effective(service.Spec)
         : null;

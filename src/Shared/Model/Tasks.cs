@@ -81,7 +81,7 @@ public sealed record ServiceTask
     /// <summary>Set when the task is prepared while the slot's old task still serves, and must not run beside it.</summary>
     public TaskHandover? Handover { get; init; }
 
-    /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null if there is none.</summary>
+    /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null instead of an empty list.</summary>
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
 }
 

@@ -88,7 +88,7 @@ internal sealed record PruneOptions
     /// <summary>The images of services, by name, that this host may have to give to other nodes. They are kept.</summary>
     public IReadOnlyCollection<string> Needed { get; init; } = [];
 
-    /// <summary>Lists the images of tasks that are about to start here. It is called for each removal: tasks arrive meanwhile.</summary>
+    /// <summary>Lists the images of tasks that are about to start here. Each removal calls it: tasks arrive during a prune.</summary>
     public Func<IEnumerable<string>> Claimed { get; init; } = () => [];
 
     /// <summary>Only images for which this holds (label filters).</summary>

@@ -29,7 +29,7 @@ internal static class FileModeParser
                 $"'{text}' may be octal or decimal: write 0{text}, or 0{Convert.ToString(number, 8)} if the number is decimal");
     }
 
-    /// <summary>The owner may read, whoever has any right may read, and nobody has more rights than the class before.</summary>
+    /// <summary>The owner can read. Group and others can read or have no rights, and each has only rights of the class before.</summary>
     private static bool IsUsual(uint mode)
     {
         var (owner, group, others) = (mode >> 6, (mode >> 3) & 7, mode & 7);
