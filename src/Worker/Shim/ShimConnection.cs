@@ -20,6 +20,7 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
     private readonly Task writing;
     private uint lastId;
     private bool disposed;
+    private volatile bool isLost;
 
     private ShimConnection(Socket socket)
     {
@@ -28,8 +29,11 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
         readLoop = ReadAsync();
     }
 
-    /// <summary>Completes when the connection is lost.</summary>
-    internal Task Lost => readLoop;
+    /// <summary>True before any call fails because the connection is lost, and so earlier than <see cref="Closed"/> completes.</summary>
+    internal bool IsLost => isLost;
+
+    /// <summary>Completes when the connection's end has been read.</summary>
+    internal Task Closed => readLoop;
 
     /// <exception cref="ShimException">No shim answers at the path.</exception>
     internal static async Task<ShimConnection> ConnectAsync(string path, CancellationToken stop)
@@ -80,10 +84,10 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
         var ended = false;
         try
         {
-            if (readLoop.IsCompleted)
+            if (isLost)
             {
                 request.Close();
-                throw Gone();
+                throw MarkLost();
             }
             try
             {
@@ -92,7 +96,7 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
             }
             catch (ChannelClosedException)
             {
-                throw Gone();
+                throw MarkLost();
             }
             while (await replies.Reader.WaitToReadAsync(stop))
             {
@@ -107,7 +111,7 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
             replies.Writer.TryComplete();
             while (replies.Reader.TryRead(out var unread))
                 unread.Close();
-            if (!ended && !readLoop.IsCompleted)
+            if (!ended && !isLost)
                 await CancelAsync(id);
         }
     }
@@ -131,7 +135,12 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
         closing.Dispose();
     }
 
-    private static ShimException Gone() => new("The connection to the shim was lost.") { Lost = true };
+    /// <summary>Returns the error for the calls on this connection.</summary>
+    private ShimException MarkLost()
+    {
+        isLost = true;
+        return new("The connection to the shim was lost.") { Lost = true };
+    }
 
     private async Task CancelAsync(uint id)
     {
@@ -157,9 +166,10 @@ internal sealed class ShimConnection : IShimCaller, IAsyncDisposable
         }
         finally
         {
+            isLost = true;
             writer.Complete();
             foreach (var replies in pending.Values)
-                replies.Writer.TryComplete(Gone());
+                replies.Writer.TryComplete(MarkLost());
         }
     }
 

@@ -55,12 +55,12 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
     /// <exception cref="ShimException">The shim cannot be started, or uses another protocol.</exception>
     internal async Task<ShimConnection> EnsureAsync(CancellationToken stop)
     {
-        if (connection is { Lost.IsCompleted: false } live)
+        if (connection is { IsLost: false } live)
             return live;
         await connecting.WaitAsync(stop);
         try
         {
-            if (connection is { Lost.IsCompleted: false } other)
+            if (connection is { IsLost: false } other)
                 return other;
             if (connection is { } old)
                 await old.DisposeAsync();
@@ -90,8 +90,6 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
             catch (ShimException lost) when (lost.Lost && attempt < MaxAttempts)
             {
                 log.ShimLost(operation);
-                // Writing to it may fail before its end is read. The next attempts would then use it again, and all fail.
-                await asked.DisposeAsync();
             }
         }
     }
@@ -115,12 +113,12 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
     {
         try
         {
-            if (connection is not { Lost.IsCompleted: false })
+            if (connection is not { IsLost: false })
                 connection = await ShimConnection.ConnectAsync(ShimPaths.SocketPath(command.ExecRoot), stop);
             await connection.CallAsync(ControlOperations.ServiceName, ControlOperations.Shutdown, ReadOnlyMemory<byte>.Empty, stop);
-            await connection.Lost.WaitAsync(stop);
+            await connection.Closed.WaitAsync(stop);
         }
-        catch (ShimException gone) when (gone.Lost || connection is not { Lost.IsCompleted: false })
+        catch (ShimException) when (connection is not { IsLost: false })
         {
             // No shim runs, or it ended before it could answer.
         }
@@ -156,7 +154,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
             var reply = await made.CallAsync(ControlOperations.ServiceName, ControlOperations.Hello, ReadOnlyMemory<byte>.Empty, stop);
             return (made, JsonSerializer.Deserialize(reply.Span, ShimJson.Default.ShimIdentity)!);
         }
-        catch (ShimException) when (made is not { Lost.IsCompleted: false })
+        catch (ShimException) when (made is not { IsLost: false })
         {
             if (made is not null)
                 await made.DisposeAsync();
