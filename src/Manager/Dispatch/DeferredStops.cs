@@ -34,6 +34,9 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
     private Deregistration? first;
     private TimeSpan now;
 
+    /// <summary>One silent node holds up the stops of all published services, and one warning stands for them all.</summary>
+    private TimeSpan nextWarning;
+
     internal TimeSpan? NextDeadline => byDeadline.TryPeek(out var oldest) ? oldest.Deadline : null;
 
     internal bool Holds(TaskId task) => held.ContainsKey(task);
@@ -45,8 +48,12 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
         while (byDeadline.TryPeek(out var oldest) && (oldest.Deadline <= now || oldest.Nodes.Count == 0))
         {
             byDeadline.Dequeue();
-            foreach (var (task, host) in oldest.Tasks)
+            if (oldest.Tasks is [var (task, host), ..] && now >= nextWarning)
+            {
                 log.StoppedUnconfirmed(task, oldest.Nodes.First(node => node != host));
+                nextWarning = now + MaxWait;
+            }
+
             foreach (var node in oldest.Nodes.ToList())
                 Settle(node, entry => entry.Open == oldest);
         }
