@@ -29,21 +29,15 @@ public sealed record EndpointChanges
     private sealed class EntryList<T>(IComparer<T> order, Func<T, IReadOnlyList<string>> addresses, Func<T, IReadOnlyList<string>, T> with)
         where T : class
     {
-        internal IReadOnlyList<T> Apply(IReadOnlyList<T>? entries, IReadOnlyList<T>? removed, IReadOnlyList<T> added)
-        {
-            entries ??= [];
-            if (removed is { Count: > 0 })
-                entries = [.. SortedLists.Join(entries, removed, order).Select(pair => Subtract(pair.Left, pair.Right)).OfType<T>()];
-            return added.Count == 0 ? entries : [.. SortedLists.Join(entries, added, order).Select(pair => Add(pair.Left, pair.Right))];
-        }
+        internal IReadOnlyList<T> Apply(IReadOnlyList<T>? entries, IReadOnlyList<T>? removed, IReadOnlyList<T> added) =>
+            SortedLists.Merge(SortedLists.Merge(entries ?? [], removed ?? [], order, Subtract), added, order, Add);
 
-        private T? Subtract(T? entry, T? less) => entry is null || less is null ? entry
-            : addresses(less).Count == 0 ? null
+        private T? Subtract(T? entry, T less) => entry is null || addresses(less).Count == 0
+            ? null
             : with(entry, SortedLists.Except(addresses(entry), addresses(less), StringComparer.Ordinal));
 
-        private T Add(T? entry, T? more) => entry is null || more is null
-            ? entry ?? more!
-            : with(more, SortedLists.Union(addresses(entry), addresses(more), StringComparer.Ordinal));
+        private T Add(T? entry, T more) =>
+            entry is null ? more : with(more, SortedLists.Union(addresses(entry), addresses(more), StringComparer.Ordinal));
     }
 }
 

@@ -7,7 +7,11 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// <param name="Backends">The addresses of the backends, in ordinal order.</param>
 /// <param name="Routes">For published ports: the locations of the tasks, in <see cref="TableOrder"/>.</param>
 /// <param name="Hosts">The nodes of those tasks.</param>
-internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyList<RemoteEndpoint> Routes, IReadOnlyList<NodeEntry> Hosts);
+internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyList<RemoteEndpoint> Routes, IReadOnlyList<NodeEntry> Hosts)
+{
+    /// <summary>The data addresses of <see cref="Hosts"/>, in ordinal order.</summary>
+    internal IReadOnlyList<string> Peers { get; } = PeerList.From(Hosts).Addresses;
+}
 
 /// <summary>
 /// The backends behind a service's published ports or behind one of its virtual addresses, divided into subsets. When the ports or the
@@ -17,6 +21,7 @@ internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyLi
 internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEntry> clients)
 {
     private readonly Dictionary<HashRange, BackendSubset> subsets = [];
+    private readonly HashSet<HashRange> outdated = [];
 
     internal ServiceBackends Service { get; } = service;
 
@@ -36,9 +41,10 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
     {
         Bits = bits;
         subsets.Clear();
+        outdated.Clear();
     }
 
-    internal void Invalidate(HashRange range) => subsets.Remove(range);
+    internal void Invalidate(HashRange range) => outdated.Add(range);
 
     internal bool LeadsTo(PlacedTask? task) => task is not null && (Address is null ? task.IsPortBackend : task.IsBackend);
 
@@ -52,15 +58,22 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
     internal BackendSubset SubsetFor(NodeEntry node, ClusterState state, bool isLarge)
     {
         var range = RangeOf(node.Hash);
-        if (subsets.TryGetValue(range, out var known))
+        var known = subsets.GetValueOrDefault(range);
+        if (!outdated.Remove(range) && known is not null)
             return known;
         var tasks = Service.Tasks.In(range).ToList();
         var routed = Address is null ? tasks.FindAll(task => IsRouted(task, isLarge)) : [];
         return subsets[range] = new(
-            [.. tasks.Where(LeadsTo).SelectMany(task => Backends(task, state)).Select(PlacedTask.Plain).Distinct()
-                .Order(StringComparer.Ordinal)],
-            [.. routed.SelectMany(Routes).Order(TableOrder.Endpoints)],
+            Sort(tasks.Where(LeadsTo).SelectMany(t => Backends(t, state)).Select(PlacedTask.Plain), known?.Backends, StringComparer.Ordinal),
+            Sort(routed.SelectMany(Routes), known?.Routes, TableOrder.Endpoints),
             [.. routed.Select(task => task.Node).Distinct()]);
+    }
+
+    /// <summary>Keeps the instances of the former list, so that each node's comparison of the two versions is one of references.</summary>
+    private static IReadOnlyList<T> Sort<T>(IEnumerable<T> items, IReadOnlyList<T>? former, IComparer<T> order) where T : class
+    {
+        List<T> sorted = [.. items.Distinct().Order(order)];
+        return former is null ? sorted : SortedLists.Merge(sorted, former, order, static (item, old) => item is null ? null : old);
     }
 
     private static IEnumerable<RemoteEndpoint> Routes(PlacedTask task) =>

@@ -28,6 +28,8 @@ internal sealed class EndpointMap
     /// <summary>The pools of published ports, which all nodes get.</summary>
     internal HashSet<BackendPool> PortPools { get; } = [];
 
+    internal PeerLists PeerLists { get; } = new();
+
     internal NetworkEndpoints? FindEndpoints(NetworkId id) => networks.GetValueOrDefault(id);
 
     internal ServiceBackends? FindEndpoints(ServiceId id) => services.GetValueOrDefault(id);
@@ -50,7 +52,13 @@ internal sealed class EndpointMap
     internal void SetNode(NodeEntry node, NodeLocation location)
     {
         if ((node.Location.Address, node.Location.Key) != (location.Address, location.Key))
+        {
             moved.Add(node);
+            PeerLists.Invalidate(Nodes.Members);
+            foreach (var network in node.Networks.Keys)
+                PeerLists.Invalidate(networks[network].Members);
+        }
+
         Nodes.Set(node, location);
     }
 
@@ -93,6 +101,7 @@ internal sealed class EndpointMap
             return;
         var network = Edit(id);
         network.Members.Set(node.Id.Value, before == 0 ? node : null);
+        PeerLists.Invalidate(network.Members);
         network.Changed |= Nodes.IsLarge ? FeedParts.Peers : FeedParts.None;
         node.Mark(FeedParts.Networks);
     }

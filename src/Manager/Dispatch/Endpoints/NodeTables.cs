@@ -25,7 +25,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     /// <summary>The networks that the node uses, in the order of their ids. The instance changes only with the content.</summary>
     internal IReadOnlyList<Network> Networks { get; private set; } = [];
 
-    internal bool HasPeers => peers.Peers.Count > 0;
+    internal bool HasPeers => peers.HasPeers;
 
     /// <summary>Returns the differences since the last call; null for a table that has none.</summary>
     /// <param name="pools">The pools in which the node's subset may have changed.</param>
@@ -60,6 +60,8 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         var now = Uses(id) ? map.FindEndpoints(id)!.Rows : NetworkRows.Empty;
         // A version that the node does not follow would keep its rows alive.
         now = scope.Meshed.Contains(id) ? now : now with { Locations = NetworkRows.Empty.Locations };
+        if (now == before && former.Address == scope.Address)
+            return;
         rows.Remove(id);
         if (now != NetworkRows.Empty)
             rows[id] = now;
@@ -93,16 +95,14 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
             edits.CompareBackends(pool.Ports.Where(port => port.HostIp is null || getsPortsOnOneAddress), pool.Address, before, now);
         else if (ReferenceEquals(former, scope))
             return false;
-        var hasChanged = false;
-        foreach (var (old, next) in SortedLists.Join(before?.Routes ?? [], now?.Routes ?? [], TableOrder.Endpoints))
-        {
-            hasChanged |= old is null || next is null;
-            var sign = (scope.NeedsPortRoute(next) ? 1 : 0) - (former.NeedsPortRoute(old) ? 1 : 0);
-            if (sign != 0)
-                edits.CountRoute((next ?? old)!, sign);
-        }
-
-        return hasChanged;
+        var (old, next) = (before?.Routes ?? [], now?.Routes ?? []);
+        var (lost, gained) = (SortedLists.Except(old, next, TableOrder.Endpoints), SortedLists.Except(next, old, TableOrder.Endpoints));
+        // In another scope, the node may also need or lose a route that has stayed in the subset.
+        foreach (var route in (ReferenceEquals(former, scope) ? lost : old).Where(former.NeedsPortRoute))
+            edits.CountRoute(route, -1);
+        foreach (var route in (ReferenceEquals(former, scope) ? gained : next).Where(scope.NeedsPortRoute))
+            edits.CountRoute(route, 1);
+        return lost.Count + gained.Count > 0;
     }
 
     private OverlayChanges? CompareOverlay(PeerPlan next, TableEdits edits)
@@ -123,11 +123,8 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
 
         static bool IsEmpty(OverlayTable table) => table.Peers.Count + table.Keys.Count + table.Endpoints.Count == 0;
 
-        static OverlayTable Difference(OverlayTable table, PeerPlan all, PeerPlan less) => ReferenceEquals(all, less) ? table : table with
-        {
-            Peers = SortedLists.Except(all.Peers, less.Peers, StringComparer.Ordinal),
-            Keys = SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys),
-        };
+        static OverlayTable Difference(OverlayTable table, PeerPlan all, PeerPlan less) =>
+            all != less && all.Except(less) is var rest ? table with { Peers = rest.Peers, Keys = rest.Keys } : table;
     }
 
     private static OverlayNetwork? Tunnel(Network network) =>
@@ -139,7 +136,6 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     {
         internal bool IsRemote(string peer) => Address is not null && peer != Address;
 
-        internal bool NeedsPortRoute(RemoteEndpoint? route) =>
-            route is not null && IsRemote(route.Peer) && !Meshed.Contains(route.NetworkId);
+        internal bool NeedsPortRoute(RemoteEndpoint route) => IsRemote(route.Peer) && !Meshed.Contains(route.NetworkId);
     }
 }

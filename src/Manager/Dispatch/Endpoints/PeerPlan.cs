@@ -4,32 +4,50 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
-/// <summary>The peers of a node with their keys, in <see cref="TableOrder"/>, and those that it probes.</summary>
+/// <summary>The peers of a node with their keys, and those that it probes.</summary>
 /// <remarks>
 /// In a large cluster two nodes are peers if they share a network, if one publishes a port with a backend on the other, or if one probes
 /// the other. The relation must be symmetric: a node accepts tunnel packets from its peers, and keeps its containers from forging such
 /// packets only to its peers.
 /// </remarks>
-internal sealed record PeerPlan(IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys, IReadOnlyList<string> Probed)
+internal sealed class PeerPlan
 {
-    internal static PeerPlan None { get; } = new([], [], []);
+    /// <summary>The node's own data address. The shared lists contain it, but a node is not its own peer.</summary>
+    private readonly string? own;
+    private readonly ListUnion<string> peers = new(StringComparer.Ordinal);
+    private readonly ListUnion<PeerKey> keys = new(TableOrder.Keys);
+
+    private PeerPlan(string? own) => this.own = own;
+
+    internal static PeerPlan None { get; } = new(null);
+
+    internal IReadOnlyList<string> Probed { get; private init; } = [];
+
+    internal bool HasPeers => peers.Any(peer => peer != own);
 
     /// <param name="networks">The networks that the node uses.</param>
     internal static PeerPlan Plan(EndpointMap map, NodeEntry node, IReadOnlyList<Network> networks)
     {
         if (node.Location.Address is not { } own)
             return None;
-        var encrypted = networks.Where(n => NetworkEncryption.IsOn(n.Options)).ToList();
-        var (peers, keyed) = map.Nodes.IsLarge
-            ? (Members(map, networks).Concat(MeshPeers(map, node)).Concat(map.Nodes.Neighbours(node)), Members(map, encrypted))
-            : (map.Nodes.Members.All, encrypted.Count > 0 ? map.Nodes.Members.All : []);
-        return new(
-            [.. Others(peers).Select(l => l.Address!).Distinct().Order(StringComparer.Ordinal)],
-            [.. Others(keyed).Where(l => l.Key is not null).Select(l => new PeerKey(l.Address!, l.Key!)).Distinct().Order(TableOrder.Keys)],
-            [.. Others(map.Nodes.Successors(node)).Select(l => l.Address!)]);
+        var plan = new PeerPlan(own)
+        {
+            Probed = [.. map.Nodes.Successors(node).Select(other => other.Location.Address).OfType<string>().Where(other => other != own)],
+        };
+        if (!map.Nodes.IsLarge)
+        {
+            plan.AddMembers(map, map.Nodes.Members, withKeys: networks.Any(network => NetworkEncryption.IsOn(network.Options)));
+            return plan;
+        }
 
-        IEnumerable<NodeLocation> Others(IEnumerable<NodeEntry> nodes) =>
-            nodes.Select(other => other.Location).Where(other => other.Address is not null && other.Address != own);
+        foreach (var network in networks.Where(network => map.IsMeshed(network.Id)))
+            plan.AddMembers(map, map.FindEndpoints(network.Id)!.Members, withKeys: NetworkEncryption.IsOn(network.Options));
+        foreach (var pool in map.PortPools)
+            plan.peers.Add(pool, pool.SubsetFor(node, map.State, isLarge: true).Peers);
+        foreach (var range in ServedRanges(map, node))
+            plan.peers.Add(range, map.PeerLists.For(map.Nodes.Members, range).Addresses);
+        plan.peers.Add(node, PeerList.From(map.Nodes.Neighbours(node)).Addresses);
+        return plan;
     }
 
     /// <summary>
@@ -50,30 +68,43 @@ internal sealed record PeerPlan(IReadOnlyList<string> Peers, IReadOnlyList<PeerK
             map.Edit(network).Changed |= FeedParts.Peers;
         foreach (var pool in map.PortPools)
         {
-            foreach (var host in moved.DistinctBy(node => pool.RangeOf(node.Hash)).SelectMany(node => Hosts(map, pool, node)))
+            var subsets = moved.DistinctBy(node => pool.RangeOf(node.Hash)).Select(node => pool.SubsetFor(node, map.State, isLarge: true));
+            foreach (var host in subsets.SelectMany(subset => subset.Hosts))
                 host.Mark(FeedParts.Peers);
         }
     }
 
-    private static IEnumerable<NodeEntry> Members(EndpointMap map, IEnumerable<Network> networks) =>
-        networks.Where(n => map.IsMeshed(n.Id)).SelectMany(n => map.FindEndpoints(n.Id)!.Members.All);
-
-    private static IReadOnlyList<NodeEntry> Hosts(EndpointMap map, BackendPool pool, NodeEntry client) =>
-        pool.SubsetFor(client, map.State, isLarge: true).Hosts;
-
-    /// <summary>The nodes of the backends to which this node sends clients, and the nodes that send clients to this node's tasks.</summary>
-    private static IEnumerable<NodeEntry> MeshPeers(EndpointMap map, NodeEntry node)
+    /// <summary>The peers and keys that the other plan does not have, in <see cref="TableOrder"/>.</summary>
+    internal (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) Except(PeerPlan other)
     {
-        if (map.PortPools.Count == 0)
-            return [];
+        if (own == other.own)
+            return WithoutOwn(peers.Except(other.peers), keys.Except(other.keys));
+        var (all, less) = (WithoutOwn(peers.ToList(), keys.ToList()), other.WithoutOwn(other.peers.ToList(), other.keys.ToList()));
+        return (SortedLists.Except(all.Peers, less.Peers, StringComparer.Ordinal), SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys));
+    }
+
+    /// <summary>The ranges of the nodes that send clients of published ports to this node's tasks.</summary>
+    private static HashSet<HashRange> ServedRanges(EndpointMap map, NodeEntry node)
+    {
         var served = new HashSet<HashRange>();
-        foreach (var task in node.Networks.Count == 0 ? [] : map.State.Tasks.OnNode(node.Id))
+        foreach (var task in map.PortPools.Count == 0 || node.Networks.Count == 0 ? [] : map.State.Tasks.OnNode(node.Id))
         {
             if (map.FindEndpoints(task.ServiceId) is { } service && service.Pools.Find(p => p.Address is null) is { } pool
                 && service.Tasks.Find(task.Id.Value) is { } placed && BackendPool.IsRouted(placed, isLarge: true))
                 served.Add(pool.RangeOf(placed.Hash));
         }
 
-        return map.PortPools.SelectMany(pool => Hosts(map, pool, node)).Concat(served.SelectMany(map.Nodes.Members.In));
+        return served;
     }
+
+    private void AddMembers(EndpointMap map, HashOrderedSet<NodeEntry> members, bool withKeys)
+    {
+        var list = map.PeerLists.For(members, HashRange.All);
+        peers.Add(members, list.Addresses);
+        if (withKeys)
+            keys.Add(members, list.Keys);
+    }
+
+    private (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) WithoutOwn(IReadOnlyList<string> some, IReadOnlyList<PeerKey> keyed) =>
+        ([.. some.Where(peer => peer != own)], [.. keyed.Where(key => key.Peer != own)]);
 }

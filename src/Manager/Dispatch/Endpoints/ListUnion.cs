@@ -1,0 +1,29 @@
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch.Endpoints;
+
+/// <summary>
+/// The union of sorted lists that many nodes share. It is never built: a node with thousands of peers keeps only references, and two
+/// unions are compared by the lists that differ.
+/// </summary>
+internal sealed class ListUnion<T>(IComparer<T> order) where T : class
+{
+    private readonly Dictionary<object, IReadOnlyList<T>> lists = [];
+
+    /// <param name="source">Pairs the list with its counterpart in another union.</param>
+    internal void Add(object source, IReadOnlyList<T> list) => lists[source] = list;
+
+    internal bool Any(Func<T, bool> matches) => lists.Values.Any(list => list.Any(matches));
+
+    internal IReadOnlyList<T> ToList() => lists.Values.Aggregate((IReadOnlyList<T>)[], (all, list) => SortedLists.Union(all, list, order));
+
+    internal IReadOnlyList<T> Except(ListUnion<T> other)
+    {
+        IReadOnlyList<T> rest = [];
+        foreach (var (source, list) in lists)
+            rest = SortedLists.Union(rest, SortedLists.Except(list, other.lists.GetValueOrDefault(source, []), order), order);
+        foreach (var list in other.lists.Values)
+            rest = SortedLists.Except(rest, list, order);
+        return rest;
+    }
+}
