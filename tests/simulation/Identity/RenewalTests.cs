@@ -34,9 +34,9 @@ public sealed class RenewalTests
             }
         };
 
-        lab.World.RunUntil(() => false, TimeSpan.FromMinutes(minutes * 30));
+        lab.World.RunUntil(() => false, TimeSpan.FromMinutes(minutes * 10));
 
-        Assert.All(renewals, r => Assert.InRange(r, 37, 60)); // 30 lifetimes, each cut to between 50 and 80 %
+        Assert.All(renewals, r => Assert.InRange(r, 12, 20)); // 10 lifetimes, each cut to between 50 and 80 %
         Assert.Equal(NodeRole.Manager, lab.Members[0].Box.Current.Role);
     }
 

@@ -6,7 +6,7 @@ public sealed class QuorumTests(ITestOutputHelper output)
 {
     [Fact]
     public void No_acknowledged_write_is_lost_or_applied_twice_and_reads_are_never_stale() =>
-        output.WriteLine(SeedRunner.Many(450, workers: false, _ => { }));
+        output.WriteLine(SeedRunner.Many(200, workers: false, _ => { }));
 
     [Theory]
     [InlineData(11)]

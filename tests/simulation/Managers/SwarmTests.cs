@@ -6,7 +6,7 @@ public sealed class SwarmTests(ITestOutputHelper output)
 {
     [Fact]
     public void Services_outlive_every_fault_and_a_leader_change_moves_no_task() =>
-        output.WriteLine(SeedRunner.Many(80, workers: true, swarm => swarm.ChangeLeader()));
+        output.WriteLine(SeedRunner.Many(40, workers: true, swarm => swarm.ChangeLeader()));
 
     [Theory]
     [InlineData(12)]

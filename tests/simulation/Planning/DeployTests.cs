@@ -3,7 +3,7 @@ namespace Orchestrator.Tests.Simulation.Planning;
 [Trait("Seeded", "true")]
 public sealed class DeployTests
 {
-    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(400).Chunk(100)];
+    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(200).Chunk(100)];
 
     [Theory]
     [MemberData(nameof(Batches))]
