@@ -5,11 +5,13 @@
 # One line "PASSED FAILED SKIPPED" for each finished suite. A file, because suites also run in other processes.
 counts="$root/build/test-counts"
 failures="$root/build/test-failures"
+phases="$root/build/test-phases"
 
 start_run() {
     mkdir -p "$root/build/failed"
     : >"$counts"
     : >"$failures"
+    : >"$phases"
     trap stop_jobs EXIT
 }
 
@@ -21,10 +23,15 @@ stop_jobs() {
 
 finish_run() {
     # Repeated at the end, where nobody has to search for them in the logs of daemons.
-    [ ! -s "$failures" ] || { echo failed:; cat "$failures"; }
+    [ ! -s "$failures" ] || { cat "$phases"; echo failed:; cat "$failures"; }
     say "finished after $SECONDS s"
     awk '{ passed += $1; failed += $2; skipped += $3 }
         END { printf "%d passed, %d failed%s\n", passed, failed, skipped ? ", " skipped " skipped" : ""; exit failed || !passed }' "$counts"
+}
+
+report_phase() {
+    say "$*"
+    echo "$*" >>"$phases"
 }
 
 abort() {
@@ -67,7 +74,7 @@ build_suites() {
 build_projects() {
     local log="$root/build/test-build.log" started=$SECONDS
     compile build "$@" -p:ArtifactsPath="$parts" >"$log" 2>&1 || { cat "$log"; abort "$1 does not build"; }
-    say "built $1 in $((SECONDS - started)) s"
+    report_phase "built $1 in $((SECONDS - started)) s"
 }
 
 # run_suite SUITE [-OPTION[=VALUE]…] runs a built suite with xunit's options. $label names its log if the suite runs twice.
@@ -104,7 +111,7 @@ run_suite() {
     sed -nE 's/^ *Orchestrator\.Tests\.Integration\.(.*) \[OUTPUT\] ([0-9]+ steps were right, .*)/\1: \2/p' "$log"
     record_failed "$suite" "${log%.log}.xml"
     echo "$passed $failed $skipped" >>"$counts"
-    say "$name: $passed passed, $failed failed, $skipped skipped in $((SECONDS - started)) s"
+    report_phase "$name: $passed passed, $failed failed, $skipped skipped in $((SECONDS - started)) s"
     [ "$failed" -eq 0 ]
 }
 
@@ -115,5 +122,5 @@ run_lint() {
     rm -f "$root/build/failed/lint"
     [ "$failed" -eq 0 ] || tee -a "$failures" <<<"lint: $output" >"$root/build/failed/lint"
     echo "$passed $failed 0" >>"$counts"
-    say "lint: $passed passed, $failed failed in $((SECONDS - started)) s"
+    report_phase "lint: $passed passed, $failed failed in $((SECONDS - started)) s"
 }
