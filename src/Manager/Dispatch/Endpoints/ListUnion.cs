@@ -22,7 +22,8 @@ internal sealed class ListUnion<T>(IComparer<T> order) where T : class
         IReadOnlyList<T> rest = [];
         foreach (var (source, list) in lists)
             rest = SortedLists.Union(rest, SortedLists.Except(list, other.lists.GetValueOrDefault(source, []), order), order);
-        foreach (var list in other.lists.Values)
+        // The longest list often has all items, and leaves nothing to look for in the others.
+        foreach (var list in other.lists.Values.OrderByDescending(list => list.Count).TakeWhile(_ => rest.Count > 0))
             rest = SortedLists.Except(rest, list, order);
         return rest;
     }
