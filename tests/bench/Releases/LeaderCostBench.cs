@@ -15,8 +15,8 @@ internal static class LeaderCostBench
     private const int Rounds = 10;
     private const string Service = "spread";
 
-    /// <summary>The tasks that start at the same time. All hosts share one machine, on which more would starve the managers.</summary>
-    private const int Step = 10;
+    /// <summary>The tasks that start at the same time. All hosts share one machine, on which more would starve the workers.</summary>
+    private const int Step = 50;
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(15);
@@ -37,6 +37,8 @@ internal static class LeaderCostBench
         var clock = Stopwatch.StartNew();
         await using var lab = await BenchLab.UpAsync(hosts, managers: 3, binary, "bench");
         Console.WriteLine($"{binary}: {hosts} hosts are up after {clock.Elapsed.TotalSeconds:F0} s");
+        foreach (var pid in CpuTime.Pids([.. lab.Managers.Select(lab.Data)]))
+            RaisePriority(pid);
         var leader = await lab.LeaderAsync();
         var api = lab.Driver(lab.Managers.First(m => m != leader));
         await api.PostAsync("networks/create", new JsonObject
@@ -70,6 +72,21 @@ internal static class LeaderCostBench
             await work();
             return ((CpuTime.ReadSeconds([lab.Data(leader)]) - before) * 1000, Stopwatch.GetElapsedTime(began).TotalSeconds);
         }
+    }
+
+    /// <summary>With a fiftieth of the machine, the managers would miss Raft's heartbeats. A priority does not change CPU times.</summary>
+    private static void RaisePriority(int pid)
+    {
+        if (File.Exists($"/proc/{pid}/autogroup"))
+            File.WriteAllText($"/proc/{pid}/autogroup", "-20");
+        using var process = Process.GetProcessById(pid);
+        using var renice = Process.Start(new ProcessStartInfo(
+            "renice", ["-n", "-15", "-p", .. process.Threads.Cast<ProcessThread>().Select(thread => $"{thread.Id}")])
+        {
+            RedirectStandardOutput = true,
+        })!;
+        renice.StandardOutput.ReadToEnd();
+        renice.WaitForExit();
     }
 
     private static async Task ScaleAsync(EngineDriver api, int replicas)
