@@ -77,16 +77,12 @@ internal static class LeaderCostBench
     /// <summary>With a fiftieth of the machine, the managers would miss Raft's heartbeats. A priority does not change CPU times.</summary>
     private static void RaisePriority(int pid)
     {
-        if (File.Exists($"/proc/{pid}/autogroup"))
-            File.WriteAllText($"/proc/{pid}/autogroup", "-20");
-        using var process = Process.GetProcessById(pid);
-        using var renice = Process.Start(new ProcessStartInfo(
-            "renice", ["-n", "-15", "-p", .. process.Threads.Cast<ProcessThread>().Select(thread => $"{thread.Id}")])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        renice.StandardOutput.ReadToEnd();
-        renice.WaitForExit();
+        // The daemon is in a cgroup below that of its host. With cgroup v1, the line of the controller "cpu" counts.
+        var groups = File.ReadAllLines($"/proc/{pid}/cgroup").Select(line => line.Split(':', 3)).ToList();
+        if (groups.Find(group => group[1].Split(',').Contains("cpu", StringComparer.Ordinal)) is { } legacy)
+            File.WriteAllText($"/sys/fs/cgroup/cpu{Path.GetDirectoryName(legacy[2])}/cpu.shares", "102400");
+        else
+            File.WriteAllText($"/sys/fs/cgroup{Path.GetDirectoryName(groups[^1][2])}/cpu.weight", "10000");
     }
 
     private static async Task ScaleAsync(EngineDriver api, int replicas)
