@@ -23,9 +23,10 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
     internal async Task<CreateService> ResolveAsync(CreateService command, CancellationToken stop)
     {
         var spec = WithDigest(command.Spec, null);
-        if (IsDigestStored && Tag(spec) is not null)
-            spec = Pin(spec, null, await pin(RegistryLogin.ImageOf(spec.TaskTemplate), command.Registry ?? RegistryAuth.Anonymous, stop));
-        return command with { Spec = spec };
+        if (!IsDigestStored || Tag(spec) is null)
+            return command with { Spec = spec };
+        var resolved = await pin(RegistryLogin.ImageOf(spec.TaskTemplate), command.Registry ?? RegistryAuth.Anonymous, stop);
+        return command with { Spec = Pin(spec, null, resolved, intoName: false) };
     }
 
     internal Task<UpdateService> ResolveAsync(UpdateService command, CancellationToken stop) =>
@@ -54,7 +55,8 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
                 results[lookup] = result;
         }
 
-        return build([.. specs.Zip(lookups, (spec, lookup) => lookup is { } asked ? Pin(spec, Stored(spec), results[asked]) : spec)]);
+        return build([.. specs.Zip(
+            lookups, (spec, lookup) => lookup is { } asked ? Pin(spec, Stored(spec), results[asked], IsForced(spec, command)) : spec)]);
     }
 
     /// <summary>The image to ask for, with its login; null if the spec keeps the digest that it has.</summary>
@@ -67,14 +69,18 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
             return null;
 
         // While a manager runs an older release, the digest can only go into the image's name, which a forced update allows.
-        if (!IsDigestStored && !(command is UpdateService && old?.TaskTemplate.ForceUpdate != spec.TaskTemplate.ForceUpdate))
+        if (!IsDigestStored && !IsForced(spec, command))
             return null;
         var image = RegistryLogin.ImageOf(spec.TaskTemplate);
         var login = service is null ? null : next.LoginOf(service);
         return (image, login?.IsFor(image) == true ? login : RegistryAuth.Anonymous);
     }
 
-    private ServiceSpec Pin(ServiceSpec spec, ServiceSpec? old, ResolvedTag? resolved)
+    /// <summary>A forced update writes the digest into the image's name, where scripts read it.</summary>
+    private bool IsForced(ServiceSpec spec, Command command) =>
+        command is UpdateService && Stored(spec)?.TaskTemplate.ForceUpdate != spec.TaskTemplate.ForceUpdate;
+
+    private ServiceSpec Pin(ServiceSpec spec, ServiceSpec? old, ResolvedTag? resolved, bool intoName)
     {
         var (tag, digest) = (Tag(spec)!, resolved?.Digest);
         if (resolved is null or { IsOutdated: true } && PresentDigest(old, tag) is { } present)
@@ -87,7 +93,7 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
         else if (resolved is null && state.Nodes.Count > 1)
             warnings.Add($"{spec.Name}: neither this manager nor a registry that it can read has {tag}, so nodes may run different images");
         spec = WithDigest(spec, digest);
-        return IsDigestStored ? spec : spec with { TaskTemplate = spec.TaskTemplate.WithPinnedImage() };
+        return intoName ? spec with { TaskTemplate = spec.TaskTemplate.WithPinnedImage() } : spec;
     }
 
     private bool IsDigestStored => ApplyRules.Includes(ApplyRules.InForce(state), ClusterCapabilities.ImageDigests);

@@ -25,7 +25,7 @@ public sealed class TagResolverTests : AppliedApiScene
     public async Task Nodes_get_the_digest_and_the_client_reads_back_the_spec_that_it_sent()
     {
         await CreateAsync(Scene.Spec("web", 2));
-        await UpdateAsync("web", Forced);
+        await UpdateAsync("web", spec => With(spec, c => c with { Labels = InShop }));
         Converge();
 
         var dispatch = new DispatchScene(Scene);
@@ -61,6 +61,15 @@ public sealed class TagResolverTests : AppliedApiScene
         await SucceedAsync("POST", $"/services/web/update?version={Stored("web").Version.Index}&rollback=previous", "{}");
 
         Assert.Equal(($"web:1@{One}", 2), (Image("web"), asked.Count));
+    }
+
+    [Fact]
+    public async Task A_forced_update_writes_the_tag_s_present_digest_into_the_name()
+    {
+        await CreateAsync(Scene.Spec("web"));
+        tag = new(Two);
+        await UpdateAsync("web", Forced);
+        Assert.Equal($"web:1@{Two}", Stored("web").Spec.TaskTemplate.ContainerSpec!.Image);
     }
 
     [Fact]
