@@ -36,7 +36,7 @@ internal sealed class ServiceStatuses(ClusterState state)
             RunningTasks = (ulong)running,
             DesiredTasks = mode switch
             {
-                { Global: not null } => (ulong)live,
+                { Global: not null } => (ulong)(live - Leaving(service.Id)),
                 { GlobalJob: not null } => (ulong)slots,
                 { ReplicatedJob: { } job } => job.MaxConcurrent ?? 1,
                 _ => replicas - Math.Min((ulong)doneSlots, replicas),
@@ -44,6 +44,10 @@ internal sealed class ServiceStatuses(ClusterState state)
             CompletedTasks = (ulong)(mode.IsJob ? complete : doneSlots),
         };
     }
+
+    /// <summary>During an update a node has two live tasks of a global service, and only one of them is desired.</summary>
+    private long Leaving(ServiceId service) =>
+        state.Tasks.IndexFor(service).LeavingByNode.Where(on => !state.NodeIndex.Down.ContainsKey(on.Key)).Sum(on => (long)on.Value);
 
     private IEnumerable<ServiceTask> Lost(ServiceId service)
     {

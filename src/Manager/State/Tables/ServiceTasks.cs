@@ -23,7 +23,7 @@ internal sealed record ServiceTasks
     /// <summary>The number of live tasks that occupy each node.</summary>
     internal BTreeMap<NodeId, int> LiveByNode { get; private init; } = BTreeMap<NodeId, int>.Empty;
 
-    /// <summary>The part of <see cref="LiveByNode"/> whose slots have a task that awaits its handover.</summary>
+    /// <summary>The part of <see cref="LiveByNode"/> whose slots have a newer live task, which is to take their place.</summary>
     internal BTreeMap<NodeId, int> LeavingByNode { get; private init; } = BTreeMap<NodeId, int>.Empty;
 
     /// <summary>The number of slots with a task that is not being removed. Their numbers can have gaps.</summary>
@@ -84,10 +84,14 @@ internal sealed record ServiceTasks
     private static BTreeMap<NodeId, int> CountLeaving(
         BTreeMap<NodeId, int> counts, ImmutableArray<ServiceTask> slot, int sign, EditBatch batch)
     {
-        if (!slot.Any(static t => t.AwaitsHandover))
-            return counts;
-        foreach (var task in slot.Where(static t => t is { IsLive: true, OccupiesNode: true, AwaitsHandover: false }))
-            counts = counts.AddCount(task.NodeId, sign, batch);
+        var hasNewer = false;
+        for (var i = slot.Length - 1; i >= 0; i--)
+        {
+            if (hasNewer && slot[i] is { IsLive: true, OccupiesNode: true })
+                counts = counts.AddCount(slot[i].NodeId, sign, batch);
+            hasNewer |= slot[i].IsLive;
+        }
+
         return counts;
     }
 

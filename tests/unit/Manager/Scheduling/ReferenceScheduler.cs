@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -14,6 +15,9 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
     private readonly Dictionary<NodeId, List<ServiceTask>> onNode =
         state.Nodes.Keys.ToDictionary(id => id, id => tasks.Where(t => t.NodeId == id).ToList());
 
+    /// <summary>The services whose tasks that are being replaced no longer count: those that have had a choice of nodes.</summary>
+    private readonly HashSet<ServiceId> discounted = [];
+
     /// <summary>For each task in the order of its turn: its node, or the reason why it has none.</summary>
     internal IEnumerable<(ServiceTask Task, NodeId? Node, string? Reason)> Place(IEnumerable<ServiceTask> waiting, DateTimeOffset now)
     {
@@ -23,7 +27,10 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             var only = pin?.Node.Id ?? task.NodeId;
             var verdicts = state.Nodes.Values.Where(n => string.IsNullOrEmpty(only.Value) || n.Id == only)
                 .ToLookup(n => FindRefusal(task, n));
-            var best = Emptiest(task, [.. verdicts[-1]]).OrderBy(n => Live(n, task.ServiceId)).ThenBy(n => Live(n, null)).FirstOrDefault();
+            if (string.IsNullOrEmpty(only.Value))
+                discounted.Add(task.ServiceId);
+            var best = Emptiest(task, [.. verdicts[-1]])
+                .OrderBy(n => Staying(n, task.ServiceId)).ThenBy(n => Staying(n, null)).FirstOrDefault();
             if (best is not null)
                 onNode[best.Id].Add(task with { Status = new() { State = TaskState.Assigned } });
             yield return (task, best?.Id, best is null ? Explain(task, verdicts, pin) : null);
@@ -74,9 +81,13 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
     private int Live(Node node, ServiceId? service) =>
         onNode[node.Id].Count(t => t.IsLive && t.OccupiesNode && (service is null || t.ServiceId == service));
 
+    private int Staying(Node node, ServiceId? service) => Live(node, service) - state.Tasks.OnNode(node.Id).Count(t =>
+        t.IsLive && t.OccupiesNode && (service is null || t.ServiceId == service) && discounted.Contains(t.ServiceId)
+        && state.Tasks.InSlot(t.ServiceId, SlotId.For(t)).Last(other => other.IsLive).Id != t.Id);
+
     private List<Node> Emptiest(ServiceTask task, List<Node> nodes) =>
         (task.Spec.Placement?.Preferences ?? []).Aggregate(nodes, (left, preference) => left
             .GroupBy(n => GroupOf(n, preference))
-            .OrderBy(g => g.Sum(n => Live(n, task.ServiceId))).ThenBy(g => g.Min(n => Live(n, null)))
+            .OrderBy(g => g.Sum(n => Staying(n, task.ServiceId))).ThenBy(g => g.Min(n => Staying(n, null)))
             .ThenBy(g => g.Key, StringComparer.Ordinal).FirstOrDefault()?.ToList() ?? []);
 }
