@@ -38,11 +38,15 @@ internal sealed class Slot
 
     /// <summary>
     /// An update works on the slot. A job is run again instead. An update does not wait for the slots of a global service whose nodes are
-    /// down or drained: they are updated when the nodes are back.
+    /// down, drained or paused: they are updated when the nodes are back. A new task that a node had before its pause still takes over.
     /// </summary>
     internal bool IsUpdatable => !Service.Spec.Mode.IsJob && IsFilled
-        && (!Service.Spec.Mode.IsGlobal || Context.State.Nodes.GetValueOrDefault(Id.Node) is
-            { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain });
+        && (!Service.Spec.Mode.IsGlobal || Context.State.Nodes.GetValueOrDefault(Id.Node) switch
+        {
+            null or { Status.State: NodeState.Down } or { Spec.Availability: NodeAvailability.Drain } => false,
+            { Spec.Availability: NodeAvailability.Pause } => Live.Any(t => t.OccupiesNode && Context.IsUpToDate(t)),
+            _ => true,
+        });
 
     /// <summary>
     /// Whether the task must have ended before the next one of its slot starts: the service says <c>stop-first</c>, or it states no order

@@ -19,6 +19,9 @@ internal enum UpdateRank
     /// <summary>The slot's task serves, but follows one that failed.</summary>
     Restarted,
     Serving,
+
+    /// <summary>The slot's task serves on a paused node. Its new task may find no other one, and the update would wait there.</summary>
+    OnPausedNode,
 }
 
 /// <summary>The stage of a slot whose new task the update has created.</summary>
@@ -156,6 +159,7 @@ internal readonly record struct SlotProgress
             ? UpdateRank.Unplaced
         : !slot.Live.Any(t => t.Status.State is TaskState.Starting or TaskState.Running) ? UpdateRank.NotStarted
         : slot.Live.FirstOrDefault(t => t.IsServing && !slot.Context.IsLost(t)) is not { } serving ? UpdateRank.NotServing
+        : slot.Context.NodeOf(serving) is { Spec.Availability: NodeAvailability.Pause } ? UpdateRank.OnPausedNode
         : serving.NotBefore is null ? UpdateRank.Serving
         : UpdateRank.Restarted;
 

@@ -29,7 +29,7 @@ internal static class UpdatePlan
             return [Write(context, next)];
 
         var held = DependencyWait(context, progress);
-        var last = held is not null ? UpdateRank.NotStarted : progress.OnProbation > 0 ? UpdateRank.NotServing : UpdateRank.Serving;
+        var last = held is not null ? UpdateRank.NotStarted : progress.OnProbation > 0 ? UpdateRank.NotServing : UpdateRank.OnPausedNode;
         var replaced = Choose(context, progress, last).Take(maxSlots).Select(id => ReplacementPlan.BeginUpdate(new(context, id)));
         var reason = CanaryPlan.IsRunning(context, progress) ? CanaryPlan.Explain(context, progress) : held ?? NodeWait(context, progress);
         return [.. ReportWaiting(context, reason), .. SlotDecision.ToCommands([.. replaced], context.Now)];

@@ -48,7 +48,7 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
         var (seen, allRun) = (new List<ServiceProgress>(), true);
         foreach (var service in services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal).Select(baseline.WithoutOldUpdate))
         {
-            List<ServiceTask> own = [.. tasksOf[service.Id]];
+            List<ServiceTask> own = [.. tasksOf[service.Id], .. baseline.LeftOnPausedNodes(service, tasksOf[service.Id])];
             var blockedFor = now - blockedSince.GetValueOrDefault(service.Id, now);
             var progress = Convergence.Evaluate(service, own, new(baseline.Ended, blockedFor, PlacementGrace) { IsRollback = IsRollback });
             Track(blockedSince, service.Id, progress.Blocked ? now : null);

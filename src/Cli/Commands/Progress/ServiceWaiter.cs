@@ -40,7 +40,11 @@ internal sealed class ServiceWaiter(Invocation call)
     {
         var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
             EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop);
-        baseline.Add(await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop), tasks);
+        var services = await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop);
+        baseline.Add(services, tasks);
+        var global = services.Where(s => s.Spec.Mode.Global is not null).Select(s => s.Id).ToHashSet();
+        if (tasks.Where(t => t.Status.State == TaskState.Running && global.Contains(t.ServiceId)).ToList() is [_, ..] running)
+            baseline.AddPaused(await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), running);
     }
 
     /// <summary>Waits for services and returns the exit code. On Ctrl-C it prints that the change continues.</summary>

@@ -30,6 +30,8 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         foreach (var line in Quiet ? [] : services.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
             await call.Shell.Out.WriteLineAsync($"{line}");
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
+        await call.WarnAsync(watch.Services.Where(s => baseline.LeftOnPausedNodes(s, tasksOf[s.Id]).Count > 0)
+            .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes, until they are active. See: orch node ls"));
         var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true }));
         await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} runs, but does NOT answer yet. {Remedy(s, watch)}"));
         var blocked = services.FindAll(s => ServiceAddressPlan.IsBlocked(s, nodes));

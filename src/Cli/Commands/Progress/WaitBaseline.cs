@@ -8,6 +8,7 @@ internal sealed class WaitBaseline
     private readonly HashSet<TaskId> ended = [];
     private readonly HashSet<TaskId> running = [];
     private readonly Dictionary<ServiceId, Service> services = [];
+    private ILookup<ServiceId, ServiceTask>? onPausedNodes;
 
     internal IReadOnlySet<TaskId> Ended => ended;
 
@@ -18,6 +19,21 @@ internal sealed class WaitBaseline
         foreach (var service in found)
             services[service.Id] = service;
     }
+
+    /// <param name="tasks">Running tasks of global services.</param>
+    internal void AddPaused(IEnumerable<Node> nodes, IEnumerable<ServiceTask> tasks)
+    {
+        var paused = nodes.Where(n => n is { Spec.Availability: NodeAvailability.Pause, Status.State: NodeState.Ready })
+            .Select(n => n.Id).ToHashSet();
+        onPausedNodes = tasks.Where(t => paused.Contains(t.NodeId)).ToLookup(t => t.ServiceId);
+    }
+
+    /// <summary>The old tasks of a global service that an update leaves alone, because their nodes are paused.</summary>
+    /// <param name="current">The tasks of the service's current spec.</param>
+    internal List<ServiceTask> LeftOnPausedNodes(Service service, IEnumerable<ServiceTask> current) =>
+        onPausedNodes?.Contains(service.Id) == true
+            ? [.. onPausedNodes[service.Id].ExceptBy(current.Where(t => !t.Status.State.IsTerminal()).Select(t => t.NodeId), t => t.NodeId)]
+            : [];
 
     internal bool WasRunning(ServiceTask task) => running.Contains(task.Id);
 

@@ -56,6 +56,25 @@ public sealed class ServiceMonitorTests
         Assert.Equal("web.1: task: non-zero exit (3) (3 times; orch keeps trying)", At(19, Ended("c")).Reason);
     }
 
+    [Theory]
+    [InlineData(NodeAvailability.Pause, true)]
+    [InlineData(NodeAvailability.Active, false)]
+    public void The_old_task_of_a_global_service_is_not_waited_for_on_a_paused_node(NodeAvailability availability, bool isDone)
+    {
+        service = service with
+        {
+            Spec = service.Spec with { Mode = new() { Global = new() } }, ServiceStatus = new() { DesiredTasks = 2 },
+        };
+        var (old, next) = (Running("a") with { Slot = 0, NodeId = new("n1") }, Running("b") with { Slot = 0, NodeId = new("n2") });
+        baseline.Add([service], [old]);
+        baseline.AddPaused(
+            [new() { Id = old.NodeId, Spec = new() { Availability = availability }, Status = new() { State = NodeState.Ready } }], [old]);
+        At(0, next);
+        At(5, next);
+        At(6, next);
+        Assert.Equal(isDone, monitor.IsDone);
+    }
+
     [Fact]
     public void A_program_that_fails_once_and_then_keeps_running_succeeds()
     {

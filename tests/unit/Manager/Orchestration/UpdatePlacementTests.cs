@@ -32,5 +32,40 @@ public sealed class UpdatePlacementTests
         Assert.Equal(3ul, new ServiceStatuses(web.Scene.State).For(web.Service).DesiredTasks);
     }
 
+    [Fact]
+    public void The_update_of_a_global_service_leaves_out_a_paused_node_until_it_is_active()
+    {
+        web.Run(Global());
+        SetAvailability(NodeAvailability.Pause);
+        web.Deploy("web:2");
+        Assert.Equal((UpdateState.Completed, "web:1 web:2 web:2"), (web.State, web.Images));
+
+        SetAvailability(NodeAvailability.Active);
+        web.Pass(20);
+        Assert.Equal((UpdateState.Completed, "web:2 web:2 web:2"), (web.State, web.Images));
+    }
+
+    [Fact]
+    public void A_new_task_that_a_node_had_before_its_pause_takes_over()
+    {
+        web.Run(Global());
+        web.Deploy("web:2", seconds: 0);
+        SetAvailability(NodeAvailability.Pause);
+        web.Pass(60);
+        Assert.Equal((UpdateState.Completed, "web:2 web:2 web:2"), (web.State, web.Images));
+    }
+
+    [Fact]
+    public void A_replica_that_cannot_leave_its_paused_node_holds_up_no_other()
+    {
+        var spec = Scene.Spec("web", 3);
+        web.Run(spec with { TaskTemplate = spec.TaskTemplate with { Placement = new() { MaxReplicas = 1 } } });
+        SetAvailability(NodeAvailability.Pause);
+        web.Deploy("web:2");
+        Assert.Equal((UpdateState.Updating, "web:1 web:2 web:2"), (web.State, web.Images));
+    }
+
+    private void SetAvailability(NodeAvailability availability) => web.SetNode(1, node => node with { Availability = availability });
+
     private static ServiceSpec Global() => Scene.Spec("web") with { Mode = new() { Global = new() } };
 }
