@@ -111,6 +111,10 @@ internal static class Convergence
             return new(name, ConvergenceState.Waiting, $"{count}, {Verifying}", null, false);
         if ((job ? finished : running + finished) >= desired)
             return new(name, ConvergenceState.Running, count, null, false);
+
+        // A job's tasks make room for each other when they complete.
+        if (job && tasks.Any(t => t.Status.State is >= TaskState.Assigned and <= TaskState.Running))
+            blocked = null;
         var held = UpdateWaitMessage.Parse(update?.Message);
         if (update is { State: UpdateState.Updating } && held is not null)
             waiting = held;

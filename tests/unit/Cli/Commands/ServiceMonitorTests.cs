@@ -76,6 +76,18 @@ public sealed class ServiceMonitorTests
     }
 
     [Fact]
+    public void A_job_s_task_may_wait_for_a_node_as_long_as_another_one_runs()
+    {
+        service = service with { Spec = service.Spec with { Mode = new() { ReplicatedJob = new() { TotalCompletions = 2 } } } };
+        var waiting = Running("b") with { Slot = 2, Status = new() { State = TaskState.Pending, Err = "no suitable node" } };
+        var completed = Running("a") with { Status = new() { State = TaskState.Complete } };
+        At(0, Running("a"), waiting);
+        Assert.Equal(ConvergenceState.Waiting, At(60, Running("a"), waiting).Outcome);
+        Assert.Equal(ConvergenceState.Waiting, At(61, completed, waiting).Outcome);
+        Assert.Equal(ConvergenceState.Failed, At(72, completed, waiting).Outcome);
+    }
+
+    [Fact]
     public void A_program_that_fails_once_and_then_keeps_running_succeeds()
     {
         At(3, Ended("a"));
