@@ -5,11 +5,17 @@ namespace Orchestrator.Manager.Orchestration;
 /// <summary>Decides when an update's canary runs, and when the update goes on to the other slots.</summary>
 internal static class CanaryPlan
 {
-    /// <summary>The number of slots that the update may still take; null if no canary limits it.</summary>
-    internal static int? SlotsLeft(ServiceContext context, UpdateProgress progress) =>
-        context.Canary is { } canary && progress.HasPlacedNext
-            ? Math.Max(0, (int)Math.Min(canary.Replicas, int.MaxValue) - progress.Taken)
-            : null;
+    /// <summary>
+    /// The number of slots that the update may still take; null if no canary limits it. A canary that has begun to wait never takes the
+    /// last slot, so scaling down does not promote it.
+    /// </summary>
+    internal static int? SlotsLeft(ServiceContext context, UpdateProgress progress)
+    {
+        if (context.Canary is not { } canary || !progress.HasPlacedNext)
+            return null;
+        var max = context.Service.UpdateStatus?.CanarySince is null ? int.MaxValue : progress.Included - 1;
+        return Math.Max(0, (int)Math.Min(canary.Replicas, (ulong)max) - progress.Taken);
+    }
 
     /// <summary>Every canary task runs, and the other slots wait.</summary>
     internal static bool IsRunning(ServiceContext context, UpdateProgress progress) =>

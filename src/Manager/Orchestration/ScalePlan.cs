@@ -50,8 +50,14 @@ internal static class ScalePlan
         var attributes = (context.Service.Spec.TaskTemplate.Placement?.Preferences ?? [])
             .Select(p => NodeAttributes.Find(p.Spread?.SpreadDescriptor ?? "")).OfType<string>().Distinct(StringComparer.Ordinal);
         var groupings = attributes.Select(Grouping).Append(node => node?.Id.Value).ToList();
-        return held.Select(id => Describe(new(context, id))).GroupBy(slot => slot.Worth).OrderBy(equal => equal.Key)
-            .SelectMany(equal => FullestFirst([.. equal], groupings)).Select(slot => slot.Id).Take(Excess(context));
+        var order = held.Select(id => Describe(new(context, id))).GroupBy(slot => slot.Worth).OrderBy(equal => equal.Key)
+            .SelectMany(equal => FullestFirst([.. equal], groupings)).ToList();
+
+        // One task of the old version stays during a canary or a pause. Without it, all slots that are added would get the new version.
+        if (context.StableTask is { } stable && order.FindLast(slot => slot.Worth == order[^1].Worth
+            && new Slot(context, slot.Id).Live.Any(t => t.IsServing && ReferenceEquals(t.Spec, stable.Spec))) is { } kept)
+            order.Remove(kept);
+        return order.Select(slot => slot.Id).Take(Excess(context));
 
         static Func<Node?, string?> Grouping(string attribute) => node => node is null ? null : NodeAttributes.GetValue(node, attribute);
     }

@@ -160,7 +160,9 @@ internal sealed class DeployRules
             return;
         Require(kept.TrueForAll(slot => slot.Any(Serves)), "scaling down removes what does not serve first");
         var live = before.Tasks.Scan().Where(t => t.IsLive).ToList();
-        if (live.DistinctBy(t => t.Slot).Count() < live.Count
+
+        // Of several versions, a task of the old one is kept wherever it runs.
+        if (live.DistinctBy(t => t.Slot).Count() < live.Count || live.Exists(t => !ReferenceEquals(t.Spec, live[0].Spec))
             || !live.TrueForAll(t => t is { IsServing: true, NotBefore: null } && IsEligible(before.Nodes[t.NodeId])))
             return;
         var left = after.Tasks.IndexFor(DeployEvents.Id).LiveByNode;

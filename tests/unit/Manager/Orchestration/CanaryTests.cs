@@ -67,6 +67,25 @@ public sealed class CanaryTests
         Assert.Equal((state, images), (web.State, web.Images));
     }
 
+    [Theory]
+    [InlineData(1ul, "web:1")]
+    [InlineData(2ul, "web:2 web:1")]
+    public void Scaling_down_does_not_promote_a_canary(ulong replicas, string images)
+    {
+        web.Run(Scene.Spec("web", 5) with { Orch = new() { Canary = new() { Replicas = 2 } } });
+        web.Deploy("web:2");
+        web.Scale(replicas);
+        web.Pass(60);
+        Assert.Equal((UpdateState.Updating, images), (web.State, web.Images));
+
+        web.Scale(5);
+        web.Pass(60);
+        Assert.Equal((5, 2), (web.Serving.Count, web.Serving.Count(t => t.Spec.ContainerSpec!.Image == "web:2")));
+        Assert.Null(web.Control(UpdateAction.Promote));
+        web.Pass(60);
+        Assert.Equal(UpdateState.Completed, web.State);
+    }
+
     [Fact]
     public void A_canary_as_large_as_the_service_is_the_entire_update()
     {
