@@ -119,10 +119,17 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && task.HostPorts.SequenceEqual(HostPorts);
 
     /// <summary>An update takes the slots in their order, so the search passes only those that it has taken.</summary>
-    private ServiceTask? FindStableTask() => (IsPaused || Canary is not null)
-        && Index.Templates.Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate))
-            ? state.Tasks.OfService(service.Id).FirstOrDefault(t => t.IsServing && !HasNewestVersion(t))
-            : null;
+    private ServiceTask? FindStableTask()
+    {
+        if (!IsPaused && Canary is null)
+            return null;
+        var old = Index.Templates.Where(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate)).ToList();
+
+        // Of several old versions, the others may be canaries that were never promoted.
+        var previous = old.Find(t => ReferenceEquals(t.Template, service.PreviousSpec?.TaskTemplate)).Template;
+        return old.Count == 0 ? null : state.Tasks.OfService(service.Id)
+            .FirstOrDefault(t => t.IsServing && !HasNewestVersion(t) && (previous is null || ReferenceEquals(t.Spec, previous)));
+    }
 
     private DateTimeOffset? FirstAvailable(Placement? placement)
     {

@@ -20,15 +20,19 @@ internal static class LoginSteps
                 new RegistryLogin(service, $"{service}@{draft.Version.Index}", credentials) { Previous = stored?.Previous });
     }
 
-    /// <summary>The service's login becomes the previous one. It also stays in use, unless only an earlier one fits the image.</summary>
+    /// <summary>
+    /// The service's login becomes the previous one, if its spec does. It also stays in use, unless only an earlier one fits the image.
+    /// Except in a rollback, call it before the spec is replaced, because that changes the tasks that it reads.
+    /// </summary>
     /// <param name="service">The service before its update.</param>
-    internal static void Update(Draft draft, Service service, ServiceSpec next)
+    internal static void Update(Draft draft, Service service, ServiceSpec next, bool isRollback = false)
     {
         if (!draft.Has(ClusterCapabilities.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login)
             || UpdateSteps.Continues(draft, service, next))
             return;
         var fitting = login.For(service, next.TaskTemplate) ?? RegistryLogin.FromHistory(draft.State, service.Id, next.TaskTemplate);
-        draft.Put(StoredKinds.RegistryLogins, (fitting ?? login.Current(service)) with { Previous = login.Current(service) });
+        var previous = !isRollback && UpdateSteps.OvertakesUnproven(draft, service, next) ? login.Previous : login.Current(service);
+        draft.Put(StoredKinds.RegistryLogins, (fitting ?? login.Current(service)) with { Previous = previous });
     }
 
     /// <summary>The login of the previous spec's version comes back. If the history does not have it, the two logins are swapped.</summary>

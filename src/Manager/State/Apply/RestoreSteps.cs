@@ -105,7 +105,7 @@ internal static class RestoreSteps
         SpecReferences.Resolve(draft, revision.Spec, where); // refuses networks, secrets and configs that are gone
         ServiceSteps.RefuseChangedIdentity(draft, service, revision.Spec, where);
         ServiceSteps.Replace(draft, service, revision.Spec, UpdateSteps.ManualRollback(draft));
-        LoginSteps.Update(draft, service, revision.Spec);
+        LoginSteps.Update(draft, service, revision.Spec, isRollback: true);
         LoginSteps.Set(draft, service.Id, revision.Login);
     }
 

@@ -96,8 +96,8 @@ internal static class RetiredPayloadSteps
         foreach (var service in users)
         {
             var spec = WithSuccessors(service.Spec, successors);
-            ServiceSteps.Replace(draft, service, spec, status: null);
             LoginSteps.Update(draft, service, spec);
+            ServiceSteps.Replace(draft, service, spec, status: null);
         }
 
         return users.ConvertAll(s => new StackChange("service", s.Spec.Name, s.Id.Value, StackAction.Updated));

@@ -61,8 +61,8 @@ internal static class ServiceSteps
         RefuseTakenPorts(draft, service.Id, spec, "");
         if (draft.Refused is not null)
             return;
-        Replace(draft, service, spec, status: null);
         LoginSteps.Update(draft, service, spec);
+        Replace(draft, service, spec, status: null);
         LoginSteps.Set(draft, service.Id, command.Registry);
         DependencySteps.Refuse(draft, spec, "");
     }
@@ -163,6 +163,7 @@ internal static class ServiceSteps
     /// </summary>
     internal static void Replace(Draft draft, Service service, ServiceSpec spec, UpdateStatus? status)
     {
+        var keepsPrevious = status is null && UpdateSteps.OvertakesUnproven(draft, service, spec);
         var known = draft.Tasks.IndexFor(service.Id).Templates.Select(t => t.Template)
             .Prepend(service.PreviousSpec?.TaskTemplate).Prepend(service.Spec.TaskTemplate);
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
@@ -180,7 +181,7 @@ internal static class ServiceSteps
         draft.Put(service with
         {
             Spec = spec with { TaskTemplate = template },
-            PreviousSpec = continues ? service.PreviousSpec : service.Spec,
+            PreviousSpec = continues || keepsPrevious ? service.PreviousSpec : service.Spec,
             SpecVersion = draft.Version,
             UpdateStatus = spec.Mode.IsJob ? null : continues ? UpdateSteps.Continue(service, spec) : status,
             UpdatesPaused = service.UpdatesPaused && status is null, // a rollback does not wait

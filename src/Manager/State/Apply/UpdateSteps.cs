@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -41,6 +42,29 @@ internal static class UpdateSteps
     internal static bool Continues(Draft draft, Service service, ServiceSpec spec) =>
         draft.Has(ClusterCapabilities.ResumableUpdates) && service.UpdateStatus is { IsCompleted: false }
         && SpecEquivalence.HasSameTasks(service.Spec, spec) && SpecEquivalence.HasSamePorts(service.Spec, spec);
+
+    /// <summary>
+    /// Whether the spec overtakes an update whose version has not proved itself. The previous spec then stays: a rollback would bring
+    /// that version to all slots, without a canary. An update that is merely under way counts only if the new one rolls back by itself.
+    /// </summary>
+    internal static bool OvertakesUnproven(Draft draft, Service service, ServiceSpec spec)
+    {
+        if (!draft.Has(ClusterCapabilities.ResumableUpdates)
+            || service is not { PreviousSpec: { } previous, UpdateStatus: { State: UpdateState.Updating or UpdateState.Paused } status })
+            return false;
+        var (template, templates) = (service.Spec.TaskTemplate, draft.Tasks.IndexFor(service.Id).Templates);
+        var tasks = templates.FirstOrDefault(t => ReferenceEquals(t.Template, template)).Tasks;
+
+        // An update stays paused after a single failure, even if its version then serves in all slots for months.
+        var isUnproven = status.IsPaused
+            ? tasks.Serving == 0 || tasks.Failed > tasks.Serving
+                || templates.Any(t => t.Tasks.Serving > 0 && ReferenceEquals(t.Template, previous.TaskTemplate))
+            : spec.UpdateConfig?.FailureAction == "rollback" || (!status.IsPromoted && CanaryLabels.Effective(service.Spec) is not null);
+
+        // An update for a dependency's restart, or for a node that is back, is of a version that served before it.
+        return isUnproven && !(tasks.Serving > 0 && draft.Tasks.OfService(service.Id)
+            .Any(t => t.IsServing && ReferenceEquals(t.Spec, template) && t.CreatedAt < status.StartedAt));
+    }
 
     /// <summary>
     /// The status of an update that <see cref="Continues"/>. As in Swarm, the request resumes it after a failure. Scaling does not: it may
