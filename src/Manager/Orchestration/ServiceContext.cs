@@ -74,10 +74,17 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         HasNewestVersion(task) && !(task.CreatedAt < RestartsSince) && !MeshAddress.IsMissing(service, task);
 
     /// <summary>The task has an old version, and its successor gets the same. Its networks, secrets and configs must still exist.</summary>
-    internal bool KeepsVersionOf(ServiceTask task) => !HasNewestVersion(task) && KeepsVersions
-        && task.Spec.Networks.All(n => state.Networks.ContainsKey(new(n.Target)) || PredefinedNetworks.Find(n.Target) is not null)
-        && (task.Spec.ContainerSpec?.Secrets ?? []).All(secret => state.Secrets.ContainsKey(secret.SecretId))
-        && (task.Spec.ContainerSpec?.Configs ?? []).All(config => state.Configs.ContainsKey(config.ConfigId));
+    internal bool KeepsVersionOf(ServiceTask task) => !HasNewestVersion(task) && KeepsVersions && FindRemoved(task.Spec) is null;
+
+    /// <summary>Names a network, secret or config of the template that is gone; null if all exist. Retired versions do.</summary>
+    internal string? FindRemoved(TaskSpec template) =>
+        template.Networks.Where(n => !state.Networks.ContainsKey(new(n.Target)) && PredefinedNetworks.Find(n.Target) is null)
+            .Select(n => $"network {n.Target}")
+            .Concat((template.ContainerSpec?.Secrets ?? []).Where(s => state.FindPayload(s.SecretId) is null)
+                .Select(s => $"secret {s.SecretName}"))
+            .Concat((template.ContainerSpec?.Configs ?? []).Where(c => state.FindPayload(c.ConfigId) is null)
+                .Select(c => $"config {c.ConfigName}"))
+            .FirstOrDefault();
 
     /// <summary>The task awaits its handover and has its node, image, mounts and secrets: it starts once the old one has ended.</summary>
     internal bool IsPrepared(ServiceTask task) =>

@@ -107,9 +107,11 @@ internal static class UpdatePlan
             || (double)progress.Failed.Count / slots <= rollout.MaxFailureRatio)
             return null;
         var reason = $"due to failure or early termination of task {SlotProgress.FailedTask(new(context, progress.Failed.First()))!.Id}";
-        return rollout.OnFailure == FailureAction.RollBack && service.PreviousSpec is not null && !context.IsRollingBack
-            ? new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = context.Now }
-            : Pause(context, reason);
+        if (rollout.OnFailure != FailureAction.RollBack || service.PreviousSpec is not { } previous || context.IsRollingBack)
+            return Pause(context, reason);
+        return context.FindRemoved(previous.TaskTemplate) is { } removed
+            ? Pause(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}")
+            : new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = context.Now };
     }
 
     /// <summary>
