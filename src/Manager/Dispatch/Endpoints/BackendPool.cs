@@ -63,8 +63,9 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
             return known;
         var tasks = Service.Tasks.In(range).ToList();
         var routed = Address is null ? tasks.FindAll(task => IsRouted(task, isLarge)) : [];
+        var backends = tasks.Where(LeadsTo).SelectMany(task => Backends(task, state)).Select(PlacedTask.Plain);
         return subsets[range] = new(
-            Sort(tasks.Where(LeadsTo).SelectMany(t => Backends(t, state)).Select(PlacedTask.Plain), known?.Backends, StringComparer.Ordinal),
+            Sort(backends, known?.Backends, StringComparer.Ordinal),
             Sort(routed.SelectMany(Routes), known?.Routes, TableOrder.Endpoints),
             [.. routed.Select(task => task.Node).Distinct()]);
     }

@@ -80,7 +80,8 @@ internal sealed class PeerPlan
         if (own == other.own)
             return WithoutOwn(peers.Except(other.peers), keys.Except(other.keys));
         var (all, less) = (WithoutOwn(peers.ToList(), keys.ToList()), other.WithoutOwn(other.peers.ToList(), other.keys.ToList()));
-        return (SortedLists.Except(all.Peers, less.Peers, StringComparer.Ordinal), SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys));
+        return (
+            SortedLists.Except(all.Peers, less.Peers, StringComparer.Ordinal), SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys));
     }
 
     /// <summary>The ranges of the nodes that send clients of published ports to this node's tasks.</summary>
@@ -105,6 +106,6 @@ internal sealed class PeerPlan
             keys.Add(members, list.Keys);
     }
 
-    private (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) WithoutOwn(IReadOnlyList<string> some, IReadOnlyList<PeerKey> keyed) =>
-        ([.. some.Where(peer => peer != own)], [.. keyed.Where(key => key.Peer != own)]);
+    private (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) WithoutOwn(
+        IReadOnlyList<string> some, IReadOnlyList<PeerKey> keyed) => ([.. some.Where(peer => peer != own)], [.. keyed.Where(key => key.Peer != own)]);
 }
