@@ -71,7 +71,7 @@ public sealed partial class LimitTableTests
         ["SwarmRestoreRequest.MaxBackupBytes"],
         ["TemplateParser.MaxLevels"],
         ["RenderBudget.MaxSteps", "RenderBudget.MaxCharacters"],
-        ["TemplateFunctions.MaxWidth"],
+        ["Printf.MaxWidth"],
     ];
 
     [Fact]

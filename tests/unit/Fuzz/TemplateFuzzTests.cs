@@ -31,7 +31,7 @@ public sealed partial class TemplateFuzzTests
         input => Assert.NotNull(Template.Parse(Encoding.UTF8.GetString(input)).Render(Data)))
     {
         Error = typeof(TemplateException),
-        MaxAllocation = input => (16L * TemplateFunctions.MaxWidth) + (2000L * input.Length),
+        MaxAllocation = input => (16L * Printf.MaxWidth) + (2000L * input.Length),
     };
 
     private static readonly Fuzzer Tasks = new(

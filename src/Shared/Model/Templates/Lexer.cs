@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 
 namespace Orchestrator.Shared.Model.Templates;
@@ -56,10 +55,12 @@ internal static class Lexer
 
     private static int Comment(string template, int open, int i, out bool trim)
     {
-        var end = template.IndexOf("*/", i, StringComparison.Ordinal);
+        var end = template.IndexOf("*/", template.IndexOf("/*", i, StringComparison.Ordinal) + 2, StringComparison.Ordinal);
         var close = end < 0 ? -1 : template.IndexOf("}}", end, StringComparison.Ordinal);
         if (close < 0)
             throw new TemplateException(open + 1, "the comment is not closed");
+        if (template.AsSpan((end + 2)..close).Trim() is not ("" or "-"))
+            throw new TemplateException(end + 3, "the action goes on after its comment");
         trim = template[close - 1] == '-';
         return close + 2;
     }
@@ -131,16 +132,27 @@ internal static class Lexer
                 text.Append(template[i]);
                 continue;
             }
-            i++;
-            text.Append(template[i] switch
-            {
-                'n' => '\n',
-                't' => '\t',
-                'r' => '\r',
-                '\\' or '"' or '\'' => template[i],
-                var c => throw new TemplateException(i, string.Create(CultureInfo.InvariantCulture, $"unknown escape '\\{c}'")),
-            });
+            i = Escape(template, i + 1, text);
         }
         throw new TemplateException(start + 1, "the string is not closed");
+    }
+
+    /// <summary>Appends the character of the escape whose letter is at this position. Returns the position of the escape's end.</summary>
+    private static int Escape(string template, int at, StringBuilder text)
+    {
+        var rest = template.AsSpan(at);
+        if ("abfnrtv\\\"'".IndexOf(rest[0], StringComparison.Ordinal) is >= 0 and var known)
+        {
+            text.Append("\a\b\f\n\r\t\v\\\"'"[known]);
+            return at;
+        }
+        var (first, length, radix) = rest[0] switch { 'x' => (1, 3, 16), 'u' => (1, 5, 16), 'U' => (1, 9, 16), _ => (0, 3, 8) };
+        var digits = rest.Length < length ? "" : rest[first..length].ToString();
+        if (digits.Length == 0 || !digits.All(c => radix == 8 ? c is >= '0' and <= '7' : char.IsAsciiHexDigit(c))
+            || !Rune.TryCreate(Convert.ToUInt32(digits, radix), out var rune))
+            throw new TemplateException(at, $"unknown escape '\\{rest[0]}'");
+        // In Go, the short forms are single bytes. Only those of ASCII are characters.
+        text.Append(length > 3 || rune.IsAscii ? rune.ToString() : throw new TemplateException(at, "write this character as \\uXXXX"));
+        return at + length - 1;
     }
 }

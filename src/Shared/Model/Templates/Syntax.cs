@@ -19,6 +19,9 @@ internal sealed record WithPart(Pipeline Value, IReadOnlyList<TemplatePart> Then
 internal sealed record RangePart(
     string? Key, string? Item, Pipeline Over, IReadOnlyList<TemplatePart> Body, IReadOnlyList<TemplatePart> Otherwise) : TemplatePart;
 
+/// <summary>A template's <c>break</c> or <c>continue</c> action, which ends this pass of the innermost <c>range</c>.</summary>
+internal sealed record JumpPart(bool IsBreak) : TemplatePart;
+
 /// <summary>A chain of template calls joined by <c>|</c>, each of which passes its value to the next.</summary>
 /// <param name="Into">The variable to which the value is assigned. The value is then not printed.</param>
 internal sealed record Pipeline(string? Into, IReadOnlyList<TemplateCall> Calls)

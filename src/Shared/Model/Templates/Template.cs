@@ -48,12 +48,14 @@ public sealed class Template
             return Text.ToString();
         }
 
-        private void Write(IReadOnlyList<TemplatePart> parts, object? dot)
+        /// <summary>Returns the <c>break</c> or <c>continue</c> that has ended the parts early, if any.</summary>
+        private JumpPart? Write(IReadOnlyList<TemplatePart> parts, object? dot)
         {
             var scope = variables.Count;
-            foreach (var part in parts)
+            JumpPart? jump = null;
+            for (var i = 0; i < parts.Count && jump is null; i++)
             {
-                switch (part)
+                switch (parts[i])
                 {
                     case TextPart text:
                         Text.Append(budget.Count(text.Text));
@@ -63,29 +65,39 @@ public sealed class Template
                         if (output.Value.Into is null)
                             Text.Append(budget.Count(escape(TemplateValues.Print(value))));
                         break;
-                    case IfPart choice:
-                        Write(TemplateValues.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot);
-                        break;
-                    case WithPart with:
-                        var inner = Value(with.Value, dot);
-                        if (TemplateValues.IsTrue(inner))
-                            Write(with.Then, inner);
-                        else
-                            Write(with.Otherwise, dot);
-                        break;
-                    case RangePart range:
-                        Range(range, dot);
+                    case var block:
+                        jump = WriteBlock(block, dot);
                         break;
                 }
             }
-            variables.RemoveRange(scope, variables.Count - scope);
+            EndScope(scope);
+            return jump;
         }
 
-        private void Range(RangePart range, object? dot)
+        /// <summary>A variable that the block's own pipeline declares ends with the block.</summary>
+        private JumpPart? WriteBlock(TemplatePart block, object? dot)
+        {
+            var scope = variables.Count;
+            var jump = block switch
+            {
+                IfPart choice => Write(TemplateValues.IsTrue(Value(choice.Condition, dot)) ? choice.Then : choice.Otherwise, dot),
+                WithPart with => Value(with.Value, dot) is var inner && TemplateValues.IsTrue(inner)
+                    ? Write(with.Then, inner)
+                    : Write(with.Otherwise, dot),
+                RangePart range => Range(range, dot),
+                JumpPart own => own,
+                _ => throw new System.Diagnostics.UnreachableException(),
+            };
+            EndScope(scope);
+            return jump;
+        }
+
+        private JumpPart? Range(RangePart range, object? dot)
         {
             var any = false;
             var over = Value(range.Over, dot);
-            foreach (var (key, item) in over is long count ? TemplateValues.Numbers(count) : TemplateValues.Items(over))
+            budget.Step(over is IReadOnlyDictionary<string, string> ? TemplateValues.Weight(over) : 0); // it is sorted before a break
+            foreach (var (key, item) in TemplateValues.Plain(over) is long n ? TemplateValues.Numbers(n) : TemplateValues.Items(over))
             {
                 any = true;
                 budget.Step();
@@ -94,12 +106,15 @@ public sealed class Template
                     variables.Add((range.Key, key));
                 if (range.Item is not null)
                     variables.Add((range.Item, item));
-                Write(range.Body, item);
-                variables.RemoveRange(scope, variables.Count - scope);
+                var jump = Write(range.Body, item);
+                EndScope(scope);
+                if (jump is { IsBreak: true })
+                    break;
             }
-            if (!any)
-                Write(range.Otherwise, dot);
+            return any ? null : Write(range.Otherwise, dot);
         }
+
+        private void EndScope(int scope) => variables.RemoveRange(scope, variables.Count - scope);
 
         private object? Value(Pipeline pipeline, object? dot)
         {

@@ -8,14 +8,15 @@ namespace Orchestrator.Shared.Model.Templates;
 /// <summary>The functions of Go's templates and of docker's (docker/cli, templates/templates.go).</summary>
 internal static class TemplateFunctions
 {
-    /// <summary>The limit for a width, a precision and a padding. Go's printf has the same.</summary>
-    internal const int MaxWidth = 1_000_000;
+    private const int Many = int.MaxValue;
 
-    internal static IReadOnlySet<string> Names { get; } = new HashSet<string>(StringComparer.Ordinal)
+    /// <summary>The functions, each with the fewest and the most arguments that it takes.</summary>
+    internal static IReadOnlyDictionary<string, (int Min, int Max)> Arities { get; } = new (string Names, int Min, int Max)[]
     {
-        "json", "join", "lower", "upper", "title", "split", "truncate", "pad", "len", "slice", "html", "js", "urlquery", "index", "and",
-        "or", "not", "eq", "ne", "lt", "le", "gt", "ge", "print", "println", "printf", "table",
-    };
+        ("html js urlquery print println table", 0, Many), ("json lower upper title len not", 1, 1), ("slice", 1, 3),
+        ("join index and or printf", 1, Many), ("split truncate ne lt le gt ge", 2, 2), ("eq", 2, Many), ("pad", 3, 3),
+    }.SelectMany(same => same.Names.Split(' '), (same, name) => (Name: name, Arity: (same.Min, same.Max)))
+        .ToDictionary(function => function.Name, function => function.Arity, StringComparer.Ordinal);
 
     internal static TemplateException Unknown(string name, int column) => new(column, $"function \"{name}\" not defined");
 
@@ -32,16 +33,16 @@ internal static class TemplateFunctions
             "join" => Join(At(a, 0), Text(1)),
             "lower" => Text(0).ToLowerInvariant(),
             "upper" => Text(0).ToUpperInvariant(),
-            "title" => CultureInfo.InvariantCulture.TextInfo.ToTitleCase(Text(0)),
+            "title" => Title(Text(0)),
             "split" => Split(Text(0), Text(1)),
             "truncate" =>
                 Text(0) is var text && Integer(1) is var length && text.Length > length ? text[..(int)Math.Max(0, length)] : Text(0),
             "pad" => Text(0).Length == 0 ? "" : Spaces(Integer(1)) + Text(0) + Spaces(Integer(2)),
             "len" => Length(At(a, 0)),
             "slice" => Slice(),
-            "html" => System.Net.WebUtility.HtmlEncode(string.Concat(a.Select(Print))),
-            "js" => string.Concat(string.Concat(a.Select(Print)).Select(EscapeForScript)),
-            "urlquery" => Uri.EscapeDataString(string.Concat(a.Select(Print))),
+            "html" => budget.Count(string.Concat(PrintAll().Select(EscapeForHtml))),
+            "js" => budget.Count(string.Concat(PrintAll().Select(EscapeForScript))),
+            "urlquery" => budget.Count(Uri.EscapeDataString(PrintAll()).Replace("%20", "+", StringComparison.Ordinal)),
             "index" => Index(a),
             "and" => a.FirstOrDefault(v => !TemplateValues.IsTrue(v), At(a, a.Length - 1)),
             "or" => a.FirstOrDefault(TemplateValues.IsTrue, At(a, a.Length - 1)),
@@ -52,9 +53,9 @@ internal static class TemplateFunctions
             "le" => Compare(At(a, 0), At(a, 1)) <= 0,
             "gt" => Compare(At(a, 0), At(a, 1)) > 0,
             "ge" => Compare(At(a, 0), At(a, 1)) >= 0,
-            "print" => string.Concat(a.Select((v, i) => (i > 0 && v is not string && a[i - 1] is not string ? " " : "") + Print(v))),
+            "print" => PrintAll(),
             "println" => string.Join(' ', a.Select(Print)) + "\n",
-            "printf" => Printf(Text(0), a[1..], column, budget),
+            "printf" => Printf.Format(Text(0), a[1..], column, budget),
             "table" => "",
             _ => throw Unknown(name, column),
         };
@@ -65,20 +66,21 @@ internal static class TemplateFunctions
 
         string Print(object? value) => budget.Count(TemplateValues.Print(value));
 
-        string Spaces(long count) => budget.Count(new string(' ', Width(count, column)));
+        string PrintAll() =>
+            string.Concat(a.Select((v, i) => (i > 0 && v is not string && a[i - 1] is not string ? " " : "") + Print(v)));
+
+        string Spaces(long count) => budget.Count(new string(' ', Printf.Width(count, column)));
 
         string Join(object? list, string separator) => string.Concat(
             TemplateValues.Items(list).Select((item, i) => (i == 0 ? "" : budget.Count(separator)) + Print(item.Item)));
 
         List<object?> Split(string source, string separator)
         {
-            budget.Step(separator.Length == 0 ? 0 : source.AsSpan().Count(separator));
-            return [.. source.Split(separator)];
+            budget.Step(separator.Length == 0 ? source.Length : source.AsSpan().Count(separator));
+            return separator.Length == 0 ? [.. source.EnumerateRunes().Select(rune => rune.ToString())] : [.. source.Split(separator)];
         }
 
-        string Text(int i) => i < a.Length
-            ? Print(a[i])
-            : throw new TemplateException(column, $"'{name}' needs {i + 1} arguments, not {a.Length}");
+        string Text(int i) => Print(At(a, i));
 
         long Integer(int i) => i < a.Length && a[i] is long number
             ? number
@@ -101,23 +103,25 @@ internal static class TemplateFunctions
         {
             var source = At(a, 0);
             var items = source is string ? null : TemplateValues.Items(source).Select(i => i.Item).ToList();
-            var count = items?.Count ?? Text(0).Length;
+            var bytes = items is null ? Encoding.UTF8.GetBytes(Text(0)) : []; // Go counts the bytes of a string
+            var count = items?.Count ?? bytes.Length;
             var from = a.Length > 1 ? Integer(1) : 0;
             var to = a.Length > 2 ? Integer(2) : count;
             if (from < 0 || to > count || from > to)
                 throw new TemplateException(column, $"slice {from}:{to} is out of range of {count}");
-            return items is null ? Text(0)[(int)from..(int)to] : items[(int)from..(int)to];
+            return items is null ? Encoding.UTF8.GetString(bytes.AsSpan((int)from..(int)to)) : items[(int)from..(int)to];
         }
 
         long Length(object? value) => value switch
         {
-            string text => text.Length,
+            string text => Encoding.UTF8.GetByteCount(text),
             null => 0,
             _ => TemplateValues.Items(value).Count(),
         };
 
         int Compare(object? left, object? right) => (left, right) switch
         {
+            (long x, long y) => x.CompareTo(y),
             (long or double, long or double) =>
                 Convert.ToDouble(left, CultureInfo.InvariantCulture).CompareTo(Convert.ToDouble(right, CultureInfo.InvariantCulture)),
             (string or bool or null, string or bool or null) =>
@@ -126,6 +130,20 @@ internal static class TemplateFunctions
         };
     }
 
+    /// <summary>As Go's strings.Title, it leaves the other letters of a word as they are.</summary>
+    private static string Title(string text) => string.Concat(
+        text.Select((c, i) => i > 0 && (char.IsLetterOrDigit(text[i - 1]) || text[i - 1] == '_') ? c : char.ToUpperInvariant(c)));
+
+    private static string EscapeForHtml(char c) => c switch
+    {
+        '<' => "&lt;",
+        '>' => "&gt;",
+        '&' => "&amp;",
+        '\'' => "&#39;",
+        '"' => "&#34;",
+        _ => c.ToString(),
+    };
+
     private static string EscapeForScript(char c) => c switch
     {
         '\\' or '\'' or '"' => $"\\{c}",
@@ -133,7 +151,7 @@ internal static class TemplateFunctions
         _ => c.ToString(),
     };
 
-    private static string Json(object? value)
+    internal static string Json(object? value)
     {
         using var stream = new MemoryStream();
         using (var writer = new Utf8JsonWriter(stream, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
@@ -189,59 +207,4 @@ internal static class TemplateFunctions
                 break;
         }
     }
-
-    private static string Printf(string format, object?[] arguments, int column, RenderBudget budget)
-    {
-        var text = new StringBuilder();
-        var next = 0;
-        for (var i = 0; i < format.Length; i++)
-        {
-            if (format[i] != '%' || i + 1 >= format.Length)
-            {
-                text.Append(format[i]);
-                continue;
-            }
-            var start = ++i;
-            while (i < format.Length && (char.IsAsciiDigit(format[i]) || format[i] is '-' or '.' or '+'))
-                i++;
-            if (i >= format.Length)
-                throw new TemplateException(column, "the format of printf ends inside a verb");
-            if (format[i] == '%')
-            {
-                text.Append('%');
-                continue;
-            }
-            if (next >= arguments.Length)
-                throw new TemplateException(column, $"printf has no value for %{format[i]}");
-            text.Append(budget.Count(Verb(format[i], format[start..i], arguments[next++], column)));
-        }
-        return text.ToString();
-    }
-
-    private static string Verb(char verb, string flags, object? value, int column)
-    {
-        var width = flags.TrimStart('-', '+', '0').Split('.');
-        var body = verb switch
-        {
-            's' or 'v' => TemplateValues.Print(value),
-            'q' => Json(TemplateValues.Print(value)),
-            'd' when value is long number => number.ToString(CultureInfo.InvariantCulture),
-            'd' when long.TryParse(value as string, out var parsed) => parsed.ToString(CultureInfo.InvariantCulture),
-            'f' when value is double or long => Convert.ToDouble(value, CultureInfo.InvariantCulture)
-                .ToString($"F{(width is [_, var digits] ? Width(digits, column) : 6)}", CultureInfo.InvariantCulture),
-            't' when value is bool => TemplateValues.Print(value),
-            'x' when value is long number => number.ToString("x", CultureInfo.InvariantCulture),
-            _ => throw new TemplateException(column, $"%{verb} cannot print {TemplateValues.Kind(value)}"),
-        };
-        var wide = Width(width[0], column);
-        return flags.StartsWith('-') ? body.PadRight(wide) : body.PadLeft(wide, flags.StartsWith('0') ? '0' : ' ');
-    }
-
-    /// <summary>A width or a precision of printf. No digits are 0.</summary>
-    private static int Width(string digits, int column) => digits.Length == 0 || !digits.All(char.IsAsciiDigit)
-        ? 0
-        : Width(long.TryParse(digits, CultureInfo.InvariantCulture, out var width) ? width : long.MaxValue, column);
-
-    private static int Width(long width, int column) =>
-        width is >= 0 and <= MaxWidth ? (int)width : throw new TemplateException(column, $"a width must be from 0 to {MaxWidth}");
 }

@@ -8,8 +8,12 @@ internal sealed class TemplateParser(List<Token> tokens)
     /// <summary>The limit for blocks and parentheses inside each other. Each <c>else if</c> is a level.</summary>
     internal const int MaxLevels = 1000;
 
+    /// <summary>The variables in scope, without those that only shadow another.</summary>
+    private readonly Stack<string> declared = new();
+    private readonly HashSet<string> variables = new(StringComparer.Ordinal) { "$" };
     private int at;
     private int level;
+    private int ranges;
 
     internal static IReadOnlyList<TemplatePart> Parse(string template)
     {
@@ -39,7 +43,14 @@ internal sealed class TemplateParser(List<Token> tokens)
                 ending = first;
                 return parts;
             }
-            parts.Add(first is { Kind: TokenKind.Word, Text: "if" or "range" or "with" } ? Nested(tokens[at++], Block) : Output());
+            parts.Add(first switch
+            {
+                { Kind: TokenKind.Word, Text: "if" or "range" or "with" } => Nested(tokens[at++], Block),
+                { Kind: TokenKind.Word, Text: "break" or "continue" } => Jump(tokens[at++]),
+                { Kind: TokenKind.Word, Text: "define" or "template" or "block" } word =>
+                    throw new TemplateException(word.Column, $"{{{{{word.Text}}}}} is not supported"),
+                _ => Output(),
+            });
         }
         ending = null;
         return parts;
@@ -61,40 +72,62 @@ internal sealed class TemplateParser(List<Token> tokens)
         return new OutputPart(value);
     }
 
+    private JumpPart Jump(Token word)
+    {
+        if (ranges == 0)
+            throw new TemplateException(word.Column, $"{{{{{word.Text}}}}} is outside of a {{{{range}}}}");
+        Close();
+        return new JumpPart(word.Text == "break");
+    }
+
     private TemplatePart Block(Token word)
     {
-        var variables = word.Text == "range" ? RangeVariables() : default;
+        var (scope, loops) = (declared.Count, word.Text == "range" ? 1 : 0);
+        var (key, item) = word.Text == "range" ? RangeVariables() : default;
         var value = Pipeline();
         Close();
+        Declare(key);
+        Declare(item);
+        ranges += loops;
         var body = Parts(out var ending);
-        IReadOnlyList<TemplatePart> otherwise = [];
+        ranges -= loops;
+        var otherwise = Otherwise(word, ending);
+        while (declared.Count > scope)
+            variables.Remove(declared.Pop());
+        return word.Text switch
+        {
+            "if" => new IfPart(value, body, otherwise),
+            "with" => new WithPart(value, body, otherwise),
+            _ => new RangePart(key, item, value, body, otherwise),
+        };
+    }
+
+    /// <summary>Reads the rest of a block after the word that has ended its body. A chained block shares the <c>end</c>.</summary>
+    private List<TemplatePart> Otherwise(Token word, Token? ending)
+    {
+        List<TemplatePart> parts = [];
         if (ending is { Text: "else" })
         {
-            if (Peek() is { Kind: TokenKind.Word, Text: "if" or "with" } chained)
-            {
-                at++;
-                otherwise = [Nested(chained, Block)];
-                ending = new Token(TokenKind.Word, "end", chained.Column);
-                return Make(word, variables, value, body, otherwise);
-            }
+            if (Peek() is { Kind: TokenKind.Word, Text: "if" or "with" })
+                return [Nested(tokens[at++], Block)];
             Close();
-            otherwise = Parts(out ending);
+            parts = Parts(out ending);
         }
         if (ending is not { Text: "end" })
             throw new TemplateException(word.Column, $"{{{{{word.Text}}}}} has no {{{{end}}}}");
         Close();
-        return Make(word, variables, value, body, otherwise);
+        return parts;
     }
 
-    private static TemplatePart Make(
-        Token word, (string? Key, string? Item) variables, Pipeline value, IReadOnlyList<TemplatePart> body,
-        IReadOnlyList<TemplatePart> otherwise) =>
-        word.Text switch
+    private void Declare(string? variable)
     {
-        "if" => new IfPart(value, body, otherwise),
-        "with" => new WithPart(value, body, otherwise),
-        _ => new RangePart(variables.Key, variables.Item, value, body, otherwise),
-    };
+        if (variable is not null && variables.Add(variable))
+            declared.Push(variable);
+    }
+
+    private string Declared(Token variable) => variables.Contains(variable.Text)
+        ? variable.Text
+        : throw new TemplateException(variable.Column, $"undefined variable '{variable.Text}'");
 
     /// <summary><c>$item :=</c> or <c>$key, $item :=</c>.</summary>
     private (string?, string?) RangeVariables()
@@ -119,7 +152,8 @@ internal sealed class TemplateParser(List<Token> tokens)
         var isReassignment = false;
         if (Peek() is { Kind: TokenKind.Variable } variable && Peek(1) is { Kind: TokenKind.Symbol, Text: ":=" or "=" })
         {
-            (into, isReassignment) = (variable.Text, Peek(1)?.Text == "=");
+            isReassignment = Peek(1)?.Text == "=";
+            into = isReassignment ? Declared(variable) : variable.Text;
             at += 2;
         }
         var calls = new List<TemplateCall> { Call() };
@@ -128,6 +162,7 @@ internal sealed class TemplateParser(List<Token> tokens)
             at++;
             calls.Add(Call());
         }
+        Declare(into);
         return new Pipeline(into, calls) { IsReassignment = isReassignment };
     }
 
@@ -146,7 +181,7 @@ internal sealed class TemplateParser(List<Token> tokens)
         {
             TokenKind.Field when token.Text == "." => new DotOperand(token.Column),
             TokenKind.Field => new DotOperand(token.Column) { Members = [(token.Text[1..], token.Column)] },
-            TokenKind.Variable => new VariableOperand(token.Text, token.Column),
+            TokenKind.Variable => new VariableOperand(Declared(token), token.Column),
             TokenKind.TextLiteral => new LiteralOperand(token.Text, token.Column),
             TokenKind.Number => Number(token),
             TokenKind.Word when token.Text is "true" or "false" => new LiteralOperand(token.Text == "true", token.Column),

@@ -42,6 +42,14 @@ public sealed class TemplateTests
     [InlineData("{{/* note */}}x", "x")]
     [InlineData("{{split \"a:b\" \":\"}}", "[a b]")]
     [InlineData("{{.None}} {{.Deep.Missing}}", "<no value> <no value>")]
+    [InlineData("{{printf `%.2s|%5.1s|%.0s|%.1q|%x` .Name .Name .Name .Name .Name}}", "we|    w||\"w\"|776562")]
+    [InlineData("{{printf `%05d|%+d|% d|%.3d|%x|%X|%-4d|%07.2f` -12 3 3 7 -255 255 1 -1.5}}", "-0012|+3| 3|007|-ff|FF|1   |-001.50")]
+    [InlineData("{{urlquery `a b+c`}} {{html `é\"<`}} {{title `hELLO ab-c`}}", "a+b%2Bc é&#34;&lt; HELLO Ab-C")]
+    [InlineData("{{len `é`}} {{slice `éa` 2}} {{split `ab` ``}} {{eq 9007199254740993 9007199254740992}}", "2 a [a b] false")]
+    [InlineData("{{range 9}}{{if eq . 1}}{{continue}}{{else if eq . 3}}{{break}}{{end}}{{.}}{{end}}{{range .N}}x{{end}}", "02xxx")]
+    [InlineData("{{range 2}}{{range 0}}{{else}}{{continue}}{{end}}x{{end}}{{range 2}}{{range 2}}{{break}}{{end}}y{{end}}", "yy")]
+    [InlineData("{{$x := 1}}{{if $x := 2}}{{$x}}{{end}}{{with $x := 3}}{{$x}}{{end}}{{$x}}", "231")]
+    [InlineData("{{\"\\x1b\\033\\u00e9\\a\"}}", "\u001b\u001bé\a")]
     public void Templates_behave_as_in_Go(string template, string expected) =>
         Assert.Equal(expected, Template.Parse(template).Render(Data));
 
@@ -81,6 +89,12 @@ public sealed class TemplateTests
     [InlineData("{{join .List}}", 3)]
     [InlineData("{{index .List 9}}", 3)]
     [InlineData("{{.Name | }}", 11)]
+    [InlineData("{{/* a */ .Name}}", 10)]
+    [InlineData("{{/*/}}", 1)]
+    [InlineData("{{break}}", 3)]
+    [InlineData("{{\"\\ud800\"}}", 4)]
+    [InlineData("{{\"\\x1\"}}", 4)]
+    [InlineData("{{printf `%99999999999999999999d` 1}}", 3)]
     public void An_error_is_reported_with_its_column(string template, int column)
     {
         var error = Assert.Throws<TemplateException>(() => Template.Parse(template).Render(Data));

@@ -41,6 +41,12 @@ public sealed class TaskTemplateTests
     [InlineData("{{with .Node}}{{.Slot}}{{end}}", "column 17: there is no field 'Slot'; the fields are ID, Hostname, Platform")]
     [InlineData("{{secret \"a\"}}", "column 3: function \"secret\" not defined")]
     [InlineData("{{if true}}", "column 3: {{if}} has no {{end}}")]
+    [InlineData("{{if true}}{{$x := 1}}{{end}}{{$x}}", "column 32: undefined variable '$x'")]
+    [InlineData("{{if false}}{{$x = 1}}{{end}}", "column 15: undefined variable '$x'")]
+    [InlineData("{{if eq .Task.Slot}}{{end}}", "column 6: wrong number of arguments for 'eq': 1")]
+    [InlineData("{{.Task.ID | upper .Task.Slot}}", "column 14: wrong number of arguments for 'upper': 2")]
+    [InlineData("{{.Task.ID .Task.Slot}}", "column 3: a value takes no arguments")]
+    [InlineData("{{define `a`}}{{end}}", "column 3: {{define}} is not supported")]
     public void A_mistake_in_any_branch_is_refused(string text, string problem) =>
         Assert.Equal($"the template '{text}' fails at {problem}", TaskTemplates.Check(text));
 
