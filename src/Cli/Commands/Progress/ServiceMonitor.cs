@@ -78,8 +78,10 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
         {
             var fault = wrong!.Status.PortMismatch!.Describe();
             var waited = now - wrongPortSince[service.Id];
+            var isHeldBack = wrong.Status.State == TaskState.Starting && service.UpdateStatus is { IsInProgress: true };
+            var subject = isHeldBack ? $"{progress.Name}: the new task" : progress.Name;
             return waited >= PortGrace && waited >= period
-                ? progress with { Outcome = ConvergenceState.Failed, Text = $"failed: {fault}", Reason = $"{progress.Name} {fault}" }
+                ? progress with { Outcome = ConvergenceState.Failed, Text = $"failed: {fault}", Reason = $"{subject} {fault}" }
                 : progress with { Outcome = ConvergenceState.Waiting, Text = $"started, but {fault}" };
         }
 

@@ -67,6 +67,14 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             && !reason.Contains(cause, StringComparison.Ordinal))
             reason += $": {cause}";
         await call.WarnAsync([reason]);
+        // A full disk or a missing folder is on one host.
+        if (culprit is { Status.State: TaskState.Rejected, NodeId.Value: { Length: > 0 } id })
+        {
+            var query = EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(null, ("id", id)))));
+            await call.WarnAsync((await ReadOptionalAsync<Node>(query, stop)).Where(node => node.Id == culprit.NodeId)
+                .Select(node => $"The node {ClusterSnapshot.NameOf(node)} rejected {service.Spec.Name}.{TaskSlotKey.From(culprit)}."));
+        }
+
         var image = (culprit?.Spec ?? service.Spec.TaskTemplate).ContainerSpec?.Image;
         if (image is not null && reason.Contains("No such image", StringComparison.Ordinal)
             && await FindSimilarImageAsync(CellFormat.Image(image, noTrunc: false), stop) is { } similar)

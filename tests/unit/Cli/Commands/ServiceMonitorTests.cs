@@ -130,7 +130,7 @@ public sealed class ServiceMonitorTests
         service = service with { UpdateStatus = new() { State = UpdateState.Updating } };
         var held = Running("a") with { Status = new() { State = TaskState.Starting, PortMismatch = WrongPort } };
         Assert.Equal(ConvergenceState.Waiting, At(0, held).Outcome);
-        Assert.Equal("web listens on 80/tcp, not on 8000/tcp", At(20, held).Reason);
+        Assert.Equal("web: the new task listens on 80/tcp, not on 8000/tcp", At(20, held).Reason);
     }
 
     [Fact]

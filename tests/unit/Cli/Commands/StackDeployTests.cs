@@ -93,6 +93,15 @@ public sealed class StackDeployTests
     }
 
     [Fact]
+    public async Task A_rejection_names_its_node()
+    {
+        await using var engine = await PausedUpdateAsync("No space left on device", "rejected");
+        engine.On("GET /nodes", """[{"ID":"node1","Spec":{},"Description":{"Hostname":"host2"}}]""");
+        var ran = await DeployAsync(engine);
+        Assert.Contains("device\nThe node host2 rejected hello_web.1.\n", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_dry_run_names_the_changed_keys_and_deploys_nothing()
     {
         static string Stack(string digest, string env) => $$"""
@@ -180,12 +189,12 @@ public sealed class StackDeployTests
 
     private static string Listed(string name) => $$"""{"ID":"{{name}}","Spec":{"Name":"{{name}}"} }""";
 
-    private static async Task<FakeEngine> PausedUpdateAsync(string error)
+    private static async Task<FakeEngine> PausedUpdateAsync(string error, string state = "failed")
     {
         var service = ListedService.Json.Replace(
             "\"Endpoint\"", """ "PreviousSpec":{},"UpdateStatus":{"State":"paused","Message":"update paused"},"Endpoint" """,
             StringComparison.Ordinal);
-        var task = ListedService.Task("failed", "shutdown", error)
+        var task = ListedService.Task(state, "shutdown", error)
             .Replace("\"Timestamp\"", """ "ContainerStatus":{"ContainerID":"c"},"Timestamp" """, StringComparison.Ordinal);
         return (await FakeEngine.StartAsync()).On("GET /services", "[]").On("GET /tasks", "[]")
             .On("GET /distribution/web:1/json", """{"Descriptor":{"digest":"sha256:1"}}""")
