@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Dispatch;
 

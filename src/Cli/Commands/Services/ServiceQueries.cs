@@ -31,6 +31,7 @@ internal static class ServiceQueries
             n => nodes.GetValueOrDefault(n)?.Description?.Hostname ?? n.Value);
         var troubled = nodes.Values.Where(n => n.Status.Conditions.Count > 0).ToList();
         return (rows, rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
-            .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled)));
+            .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled))
+            .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes)));
     }
 }

@@ -1,9 +1,7 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 
-namespace Orchestrator.Manager.Dispatch;
+namespace Orchestrator.Shared.Model.Rules;
 
 /// <summary>
 /// Finds the services behind a proxy that polls the API for their tasks' addresses, and the time that the proxy needs to notice a stop.
@@ -11,7 +9,7 @@ namespace Orchestrator.Manager.Dispatch;
 /// <remarks>
 /// The labels of a service decide. The proxy's calls cannot: Traefik lists the tasks of all services, also of those that it ignores.
 /// </remarks>
-internal sealed partial class PollingProxies
+public sealed partial class PollingProxies
 {
     private static readonly TimeSpan TraefikInterval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan CaddyInterval = TimeSpan.FromSeconds(30);
@@ -29,7 +27,7 @@ internal sealed partial class PollingProxies
     private readonly Dictionary<ServiceId, TimeSpan> intervals = [];
 
     /// <param name="spec">Null if the service was removed.</param>
-    internal void Set(ServiceId id, ServiceSpec? spec)
+    public void Set(ServiceId id, ServiceSpec? spec)
     {
         delays.Remove(id);
         intervals.Remove(id);
@@ -46,7 +44,7 @@ internal sealed partial class PollingProxies
     }
 
     /// <summary>A shorter interval than the default does not count: another Traefik may run outside the cluster's services.</summary>
-    internal TimeSpan DelayFor(ServiceId id) =>
+    public TimeSpan DelayFor(ServiceId id) =>
         delays.TryGetValue(id, out var delay) ? delay ?? (intervals.Values.Append(TraefikInterval).Max() + Margin) : TimeSpan.Zero;
 
     /// <summary>Traefik cannot route to a service without a label: it needs at least the port.</summary>

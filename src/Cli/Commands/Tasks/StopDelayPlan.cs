@@ -1,0 +1,30 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Tasks;
+
+/// <summary>Explains the tasks that still run after they were told to stop, because their service has a deregistration delay.</summary>
+internal static class StopDelayPlan
+{
+    /// <param name="services">All of the cluster: a proxy's own service may set the delay of the others.</param>
+    internal static IEnumerable<string> Explain(
+        IReadOnlyList<ServiceTask> tasks, IEnumerable<Service> services, IReadOnlyDictionary<NodeId, Node> nodes)
+    {
+        var running = tasks.Where(t => t.Status is { State: TaskState.Running, Err: null }
+            && nodes.GetValueOrDefault(t.NodeId)?.Status.State == NodeState.Ready).ToList();
+        var serving = running.Where(t => t.DesiredState == TaskState.Running).Select(t => t.ServiceId).ToHashSet();
+        var stopping = running.FindAll(
+            t => t is { DesiredState: >= TaskState.Shutdown, NetworksAttachments.Count: > 0 } && serving.Contains(t.ServiceId));
+        if (stopping.Count == 0)
+            yield break;
+        var proxies = new PollingProxies();
+        foreach (var service in services)
+            proxies.Set(service.Id, service.Spec);
+        foreach (var task in stopping.DistinctBy(t => t.ServiceId).Where(t => proxies.DelayFor(t.ServiceId) > TimeSpan.Zero))
+        {
+            var delay = HumanDuration.Format(proxies.DelayFor(task.ServiceId)).ToLowerInvariant();
+            yield return $"{task.ServiceName}: a task that has to stop runs on for {delay}, "
+                + $"so that a proxy that polls the API notices first. The label {DeregistrationDelay.Label} sets this time.";
+        }
+    }
+}
