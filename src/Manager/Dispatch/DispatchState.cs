@@ -182,6 +182,8 @@ internal sealed class DispatchState
     {
         var any = (task ?? old)!;
         Listening.Update(old, task);
+        foreach (var holder in VolumeHolders.ConcernedBy(state, old, task))
+            nodes.Find(holder.NodeId)?.Feed?.Mark(holder.Id, FeedParts.None);
         if (old is null || task is null || old.NetworksAttachments.Count + task.NetworksAttachments.Count > 0)
             Map.SetTask(state, any.ServiceId, any.Id, task);
 

@@ -145,6 +145,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         Task = dispatch.Specs.Pin(IsStopHeld(task) ? task with { DesiredState = TaskState.Running } : task),
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
         StopGracePeriod = task.IsLive ? null : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
+        HoldsVolumes = VolumeHolders.Includes(state, task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };
 }

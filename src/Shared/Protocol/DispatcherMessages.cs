@@ -110,6 +110,9 @@ public sealed record TaskAssignment
     /// <summary>For a task that has to stop: its service's present grace period, if that differs from the task's own.</summary>
     public TimeSpan? StopGracePeriod { get; init; }
 
+    /// <summary>The slot's next task is not prepared yet, perhaps has no node, and will need local volumes of this one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsVolumes { get; init; }
+
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
 }
 

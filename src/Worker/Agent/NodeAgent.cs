@@ -248,6 +248,7 @@ internal sealed class NodeAgent(
         TaskFailedException? refused = null;
         await work.TryAsync("taking on a task", async () =>
         {
+            executor.HoldVolumes(task);
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
                 await known.Runner.AssignAsync(task, how == TaskArrival.NeedsDrain, stop);

@@ -158,7 +158,8 @@ internal sealed class ContainerApi(EngineDependencies parts)
         foreach (var container in parts.Containers.List(new ContainerQuery { All = true }))
         {
             if (container.State is not (ContainerRunState.Created or ContainerRunState.Exited or ContainerRunState.Dead)
-                || (container.State == ContainerRunState.Created && container.Labels.ContainsKey(TaskLabels.TaskId)) // about to start
+                || (container.Labels.TryGetValue(TaskLabels.TaskId, out var task) // it, or its slot's next task, is about to start
+                    && (container.State == ContainerRunState.Created || parts.Containers.Claims.HasContainer(new(task))))
                 || container.Created > until.ToUnixTimeSeconds()
                 || !filters.Labels("label", container.Labels) || filters["label!"].Any(l => ApiFilters.HasLabel(container.Labels, l)))
             {

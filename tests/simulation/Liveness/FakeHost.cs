@@ -92,6 +92,10 @@ internal sealed class FakeHost : ITaskExecutor
     public Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop) =>
         images.Has(task.Task) ? Task.CompletedTask : images.FetchAsync(task.Task, () => RegistryAuth.Anonymous, report, stop);
 
+    public void HoldVolumes(TaskAssignment task)
+    {
+    }
+
     public void EndClaim(TaskAssignment task)
     {
         // Nobody prunes in the simulation.

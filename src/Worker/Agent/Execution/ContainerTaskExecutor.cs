@@ -105,6 +105,14 @@ internal sealed class ContainerTaskExecutor(
 
     public void EndClaim(TaskAssignment task) => containers.Claims.Remove(task.Task.Id);
 
+    public void HoldVolumes(TaskAssignment task)
+    {
+        if (task.HoldsVolumes)
+            containers.Claims.KeepContainer(task.Task.Id);
+        else
+            containers.Claims.ReleaseContainer(task.Task.Id);
+    }
+
     public async Task PrepareAsync(TaskAssignment task, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
@@ -295,6 +303,7 @@ internal sealed class ContainerTaskExecutor(
     {
         if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { } found)
             await RemoveAsync(found.Id, stop);
+        containers.Claims.ReleaseContainer(task.Task.Id);
         if (!OfService(task).Any())
             listened.TryRemove(task.Task.ServiceId, out _);
     }

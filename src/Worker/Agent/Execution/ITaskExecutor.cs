@@ -40,6 +40,9 @@ internal interface ITaskExecutor
     /// <summary>Lets prunes remove the task's image and volumes again. They are kept from <see cref="FetchImageAsync"/> on.</summary>
     void EndClaim(TaskAssignment task);
 
+    /// <summary>Keeps prunes from the task's container for as long as <see cref="TaskAssignment.HoldsVolumes"/> is set.</summary>
+    void HoldVolumes(TaskAssignment task);
+
     /// <summary>Creates the task's container unless it exists.</summary>
     /// <exception cref="TaskFailedException">The container cannot be created on this host.</exception>
     Task PrepareAsync(TaskAssignment task, CancellationToken stop);

@@ -102,6 +102,18 @@ public sealed partial class NodeAgentTests
     }
 
     [Fact]
+    public async Task The_container_of_a_task_that_holds_volumes_is_claimed_until_the_task_is_forgotten()
+    {
+        await using var node = new TestNode();
+        node.Manager.Send(complete: true, [TestNode.Assign(1)], TestNode.Table(1));
+        node.Manager.Send(complete: false, [TestNode.Assign(1, TaskState.Shutdown) with { HoldsVolumes = true }]);
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Shutdown, "it has ended");
+        Assert.True(node.Host.Containers.Claims.HasContainer(TestNode.Id(1)));
+        node.Manager.Send(complete: true, []);
+        await FakeHost.UntilAsync(() => !node.Host.Containers.Claims.HasContainer(TestNode.Id(1)), "the claim ends");
+    }
+
+    [Fact]
     public async Task Endpoints_are_applied_before_a_task_is_stopped()
     {
         await using var node = new TestNode();
@@ -287,7 +299,7 @@ public sealed partial class NodeAgentTests
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Shutdown, "it is shut down");
     }
 
-    private static FakeExec Ended(ExecLaunch launch, int code, string printed)
+    internal static FakeExec Ended(ExecLaunch launch, int code, string printed)
     {
         var exec = new FakeExec(launch);
         exec.Program.Output.Writer.AsStream().Write(System.Text.Encoding.UTF8.GetBytes(printed));
