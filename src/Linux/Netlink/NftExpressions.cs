@@ -180,23 +180,15 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     /// <param name="port">Null: unchanged.</param>
     public void BalanceTo(string map, uint mapId, int count, int? port)
     {
-        using (Expression("numgen"))
-        {
-            batch.AttributeBig32(1, Register);
-            batch.AttributeBig32(2, (uint)count);
-            batch.AttributeBig32(3, 0);
-            batch.AttributeBig32(4, 0);
-        }
-
-        using (Expression("lookup"))
-        {
-            batch.Attribute(1, map);
-            batch.AttributeBig32(2, Register);
-            batch.AttributeBig32(3, Register);
-            batch.AttributeBig32(4, mapId);
-        }
-
+        TakeNext(map, mapId, count);
         DestinationNat(port);
+    }
+
+    /// <summary>As <see cref="BalanceTo"/>, over a map whose values are an address and a port.</summary>
+    public void BalanceToEndpoints(string map, uint mapId, int count)
+    {
+        TakeNext(map, mapId, count);
+        DestinationNatFromRegister(hasPort: true);
     }
 
     /// <param name="address">The new destination.</param>
@@ -255,16 +247,40 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         }
     }
 
+    private void TakeNext(string map, uint mapId, int count)
+    {
+        using (Expression("numgen"))
+        {
+            batch.AttributeBig32(1, Register);
+            batch.AttributeBig32(2, (uint)count);
+            batch.AttributeBig32(3, 0);
+            batch.AttributeBig32(4, 0);
+        }
+
+        using (Expression("lookup"))
+        {
+            batch.Attribute(1, map);
+            batch.AttributeBig32(2, Register);
+            batch.AttributeBig32(3, Register);
+            batch.AttributeBig32(4, mapId);
+        }
+    }
+
     private void DestinationNat(int? port)
     {
         if (port is { } number)
             Immediate(SecondWord, [(byte)(number >> 8), (byte)number]);
+        DestinationNatFromRegister(hasPort: port is not null);
+    }
+
+    private void DestinationNatFromRegister(bool hasPort)
+    {
         using (Expression("nat"))
         {
             batch.AttributeBig32(1, 1);
             batch.AttributeBig32(2, 2);
             batch.AttributeBig32(3, Register);
-            if (port is not null)
+            if (hasPort)
                 batch.AttributeBig32(5, SecondWord);
         }
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -82,9 +83,10 @@ internal sealed class TaskFilter
             : tasks.Scan(); // the response has all tasks, or a filter without an index
     }
 
-    /// <summary>Whether the task was made from the service's present task template.</summary>
+    /// <summary>Whether the task was made from the service's present task template and target ports.</summary>
     private bool IsUpToDate(ServiceTask task) => state.Services.TryGetValue(task.ServiceId, out var service)
-        && (ReferenceEquals(service.Spec.TaskTemplate, task.Spec) || Digest(service.Spec.TaskTemplate) == Digest(task.Spec));
+        && (ReferenceEquals(service.Spec.TaskTemplate, task.Spec) || Digest(service.Spec.TaskTemplate) == Digest(task.Spec))
+        && !FormerTargets.AreUsedBy(service, task);
 
     private string Digest(TaskSpec spec) => digests.TryGetValue(spec, out var known) ? known : digests[spec] = ModelJson.Digest(spec);
 

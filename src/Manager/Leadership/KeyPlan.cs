@@ -119,6 +119,7 @@ internal static class KeyPlan
     private static bool ConcernsEverySlot(Service before, Service after) =>
         before.PendingDelete != after.PendingDelete || !ReferenceEquals(before.Spec.TaskTemplate, after.Spec.TaskTemplate)
         || !(before.Spec.EndpointSpec?.Ports ?? []).SequenceEqual(after.Spec.EndpointSpec?.Ports ?? [])
+        || !ReferenceEquals(before.FormerPorts, after.FormerPorts)
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryLabels.Effective(before.Spec) != CanaryLabels.Effective(after.Spec);

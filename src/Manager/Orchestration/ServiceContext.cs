@@ -19,6 +19,8 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     private (TaskSpec? Spec, DateTimeOffset? Time) otherNode;
     private bool? isAtTaskLimit;
+    private bool? servesNewestVersion;
+    private (ObjectVersion? Version, bool IsUsed)? formerTargets;
     private (bool IsKnown, ServiceTask? Task) stable;
 
     internal ClusterState State => state;
@@ -53,8 +55,12 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// limited to its canary, or no new task serves: a restart must not spread a version that may not work.
     /// </summary>
     private bool KeepsVersions => !service.Spec.Mode.IsJob && Has(ClusterCapabilities.ResumableUpdates)
-        && (IsPaused || Canary is not null || (!IsRollingBack
-            && !Index.Templates.Any(t => t.Tasks.Serving > 0 && ReferenceEquals(t.Template, service.Spec.TaskTemplate))));
+        && (IsPaused || Canary is not null || (!IsRollingBack && !ServesNewestVersion));
+
+    /// <summary>Tasks with a former target port may have the newest template, so then the counts by template do not tell.</summary>
+    private bool ServesNewestVersion => servesNewestVersion ??=
+        Index.Templates.Any(t => t.Tasks.Serving > 0 && ReferenceEquals(t.Template, service.Spec.TaskTemplate))
+        && (service.FormerPorts is null || state.Tasks.OfService(service.Id).Any(t => t.IsServing && HasNewestVersion(t)));
 
     /// <summary>A serving task of an old version, which new slots get while the update is paused or limited to its canary.</summary>
     internal ServiceTask? StableTask => (stable.IsKnown ? stable : stable = (true, FindStableTask())).Task;
@@ -123,7 +129,14 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     private IReadOnlyList<PortConfig> HostPorts => field ??= TaskSteps.HostPorts(service.Spec);
 
     private bool HasNewestVersion(ServiceTask task) =>
-        ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && task.HostPorts.SequenceEqual(HostPorts);
+        ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && task.HostPorts.SequenceEqual(HostPorts) && !HasFormerTarget(task);
+
+    private bool HasFormerTarget(ServiceTask task)
+    {
+        if (formerTargets is not { } known || known.Version != task.SpecVersion)
+            formerTargets = known = (task.SpecVersion, FormerTargets.AreUsedBy(service, task));
+        return known.IsUsed;
+    }
 
     /// <summary>An update takes the slots in their order, so the search passes only those that it has taken.</summary>
     private ServiceTask? FindStableTask()
@@ -134,7 +147,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
         // Of several old versions, the others may be canaries that were never promoted.
         var previous = old.Find(t => ReferenceEquals(t.Template, service.PreviousSpec?.TaskTemplate)).Template;
-        return old.Count == 0 ? null : state.Tasks.OfService(service.Id)
+        return old.Count == 0 && service.FormerPorts is null ? null : state.Tasks.OfService(service.Id)
             .FirstOrDefault(t => t.IsServing && !HasNewestVersion(t) && (previous is null || ReferenceEquals(t.Spec, previous)));
     }
 

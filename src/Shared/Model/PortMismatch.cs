@@ -18,8 +18,11 @@ public sealed record PortMismatch
     /// <summary>Every published port is closed.</summary>
     public bool IsTotal { get; init; }
 
-    /// <summary>The program has begun to listen, but on no published port. One that listens nowhere may only be slow to start.</summary>
-    [JsonIgnore] public bool IsWrongPort => IsTotal && Open.Count + LocalOnly.Count > 0;
+    /// <summary>An update has changed a closed port's target, and the program still listens on the former one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsOnFormerTarget { get; init; }
+
+    /// <summary>The program has begun to listen, but not where clients are sent. One that listens nowhere may only be slow.</summary>
+    [JsonIgnore] public bool IsWrongPort => IsOnFormerTarget || (IsTotal && Open.Count + LocalOnly.Count > 0);
 
     /// <summary>The mismatch as a predicate of the service or task: <c>listens on 80/tcp, not on 8000/tcp</c>.</summary>
     public string Describe() =>
@@ -27,7 +30,7 @@ public sealed record PortMismatch
         : Open.Count > 0 ? $"listens on {List(Open)}, not on {List(Closed)}"
         : $"does not listen on {List(Closed)}, nor on any other port";
 
-    public bool Equals(PortMismatch? other) => other is not null && IsTotal == other.IsTotal
+    public bool Equals(PortMismatch? other) => other is not null && (IsTotal, IsOnFormerTarget) == (other.IsTotal, other.IsOnFormerTarget)
         && Closed.SequenceEqual(other.Closed) && Open.SequenceEqual(other.Open) && LocalOnly.SequenceEqual(other.LocalOnly);
 
     public override int GetHashCode() => HashCode.Combine(IsTotal, Closed.Count, Open.Count, LocalOnly.Count);

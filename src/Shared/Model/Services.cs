@@ -30,6 +30,21 @@ public sealed record Service
     /// The nodes on which slots have their local volumes, where only deleted tasks had recorded that. Not in Docker's API.
     /// </summary>
     public IReadOnlyList<VolumeLocation> VolumeLocations { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// The target ports that tasks of earlier specs still have, those of each port oldest first. Null instead of an empty list. Not in
+    /// Docker's API.
+    /// </summary>
+    public IReadOnlyList<FormerPort>? FormerPorts { get; init; }
+}
+
+/// <summary>A port of the routing mesh with the target that it had before a change of the service's spec.</summary>
+public sealed record FormerPort
+{
+    public required PortConfig Port { get; init; }
+
+    /// <summary>The first spec version with another target.</summary>
+    public ulong UntilVersion { get; init; }
 }
 
 /// <summary>The node on which a slot last used local volumes.</summary>

@@ -151,6 +151,7 @@ public sealed record EndpointTable
 }
 
 /// <summary>A port published in mode <c>ingress</c> and the healthy tasks behind it.</summary>
+/// <remarks>While an update changes the target port, there is one entry for each target, with the tasks that have it.</remarks>
 public sealed record PublishedEndpoint
 {
     [JsonPropertyName("ServiceID")] public required ServiceId ServiceId { get; init; }
@@ -162,6 +163,13 @@ public sealed record PublishedEndpoint
     public string? HostIp { get; init; }
     /// <summary>Addresses without a prefix length.</summary>
     public IReadOnlyList<string> Backends { get; init => field = value ?? []; } = [];
+    /// <summary>The first spec version whose tasks have this target; null: all earlier ones have it too.</summary>
+    public ulong? SinceVersion { get; init; }
+    /// <summary>The first later spec version whose tasks have another target; null: this is the present target.</summary>
+    public ulong? UntilVersion { get; init; }
+
+    /// <summary>Whether this is the target of a task that was made from this version of the service's spec.</summary>
+    public bool AppliesTo(ObjectVersion? version) => (version?.Index ?? 0) is var index && !(index < SinceVersion || index >= UntilVersion);
 }
 
 /// <summary>A service's virtual address on a network, and its healthy tasks. Addresses have no prefix length.</summary>

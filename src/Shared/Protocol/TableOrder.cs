@@ -8,7 +8,8 @@ public static class TableOrder
 {
     public static IComparer<PublishedEndpoint> Ports { get; } = Comparer<PublishedEndpoint>.Create(static (a, b) =>
         a.ServiceId.CompareTo(b.ServiceId).Then(a.PublishedPort.CompareTo(b.PublishedPort)).Then(a.TargetPort.CompareTo(b.TargetPort))
-            .Then(string.CompareOrdinal(a.Protocol, b.Protocol)).Then(string.CompareOrdinal(a.HostIp, b.HostIp)));
+            .Then(string.CompareOrdinal(a.Protocol, b.Protocol)).Then(string.CompareOrdinal(a.HostIp, b.HostIp))
+            .Then(Nullable.Compare(a.UntilVersion, b.UntilVersion)));
 
     public static IComparer<NamedEndpoint> Names { get; } = Comparer<NamedEndpoint>.Create(static (a, b) =>
         a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Name, b.Name)));

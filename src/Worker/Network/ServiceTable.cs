@@ -47,7 +47,11 @@ public sealed record PublishedPort
 }
 
 /// <summary>One task that serves a published port.</summary>
-public sealed record Backend(IPAddress Address);
+public sealed record Backend(IPAddress Address)
+{
+    /// <summary>The task's port, if it is a former one; null: <see cref="PublishedPort.TargetPort"/>.</summary>
+    public int? TargetPort { get; init; }
+}
 
 /// <summary>A service's own address on a network, balanced over its backends; without a backend connections are refused.</summary>
 public sealed record VirtualAddress(string NetworkId, IPAddress Address, ImmutableArray<IPAddress> Backends);

@@ -37,6 +37,24 @@ public sealed class PublishedPortTests
     }
 
     [Fact]
+    public async Task Backends_with_different_target_ports_get_connections_in_turn()
+    {
+        await using var world = await NetworkWorld.CreateAsync();
+        await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
+        var (a, b) = (await world.ContainerAsync("a", "web"), await world.ContainerAsync("b", "web"));
+        await using var first = await NamespaceServer.StartAsync(a.NetnsPath, 8000, "a");
+        await using var second = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
+        var table = NetworkWorld.Table(1, 8080, 8000, PortProtocol.Tcp, a);
+        var port = table.Ports[0] with { Backends = table.Ports[0].Backends.Add(new(b.Endpoints[0].Address) { TargetPort = 80 }) };
+        await world.Networks.ApplyServicesAsync(table with { Ports = [port] }, default);
+
+        var responses = new HashSet<string>();
+        for (var i = 0; i < 4; i++)
+            responses.Add(await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
+        Assert.Equal(["a 198.51.100.2", "b 198.51.100.2"], responses.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task The_hosts_loopback_stays_closed_to_the_outside_and_to_containers()
     {
         await using var world = await NetworkWorld.CreateAsync();

@@ -83,7 +83,7 @@ internal sealed class RandomSpecs(SeededRandom random)
 
     private PortConfig Port() => random.Chance(50)
         ? new() { TargetPort = 80, PublishedPort = 9000, PublishMode = "host" }
-        : new() { TargetPort = 80, PublishedPort = Pick(0, 8000) };
+        : new() { TargetPort = Pick(80, 81), PublishedPort = Pick(0, 8000, 8000) };
 
     private ServiceDependency Dependency() => new()
     {

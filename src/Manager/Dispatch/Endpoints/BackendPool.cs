@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -11,6 +12,13 @@ internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyLi
 {
     /// <summary>The data addresses of <see cref="Hosts"/>, in ordinal order.</summary>
     internal IReadOnlyList<string> Peers { get; } = PeerList.From(Hosts).Addresses;
+
+    /// <summary>The spec version of each backend's task. Null unless a published port has several targets.</summary>
+    internal ILookup<string, ObjectVersion?>? Versions { get; init; }
+
+    /// <summary>The backends that have this target of a published port.</summary>
+    internal BackendSubset For(PublishedEndpoint port) =>
+        this with { Backends = [.. Backends.Where(address => Versions![address].Any(port.AppliesTo))] };
 }
 
 /// <summary>
@@ -66,7 +74,12 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
         return subsets[range] = new(
             Sort(tasks.Where(LeadsTo).SelectMany(t => Backends(t, state)).Select(PlacedTask.Plain), known?.Backends, StringComparer.Ordinal),
             Sort(routed.SelectMany(Routes), known?.Routes, TableOrder.Endpoints),
-            [.. routed.Select(task => task.Node).Distinct()]);
+            [.. routed.Select(task => task.Node).Distinct()])
+        {
+            Versions = !Ports.Any(port => port.UntilVersion is not null) ? null : tasks.Where(LeadsTo)
+                .SelectMany(task => Backends(task, state), (task, cidr) => (task.Id, Address: PlacedTask.Plain(cidr)))
+                .ToLookup(backend => backend.Address, backend => state.Tasks.Find(backend.Id)?.SpecVersion, StringComparer.Ordinal),
+        };
     }
 
     /// <summary>Keeps the instances of the former list, so that each node's comparison of the two versions is one of references.</summary>

@@ -13,8 +13,8 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
 {
     private readonly Dictionary<NetworkId, NetworkRows> rows = [];
     private readonly Dictionary<BackendPool, BackendSubset> subsets = [];
-    private readonly bool getsPortsOnOneAddress =
-        map.State.Nodes.GetValueOrDefault(node.Id) is not { } stored || ClusterCapabilities.PortsOnOneAddress.IsSupportedBy(stored);
+    private readonly bool getsPortsOnOneAddress = Supports(map, node, ClusterCapabilities.PortsOnOneAddress);
+    private readonly bool getsFormerTargets = Supports(map, node, ClusterCapabilities.TargetsByVersion);
 
     private RouteScope scope = new(null, []);
     private PeerPlan peers = PeerPlan.None;
@@ -51,6 +51,9 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
             : peers;
         return (isFirst || edits.HasEndpointChanges ? edits.ToChanges(map.State.Index) : null, CompareOverlay(nextPeers, edits));
     }
+
+    private static bool Supports(EndpointMap map, NodeEntry node, ClusterCapability capability) =>
+        map.State.Nodes.GetValueOrDefault(node.Id) is not { } stored || capability.IsSupportedBy(stored);
 
     private bool Uses(NetworkId id) => node.Networks.ContainsKey(id) && map.FindNetwork(id) is not null;
 
@@ -92,7 +95,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         subsets.Remove(pool, out var before);
         var now = isWanted ? subsets[pool] = pool.SubsetFor(node, map.State, map.Nodes.IsLarge) : null;
         if (!ReferenceEquals(before, now))
-            edits.CompareBackends(pool.Ports.Where(port => port.HostIp is null || getsPortsOnOneAddress), pool.Address, before, now);
+            CompareBackends(pool, before, now, edits);
         else if (ReferenceEquals(former, scope))
             return false;
         var (old, next) = (before?.Routes ?? [], now?.Routes ?? []);
@@ -103,6 +106,21 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         foreach (var route in (ReferenceEquals(former, scope) ? gained : next).Where(scope.NeedsPortRoute))
             edits.CountRoute(route, 1);
         return lost.Count + gained.Count > 0;
+    }
+
+    /// <summary>A node that knows only one target for a port gets the present one, with all backends.</summary>
+    private void CompareBackends(BackendPool pool, BackendSubset? before, BackendSubset? now, TableEdits edits)
+    {
+        var ports = pool.Ports.Where(port => port.HostIp is null || getsPortsOnOneAddress);
+        if (!getsFormerTargets || (now ?? before)?.Versions is null)
+        {
+            var present = ports.Where(port => port.UntilVersion is null).Select(port => port with { SinceVersion = null });
+            edits.CompareBackends(present, pool.Address, before, now);
+            return;
+        }
+
+        foreach (var same in ports.GroupBy(port => (port.SinceVersion, port.UntilVersion)))
+            edits.CompareBackends(same, null, before?.For(same.First()), now?.For(same.First()));
     }
 
     private OverlayChanges? CompareOverlay(PeerPlan next, TableEdits edits)

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -35,10 +36,10 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
 
     internal IReadOnlyList<PublishedEndpoint> Ports =>
     [
-        .. (service?.Endpoint.Ports ?? []).Where(p => p.PublishMode == "ingress").Select(p => new PublishedEndpoint
+        .. (service is null ? [] : FormerTargets.Ranges(service)).Select(p => new PublishedEndpoint
         {
-            ServiceId = Id, ServiceName = service!.Spec.Name, Protocol = p.Protocol, PublishedPort = p.PublishedPort,
-            TargetPort = p.TargetPort, HostIp = p.HostIp,
+            ServiceId = Id, ServiceName = service!.Spec.Name, Protocol = p.Port.Protocol, PublishedPort = p.Port.PublishedPort,
+            TargetPort = p.Port.TargetPort, HostIp = p.Port.HostIp, SinceVersion = p.Since, UntilVersion = p.Until,
         }).Distinct().Order(TableOrder.Ports),
     ];
 

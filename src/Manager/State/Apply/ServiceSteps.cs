@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -108,8 +109,11 @@ internal static class ServiceSteps
 
     internal static void SetUpdateStatus(Draft draft, SetUpdateStatus command)
     {
-        if (Current(draft, command.Id, command.SpecVersion) is { } service)
-            draft.Record(service with { UpdateStatus = UpdateSteps.KeepPromotion(service.UpdateStatus, command.Status) });
+        if (Current(draft, command.Id, command.SpecVersion) is not { } service)
+            return;
+        if (command.Status.IsCompleted && service.FormerPorts is not null)
+            service = service with { FormerPorts = FormerTargets.AfterUpdate(service, draft.Tasks.OfService(service.Id)) };
+        draft.Record(service with { UpdateStatus = UpdateSteps.KeepPromotion(service.UpdateStatus, command.Status) });
     }
 
     internal static void RollBack(Draft draft, RollBackService command)
@@ -120,6 +124,7 @@ internal static class ServiceSteps
             {
                 Spec = previous,
                 PreviousSpec = null,
+                FormerPorts = FormerPorts(draft, service, previous),
                 SpecVersion = draft.Version,
                 UpdateStatus = new() { State = UpdateState.RollbackStarted, StartedAt = draft.At, Message = command.Message },
             });
@@ -183,12 +188,18 @@ internal static class ServiceSteps
             Spec = spec with { TaskTemplate = template },
             PreviousSpec = continues || keepsPrevious ? service.PreviousSpec : service.Spec,
             SpecVersion = draft.Version,
+            FormerPorts = FormerPorts(draft, service, spec),
             UpdateStatus = spec.Mode.IsJob ? null : continues ? UpdateSteps.Continue(service, spec) : status,
             UpdatesPaused = service.UpdatesPaused && status is null, // a rollback does not wait
             // A job runs again when its template changes, which --force does, too. When only its counts change, the present run continues.
             JobStatus = isKept ? service.JobStatus : Run(draft, spec),
         });
     }
+
+    private static IReadOnlyList<FormerPort>? FormerPorts(Draft draft, Service service, ServiceSpec next) =>
+        draft.Has(ClusterCapabilities.FormerPorts)
+            ? FormerTargets.After(service, next, draft.Version.Index, draft.Tasks.OfService(service.Id))
+            : null;
 
     private static void GiveTemplate(Draft draft, ServiceId service, ServiceSpec spec)
     {

@@ -183,6 +183,15 @@ public static class ClusterCapabilities
         StoredMembers = ["Status.PortMismatch"],
     });
 
+    /// <summary>A changed target port of the routing mesh replaces the tasks, and the old ones keep the former target.</summary>
+    public static ClusterCapability FormerPorts { get; } = Add(new("a former target port", Release11, Managers)
+    {
+        StoredMembers = ["Service.FormerPorts"],
+    });
+
+    /// <summary>An older node sends a published port's connections to the same target port on all backends.</summary>
+    public static ClusterCapability TargetsByVersion { get; } = Add(new("several targets of a published port", Release11, OneNode));
+
     /// <summary>A command that is too large for one log entry is written in several.</summary>
     public static ClusterCapability CommandParts { get; } = Add(new("a change in several log entries", Release11, Managers)
     {

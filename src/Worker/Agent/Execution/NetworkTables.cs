@@ -28,16 +28,8 @@ internal static class NetworkTables
         Version = epoch + table.Version,
         Ports =
         [
-            .. table.Ports.Where(p => p.HostIp is null || AddressText.TryRead(p.HostIp, out _)).Select(p => new PublishedPort
-            {
-                ServiceId = p.ServiceId.Value,
-                ServiceName = p.ServiceName,
-                Protocol = From(p.Protocol),
-                Port = p.PublishedPort,
-                TargetPort = p.TargetPort,
-                HostIp = p.HostIp is null ? null : IPAddress.Parse(p.HostIp),
-                Backends = [.. Read(p.Backends).Select(b => new Backend(b))],
-            }),
+            .. table.Ports.Where(p => p.HostIp is null || AddressText.TryRead(p.HostIp, out _))
+                .GroupBy(p => (p.ServiceId, p.PublishedPort, p.Protocol, p.HostIp), (_, targets) => From([.. targets])),
         ],
         Names = [.. table.Names.Select(n => new ServiceName(n.NetworkId.Value, n.Name, [.. Read(n.Addresses)]))],
         VirtualAddresses =
@@ -86,6 +78,27 @@ internal static class NetworkTables
         table.Ports.SelectMany(p => p.HostIp is { } own ? p.Backends.Append(own) : p.Backends)
             .Concat(table.Names.SelectMany(n => n.Addresses)).Concat(table.VirtualAddresses.SelectMany(v => v.Backends.Append(v.Address)))
             .Where(a => !AddressText.TryRead(a, out _)).Distinct(StringComparer.Ordinal);
+
+    /// <param name="targets">The entries of one port: the present target, and former ones during an update.</param>
+    private static PublishedPort From(List<PublishedEndpoint> targets)
+    {
+        var port = targets.Find(p => p.UntilVersion is null) ?? targets[0];
+        return new()
+        {
+            ServiceId = port.ServiceId.Value,
+            ServiceName = port.ServiceName,
+            Protocol = From(port.Protocol),
+            Port = port.PublishedPort,
+            TargetPort = port.TargetPort,
+            HostIp = port.HostIp is null ? null : IPAddress.Parse(port.HostIp),
+            Backends =
+            [
+                .. targets.Where(p => p.UntilVersion is not null).Prepend(port).SelectMany(
+                    p => Read(p.Backends),
+                    (p, address) => new Backend(address) { TargetPort = p.TargetPort == port.TargetPort ? null : p.TargetPort }),
+            ],
+        };
+    }
 
     /// <summary>Skips invalid addresses, so that one of them does not cost the whole table: the addresses come from many nodes.</summary>
     private static IEnumerable<IPAddress> Read(IEnumerable<string> addresses) =>

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Tasks;
-using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent.Readiness;
 
@@ -15,8 +13,6 @@ internal readonly record struct PortScan(PortMismatch? Mismatch, IReadOnlyList<s
 /// <summary>Compares a task's published ports with those on which its program listens.</summary>
 internal static class PortMonitor
 {
-    private const int MaxReported = 16;
-
     /// <summary>A few tasks of a service are enough to show its ports. The others save the memory on every manager.</summary>
     private const int ReportingSlots = 3;
 
@@ -32,10 +28,11 @@ internal static class PortMonitor
         var closed = published.Except(open);
         var mismatch = closed.IsEmpty ? null : new PortMismatch
         {
-            Closed = Names(closed),
-            Open = Names(ReadinessPlan.StablePorts(open).Union(published.Intersect(open))),
-            LocalOnly = Names(closed.Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop))),
+            Closed = ReadinessPlan.Names(closed),
+            Open = ReadinessPlan.Names(ReadinessPlan.StablePorts(open).Union(published.Intersect(open))),
+            LocalOnly = ReadinessPlan.Names(closed.Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop))),
             IsTotal = closed.Count == published.Count,
+            IsOnFormerTarget = ReadinessPlan.ChangedTargets(task.Task, table).Any(c => closed.Contains(c.Own) && open.Contains(c.Former)),
         };
         return new(mismatch, task.Task.Slot <= ReportingSlots ? ReadinessPlan.Reported(open) : []);
     }
@@ -56,7 +53,8 @@ internal static class PortMonitor
     }
 
     /// <summary>
-    /// Reports each change of the mismatch. While all ports are open, it scans only when the service's ports change: that replaces no task.
+    /// Reports each change of the mismatch. While all ports are open, it scans only when the service's ports change: a port that is
+    /// published later replaces no task.
     /// </summary>
     /// <param name="known">The mismatch that was last reported.</param>
     internal static async Task WatchAsync(
@@ -79,7 +77,4 @@ internal static class PortMonitor
                 service, targets, known is null ? Timeout.InfiniteTimeSpan : delay, services.Time, stop);
         }
     }
-
-    private static IReadOnlyList<string> Names(ImmutableHashSet<ContainerPort> ports) =>
-        [.. ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol).Take(MaxReported).Select(p => p.ToString())];
 }

@@ -19,6 +19,7 @@ internal static class ReadinessPlan
     private const int FirstEphemeralPort = 32768;
 
     private const int MaxReported = 32;
+    private const int MaxListed = 16;
 
     private static readonly TimeSpan FirstScanDelay = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(1);
@@ -31,13 +32,22 @@ internal static class ReadinessPlan
     internal static bool HasClients(ServiceTask task) =>
         task.JobIteration is null && !task.NetworksAttachments.Any(a => a.Network?.Name is "host" or "none");
 
-    /// <summary>The target ports of everything that the service publishes.</summary>
+    /// <summary>The target ports of everything that the service publishes, as this task has them.</summary>
     internal static ImmutableHashSet<ContainerPort> Published(ServiceTask task, EndpointTable table) =>
     [
-        .. table.Ports.Where(p => p.ServiceId == task.ServiceId).Select(p => (p.Protocol, p.TargetPort))
-            .Concat(task.HostPorts.Select(p => (p.Protocol, p.TargetPort)))
-            .Select(p => new ContainerPort(NetworkTables.From(p.Protocol), p.TargetPort))
+        .. table.Ports.Where(p => p.ServiceId == task.ServiceId && p.AppliesTo(task.SpecVersion)).Select(Target)
+            .Concat(task.HostPorts.Select(p => new ContainerPort(NetworkTables.From(p.Protocol), p.TargetPort)))
             .Where(p => p.Protocol != PortProtocol.Sctp), // the kernel does not list the sockets that listen there
+    ];
+
+    /// <summary>The task's target ports that an update is changing, each with one that older tasks have for the same port.</summary>
+    internal static ImmutableArray<(ContainerPort Former, ContainerPort Own)> ChangedTargets(ServiceTask task, EndpointTable? table) =>
+    [
+        .. (table?.Ports ?? []).Where(p => p.SinceVersion is not null && p.ServiceId == task.ServiceId && p.AppliesTo(task.SpecVersion))
+            .Join(
+                (table?.Ports ?? []).Where(p => p.ServiceId == task.ServiceId && p.UntilVersion <= task.SpecVersion?.Index), Key, Key,
+                (own, former) => (Former: Target(former), Own: Target(own)))
+            .Where(change => change.Former != change.Own),
     ];
 
     /// <summary>
@@ -72,8 +82,7 @@ internal static class ReadinessPlan
         lastOpened is not { } opened || waited - opened < options.IdleListenTimeout;
 
     /// <summary>The ports as a task's status has them: in order, and not so many that they would fill the log.</summary>
-    internal static IReadOnlyList<string> Reported(ImmutableHashSet<ContainerPort> listened) =>
-        [.. InOrder(StablePorts(listened)).Take(MaxReported).Select(p => p.ToString())];
+    internal static IReadOnlyList<string> Reported(ImmutableHashSet<ContainerPort> listened) => Names(StablePorts(listened), MaxReported);
 
     /// <summary>Parses the ports that another node has reported. Invalid entries are skipped.</summary>
     internal static ImmutableHashSet<ContainerPort> Read(IReadOnlyList<string> reported) =>
@@ -94,11 +103,8 @@ internal static class ReadinessPlan
         [.. listened.Where(p => p.Port < FirstEphemeralPort)];
 
     /// <summary>The time until the next check: short compared with the time that the program has taken so far.</summary>
-    internal static TimeSpan PollInterval(TimeSpan waited)
-    {
-        var pause = waited / 8;
-        return pause < MinPollInterval ? MinPollInterval : pause > MaxPollInterval ? MaxPollInterval : pause;
-    }
+    internal static TimeSpan PollInterval(TimeSpan waited) =>
+        TimeSpan.FromTicks(Math.Clamp(waited.Ticks / 8, MinPollInterval.Ticks, MaxPollInterval.Ticks));
 
     /// <summary>
     /// Whether the program may still begin to listen. A program that uses no CPU and does not listen yet will hardly begin.
@@ -112,10 +118,19 @@ internal static class ReadinessPlan
     internal static TimeSpan IdleThreshold(AgentOptions options) => options.IdleListenTimeout / 2;
 
     /// <summary>The text that <c>service ps</c> shows for a waiting task.</summary>
-    internal static string WaitMessage(IEnumerable<ContainerPort> missing) => $"waiting for a program to listen on port {List(missing)}";
+    internal static string WaitMessage(IReadOnlyCollection<ContainerPort> missing) =>
+        $"waiting for a program to listen on port {List(missing)}";
 
-    internal static string List(IEnumerable<ContainerPort> ports) => string.Join(", ", InOrder(ports));
+    /// <summary>Shortened: a service can publish a range of thousands of ports, and every manager stores the text.</summary>
+    internal static string List(IReadOnlyCollection<ContainerPort> ports) =>
+        string.Join(", ", Names(ports, MaxListed))
+        + (ports.Count > MaxListed ? string.Create(CultureInfo.InvariantCulture, $" and {ports.Count - MaxListed} more") : "");
 
-    private static IEnumerable<ContainerPort> InOrder(IEnumerable<ContainerPort> ports) =>
-        ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol);
+    /// <summary>The lowest ports, in order.</summary>
+    internal static IReadOnlyList<string> Names(IEnumerable<ContainerPort> ports, int limit = MaxListed) =>
+        [.. ports.OrderBy(p => p.Port).ThenBy(p => p.Protocol).Take(limit).Select(p => p.ToString())];
+
+    private static (int, string, string?) Key(PublishedEndpoint port) => (port.PublishedPort, port.Protocol, port.HostIp);
+
+    private static ContainerPort Target(PublishedEndpoint port) => new(NetworkTables.From(port.Protocol), port.TargetPort);
 }

@@ -24,6 +24,9 @@ internal sealed record ReadinessUpdate(string? WaitReason, IReadOnlyList<string>
 internal sealed class ReadinessProbe(
     TaskRunnerServices services, TaskAssignment task, ImmutableHashSet<ContainerPort> expectedPorts, TimeSpan before)
 {
+    /// <summary>The time between two looks at a task that is held back on a wrong port.</summary>
+    internal static readonly TimeSpan WrongPortInterval = TimeSpan.FromMilliseconds(500);
+
     /// <summary>A shorter wait is not reported: the managers would store two states of the task where one is enough.</summary>
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
 
@@ -32,6 +35,7 @@ internal sealed class ReadinessProbe(
     private TimeSpan lastBusy;
     private TimeSpan? lastOpened;
     private int openCount;
+    private (IReadOnlyList<PublishedEndpoint>? From, ImmutableHashSet<ContainerPort>? Ports) known;
 
     private TimeSpan Waited => before + services.Time.GetElapsedTime(began);
 
@@ -44,6 +48,9 @@ internal sealed class ReadinessProbe(
         var expectedPorts = ReadinessPlan.NeedsSiblingPorts(task.Task, services.Endpoints())
             ? await ExpectedPortsAsync(services, task, stop)
             : [];
+        // The program is expected to follow a target port that the other tasks have open.
+        expectedPorts = expectedPorts.Union(
+            ReadinessPlan.ChangedTargets(task.Task, services.Endpoints()).Where(c => expectedPorts.Contains(c.Former)).Select(c => c.Own));
         var age = services.Time.GetUtcNow() - started;
         var watch = new ReadinessProbe(services, task, expectedPorts, age > TimeSpan.Zero ? age : TimeSpan.Zero);
         return watch.Published() is { IsEmpty: true } && expectedPorts.IsEmpty ? null : watch;
@@ -82,7 +89,7 @@ internal sealed class ReadinessProbe(
             if (missing is { IsEmpty: false } && await PortMonitor.FindRegressionAsync(services, task, stop) is { } mismatch)
             {
                 yield return new(mismatch.Describe(), []) { Mismatch = mismatch };
-                await Task.Delay(ReportDelay, services.Time, stop);
+                await Task.Delay(WrongPortInterval, services.Time, stop);
                 continue;
             }
 
@@ -102,6 +109,11 @@ internal sealed class ReadinessProbe(
     }
 
     /// <summary>Read at every check, because the service's ports may change during the wait. Null: no manager has sent them yet.</summary>
-    private ImmutableHashSet<ContainerPort>? Published() =>
-        services.Endpoints() is { } table ? ReadinessPlan.Published(task.Task, table) : null;
+    private ImmutableHashSet<ContainerPort>? Published()
+    {
+        // The first checks are a millisecond apart, and the table has the ports of all services.
+        if (services.Endpoints() is { } table && !ReferenceEquals(table.Ports, known.From))
+            known = (table.Ports, ReadinessPlan.Published(task.Task, table));
+        return known.Ports;
+    }
 }

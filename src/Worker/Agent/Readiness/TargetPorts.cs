@@ -15,7 +15,7 @@ internal sealed class TargetPorts
     internal void Set(EndpointTable table)
     {
         var next = table.Ports.Select(p => (Service: p.ServiceId, p.Protocol, Port: p.TargetPort));
-        if (next.SequenceEqual(all))
+        if (byService is not null && next.SequenceEqual(all))
             return;
         all = [.. next];
         byService = all.ToLookup(p => p.Service, p => (p.Protocol, p.Port));
@@ -23,6 +23,8 @@ internal sealed class TargetPorts
     }
 
     internal IReadOnlyList<(string Protocol, int Port)> For(ServiceId service) => [.. byService?[service] ?? []];
+
+    internal Task WaitForFirstTableAsync(CancellationToken stop) => changed.UntilAsync(() => byService, stop);
 
     /// <summary>Waits until the service's target ports differ from <paramref name="known"/>, or until the time is over.</summary>
     internal async Task WaitForChangeAsync(

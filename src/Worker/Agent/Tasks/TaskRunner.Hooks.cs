@@ -72,6 +72,15 @@ internal sealed partial class TaskRunner
         running.Stop.Dispose();
     }
 
+    private async Task StopAsync(CancellationToken stop)
+    {
+        if (drains && status.State == TaskState.Running)
+            await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
+        drains = false;
+        var container = await StopContainerAsync(stop);
+        await ReportAsync(Status(TaskState.Shutdown, "shutdown") with { ContainerStatus = container ?? status.ContainerStatus }, stop);
+    }
+
     /// <summary>
     /// Runs the pre_stop hooks, then stops the container with its signal or by a kill, all within the task's grace period.
     /// </summary>

@@ -124,6 +124,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 await ReportAsync(TaskState.Starting, "starting", stop);
                 break;
             case TaskAction.Start:
+                if (mismatch is { IsWrongPort: true }) // the last daemon has held it back, and only the table can tell whether to go on
+                    await services.Targets.WaitForFirstTableAsync(stop);
                 await AttemptAsync(async () =>
                 {
                     var start = await services.Executor.StartAsync(assignment, stop);
@@ -156,8 +158,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 await ReportStartAsync(status.ContainerStatus, stop);
                 break;
             case TaskAction.Run:
-                await services.Work.TryAsync($"comparing the ports of task {Id}", () => ScanPortsAsync(stop), stop);
-                await ReportAsync(TaskState.Running, "started", stop);
+                await ReportRunningAsync(stop);
                 break;
             case TaskAction.Fail:
                 await FailAsync(stop);
@@ -179,7 +180,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     /// <summary>Reports that the container has started. The task runs at once if there is nothing to wait for.</summary>
     private ValueTask<bool> ReportStartAsync(TaskContainerStatus? container, CancellationToken stop)
     {
-        var runs = hookState == HookState.Done && health.State is HealthState.Unchecked or HealthState.Healthy && listening is null;
+        var runs = hookState == HookState.Done && health.State is HealthState.Unchecked or HealthState.Healthy && listening is null
+            && ReadinessPlan.ChangedTargets(assignment.Task, services.Endpoints()).IsEmpty;
         var next = runs
             ? Status(TaskState.Running, "started")
             : Status(TaskState.Starting, hookState == HookState.Done ? "starting" : "running post_start hooks");
@@ -212,15 +214,6 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         {
             services.Slots.Release();
         }
-    }
-
-    private async Task StopAsync(CancellationToken stop)
-    {
-        if (drains && status.State == TaskState.Running)
-            await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
-        drains = false;
-        var container = await StopContainerAsync(stop);
-        await ReportAsync(Status(TaskState.Shutdown, "shutdown") with { ContainerStatus = container ?? status.ContainerStatus }, stop);
     }
 
     /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
@@ -285,11 +278,23 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         }, stop);
     }
 
-    private async Task ScanPortsAsync(CancellationToken stop)
+    /// <summary>A program that has not followed its target port would refuse clients, even if it is healthy. It stays starting.</summary>
+    private async Task ReportRunningAsync(CancellationToken stop)
     {
-        mismatch = null;
-        (mismatch, var open) = await PortMonitor.ScanAsync(services, assignment, stop);
-        listens = listens.Count > 0 ? listens : open;
+        var scan = new PortScan(null, []);
+        await services.Work.TryAsync(
+            $"comparing the ports of task {Id}", async () => scan = await PortMonitor.ScanAsync(services, assignment, stop), stop);
+        mismatch = scan.Mismatch;
+        if (mismatch is not { IsOnFormerTarget: true })
+        {
+            listens = listens.Count > 0 ? listens : scan.Listens;
+            await ReportAsync(TaskState.Running, "started", stop);
+            return;
+        }
+
+        if (mismatch != status.PortMismatch || status.AwaitsListener)
+            await ReportAsync(Status(TaskState.Starting, "starting") with { Err = mismatch.Describe() }, stop);
+        await Task.Delay(ReadinessProbe.WrongPortInterval, services.Time, stop);
     }
 
     private Task WatchPortsAsync(CancellationToken stop) => services.Work.UntilDoneAsync(
@@ -358,8 +363,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private ValueTask<bool> ReportAsync(ServiceTaskStatus next, CancellationToken stop)
     {
         status = next;
-        // The other states last milliseconds and can be read from the container again. Only the progress of its hooks cannot.
-        if (next.State is TaskState.Ready or TaskState.Running || next.State.IsTerminal() || Hooks.PostStart.Count > 0)
+        // The other states last milliseconds and can be read from the container again. Its hooks and a wrong port cannot.
+        if (next.State is TaskState.Ready or TaskState.Running || next.State.IsTerminal() || Hooks.PostStart.Count > 0
+            || next.PortMismatch is not null)
             services.Records.Save(Current());
         if (next.Err is { } reason)
             services.Log.TaskEnded(Id, TaskContainerPlan.NameOf(assignment.Task), next.State, reason);

@@ -320,14 +320,16 @@ internal static class RuleSet
             Action<NftExpressions>? match = target.HostIp is { } ip ? rule => rule.DestinationIn(new IPNetwork(ip, 32)) : null;
             if (target.Backends.IsEmpty)
                 continue;
-            if (target.Backends.Length > 1)
+            if (target.BackendPorts.Length > 1)
+                batch.AddBalanceRule(Chain(port), [.. target.Backends.Zip(target.BackendPorts, (a, p) => new IPEndPoint(a, p))], match);
+            else if (target.Backends.Length > 1)
                 batch.AddBalanceRule(Chain(port), target.Backends, target.TargetPort, match);
             // Also after the balancing rule: a packet that the old rules process while a transaction commits finds their map already empty.
             // Without this rule it would reach the socket that reserves the port.
             batch.AddRule(Chain(port), rule =>
             {
                 match?.Invoke(rule);
-                rule.RewriteTo(target.Backends[0], target.TargetPort);
+                rule.RewriteTo(target.Backends[0], target.BackendPorts.FirstOrDefault(target.TargetPort));
             });
         }
     }

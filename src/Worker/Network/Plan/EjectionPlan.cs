@@ -46,11 +46,9 @@ internal sealed record EjectionPlan(ImmutableDictionary<IPAddress, Ejection> Kno
         silent.IsEmpty ? services : services with
     {
         Ports = [.. services.Ports.Select(
-            port => port with
-            {
-                Backends = [.. WithoutEjected([.. port.Backends.Select(backend => backend.Address)], silent)
-                    .Select(address => new Backend(address))],
-            })],
+            port => port.Backends.RemoveAll(backend => silent.Contains(backend.Address)) is { IsEmpty: false } left
+                ? port with { Backends = left }
+                : port)],
         Names = [.. services.Names.Select(name => name with { Addresses = WithoutEjected(name.Addresses, silent) })],
         VirtualAddresses = WithoutEjected(services.VirtualAddresses, silent),
     };

@@ -15,8 +15,17 @@ internal readonly record struct HostPort(PortProtocol Protocol, int Port) : ICom
 /// <summary>The destination of connections to a host port. A null <paramref name="HostIp"/> means every local address.</summary>
 internal sealed record PortTarget(IPAddress? HostIp, int TargetPort, ImmutableArray<IPAddress> Backends)
 {
+    /// <summary>The port of each backend. Empty if all have <see cref="TargetPort"/>.</summary>
+    internal ImmutableArray<int> BackendPorts { get; init; } = [];
+
+    internal static PortTarget From(PublishedPort port) => new(port.HostIp, port.TargetPort, [.. port.Backends.Select(b => b.Address)])
+    {
+        BackendPorts = port.Backends.All(b => b.TargetPort is null) ? [] : [.. port.Backends.Select(b => b.TargetPort ?? port.TargetPort)],
+    };
+
     public bool Equals(PortTarget? other)
-        => other is not null && Equals(HostIp, other.HostIp) && TargetPort == other.TargetPort && Backends.SequenceEqual(other.Backends);
+        => other is not null && Equals(HostIp, other.HostIp) && TargetPort == other.TargetPort && Backends.SequenceEqual(other.Backends)
+            && BackendPorts.SequenceEqual(other.BackendPorts);
 
     public override int GetHashCode() => HashCode.Combine(HostIp, TargetPort, Backends.Length);
 }
@@ -62,7 +71,7 @@ internal sealed record PortForwardingPlan(
         {
             var targets = Targets(new HostPort(service.Protocol, service.Port));
             if (!targets.Exists(target => Equals(target.HostIp, service.HostIp)))
-                targets.Add(new PortTarget(service.HostIp, service.TargetPort, [.. service.Backends.Select(backend => backend.Address)]));
+                targets.Add(PortTarget.From(service));
         }
 
         return ports.ToImmutableSortedDictionary(

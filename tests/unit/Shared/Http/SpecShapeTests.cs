@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 public sealed class SpecShapeTests
 {
     [Theory]
-    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations UpdatesPaused")]
+    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations UpdatesPaused FormerPorts")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),

@@ -49,6 +49,16 @@ public sealed class PortForwardingPlanTests
     }
 
     [Fact]
+    public void A_backend_keeps_its_own_port_when_another_is_ejected_and_a_change_of_it_replaces_the_rule()
+    {
+        var port = Service(80) with { Backends = [new(A), new(B) { TargetPort = 81 }] };
+        var left = EjectionPlan.WithoutEjected(new ServiceTable { Version = 1, Ports = [port] }, [A]);
+        Assert.Equal(81, Assert.Single(PortTarget.From(left.Ports[0]).BackendPorts));
+        Assert.Single(
+            PortForwardingPlan.Diff(PortForwardingPlan.Desired([], [Service(80, A, B)]), PortForwardingPlan.Desired([], [port])).Replace);
+    }
+
+    [Fact]
     public void Tcp_and_udp_of_one_number_are_two_ports()
     {
         var ports = PortForwardingPlan.Desired([], [Service(80, A), Service(80, B) with { Protocol = PortProtocol.Udp }]);
