@@ -55,7 +55,8 @@ internal static class ScalePlan
 
         // One task of the old version stays during a canary or a pause. Without it, all slots that are added would get the new version.
         if (context.StableTask is { } stable && order.FindLast(slot => slot.Worth == order[^1].Worth
-            && new Slot(context, slot.Id).Live.Any(t => t.IsServing && ReferenceEquals(t.Spec, stable.Spec))) is { } kept)
+            && new Slot(context, slot.Id).Live.Any(t => t.IsServing && ReferenceEquals(t.Spec, stable.Spec) && !context.IsUpToDate(t)))
+            is { } kept)
             order.Remove(kept);
         return order.Select(slot => slot.Id).Take(Excess(context));
 

@@ -63,7 +63,8 @@ internal static class UpdateSteps
 
         // An update for a dependency's restart, or for a node that is back, is of a version that served before it.
         return isUnproven && !(tasks.Serving > 0 && draft.Tasks.OfService(service.Id)
-            .Any(t => t.IsServing && ReferenceEquals(t.Spec, template) && t.CreatedAt < status.StartedAt));
+            .Any(t => t.IsServing && ReferenceEquals(t.Spec, template) && t.CreatedAt < status.StartedAt
+                && !FormerTargets.AreUsedBy(service, t)));
     }
 
     /// <summary>

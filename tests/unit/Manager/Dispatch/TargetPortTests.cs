@@ -77,6 +77,14 @@ public sealed class TargetPortTests
     }
 
     [Fact]
+    public void A_rollback_skips_a_target_that_was_never_promoted()
+    {
+        BeginCanary(8000);
+        web.Send(spec => To(9000, spec));
+        Assert.Equal(80, web.Service.PreviousSpec!.EndpointSpec!.Ports[0].TargetPort);
+    }
+
+    [Fact]
     public void While_no_task_serves_on_the_new_target_a_restart_keeps_the_former_one()
     {
         web.Send(spec => To(8000, spec));
