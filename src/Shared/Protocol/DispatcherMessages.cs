@@ -110,6 +110,9 @@ public sealed record TaskAssignment
     /// <summary>For a task that has to stop: its service's present grace period, if that differs from the task's own.</summary>
     public TimeSpan? StopGracePeriod { get; init; }
 
+    /// <summary>The slot's next task is not prepared yet, perhaps has no node, and will need local volumes of this one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsVolumes { get; init; }
+
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
 }
 
@@ -148,6 +151,7 @@ public sealed record EndpointTable
 }
 
 /// <summary>A port published in mode <c>ingress</c> and the healthy tasks behind it.</summary>
+/// <remarks>While an update changes the target port, there is one entry for each target, with the tasks that have it.</remarks>
 public sealed record PublishedEndpoint
 {
     [JsonPropertyName("ServiceID")] public required ServiceId ServiceId { get; init; }
@@ -159,6 +163,13 @@ public sealed record PublishedEndpoint
     public string? HostIp { get; init; }
     /// <summary>Addresses without a prefix length.</summary>
     public IReadOnlyList<string> Backends { get; init => field = value ?? []; } = [];
+    /// <summary>The first spec version whose tasks have this target; null: all earlier ones have it too.</summary>
+    public ulong? SinceVersion { get; init; }
+    /// <summary>The first later spec version whose tasks have another target; null: this is the present target.</summary>
+    public ulong? UntilVersion { get; init; }
+
+    /// <summary>Whether this is the target of a task that was made from this version of the service's spec.</summary>
+    public bool AppliesTo(ObjectVersion? version) => (version?.Index ?? 0) is var index && !(index < SinceVersion || index >= UntilVersion);
 }
 
 /// <summary>A service's virtual address on a network, and its healthy tasks. Addresses have no prefix length.</summary>
