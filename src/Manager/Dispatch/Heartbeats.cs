@@ -62,8 +62,7 @@ internal sealed class Heartbeats
     /// <summary>See <see cref="Shared.Protocol.HeartbeatReply.Spread"/>.</summary>
     internal static TimeSpan Spread(int nodes) => nodes <= MaxPerSecond ? TimeSpan.Zero : Period(TimeSpan.Zero, nodes);
 
-    internal TimeSpan? Next => extension + (byDeadline.Count == 0 ? (awaited.Count == 0 ? null : graceEnd)
-        : awaited.Count > 0 && graceEnd < byDeadline.Min.Deadline ? graceEnd : byDeadline.Min.Deadline);
+    internal TimeSpan? Next => extension + (awaited.Count > 0 ? graceEnd : byDeadline.Count > 0 ? byDeadline.Min.Deadline : null);
 
     /// <summary>Begins a term, in which these nodes have until then to open a session.</summary>
     internal void Begin(IEnumerable<NodeId> nodes, TimeSpan until)
@@ -93,16 +92,16 @@ internal sealed class Heartbeats
             Set(node, until);
     }
 
-    /// <summary>Removes and returns the nodes whose time is over, in the order of their ids.</summary>
+    /// <summary>
+    /// Removes and returns the nodes whose time is over, in the order of their ids. There are none in the grace period: a node that loses
+    /// its new session has to compete with all that still wait for theirs.
+    /// </summary>
     internal IReadOnlyList<NodeId> TakeLate(TimeSpan now)
     {
-        var late = new List<NodeId>();
-        if (awaited.Count > 0 && graceEnd + extension <= now)
-        {
-            late.AddRange(awaited);
-            awaited.Clear();
-        }
-
+        if (awaited.Count > 0 && now < graceEnd + extension)
+            return [];
+        List<NodeId> late = [.. awaited];
+        awaited.Clear();
         while (byDeadline.Count > 0 && byDeadline.Min is var first && first.Deadline + extension <= now)
         {
             byDeadline.Remove(first);

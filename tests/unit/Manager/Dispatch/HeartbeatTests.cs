@@ -67,6 +67,17 @@ public sealed class HeartbeatTests
     }
 
     [Fact]
+    public void A_node_that_loses_its_new_session_is_not_down_while_others_still_wait_for_theirs()
+    {
+        heartbeats.Begin([new("a"), new("b"), new("c")], Second * 6);
+        heartbeats.Heard(new("a"), Second, Second);
+        heartbeats.Heard(new("b"), Second, Second);
+        Assert.Empty(heartbeats.TakeLate(Second * 5));
+        heartbeats.Heard(new("a"), Second * 5, Second);
+        Assert.Equal([new NodeId("b"), new NodeId("c")], heartbeats.TakeLate(Second * 6));
+    }
+
+    [Fact]
     public void Only_a_large_cluster_spreads_its_search_for_a_leader_and_has_time_for_it()
     {
         Assert.Equal((TimeSpan.Zero, Second * 6), (Heartbeats.Spread(100), Heartbeats.Grace(Second, 100)));
