@@ -11,7 +11,7 @@ namespace Orchestrator.Tests.Bench.Scale.Day;
 /// </summary>
 internal sealed class DayRun(LoopbackManagers managers, Fleet fleet, ScaleOptions options)
 {
-    private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ListInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ConvergenceTimeout = TimeSpan.FromMinutes(2);
 
