@@ -107,5 +107,6 @@ internal sealed class PeerPlan
     }
 
     private (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) WithoutOwn(
-        IReadOnlyList<string> some, IReadOnlyList<PeerKey> keyed) => ([.. some.Where(peer => peer != own)], [.. keyed.Where(key => key.Peer != own)]);
+        IReadOnlyList<string> some, IReadOnlyList<PeerKey> keyed) =>
+        ([.. some.Where(peer => peer != own)], [.. keyed.Where(key => key.Peer != own)]);
 }
