@@ -45,6 +45,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     }
 
     [Fact]
+    [Trait("Suite", "mysql")]
     public async Task Three_managers_lose_nothing_while_daemons_sidecars_and_the_server_are_killed_under_load()
     {
         await using var world = await ClusterWorld.StartAsync(3);
@@ -87,6 +88,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     }
 
     [Fact]
+    [Trait("Suite", "mysql")]
     public async Task A_manager_pauses_while_its_server_is_down_and_its_daemon_goes_on()
     {
         await using var host = await OrchHost.StartAsync();

@@ -14,33 +14,15 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
     public void Dispose() => root.Dispose();
 
     [Fact]
-    public async Task A_journal_is_the_same_after_a_round_through_every_kind_and_goes_on_in_each()
-    {
-        var state = Enumerable.Range(0, 3_000_000).Select(i => (byte)(i / 1000)).ToArray();
-        await using (var journal = Journals.Open(At(null)))
-        {
-            await journal.OpenAsync(default);
-            await journal.WriteAsync(new(new(2, new(7), 300), [.. Enumerable.Range(1, 300).Select(i => Entry((ulong)i))]));
-            await journal.SaveSnapshotAsync(new(290, 2, Membership.FromVoters([new(7)])), state, compactThrough: 200);
-            await journal.ProtectKeysAsync(new byte[32]); // a locked journal is copied without its key
-        }
-
-        string? from = null;
-        var last = 300ul;
-        foreach (var to in (string?[])[maria.Uri, postgres.Uri, maria.Uri, null, postgres.Uri, null])
-        {
-            new JournalCopy(At(from), At(to)).Run();
-            await using var journal = Journals.Open(At(to) with { UnlockKey = new byte[32] });
-            var contents = await journal.OpenAsync(default);
-            Assert.Equal(last, contents.Entries[^1].Index);
-            Assert.All(contents.Entries, e => Assert.Equal($"entry {e.Index}", Encoding.UTF8.GetString(e.Data.Span)));
-            Assert.Equal(state, (await journal.ReadSnapshotAsync(default))!.Value.State.ToArray());
-            await journal.WriteAsync(new(new(2, new(7), last), [Entry(++last)]));
-            from = to;
-        }
-    }
+    public Task A_journal_is_the_same_on_postgres_and_back_and_goes_on_in_each() => CopyThroughAsync(postgres.Uri, null);
 
     [Fact]
+    [Trait("Suite", "mysql")]
+    public Task A_journal_is_the_same_after_a_round_through_every_kind_and_goes_on_in_each() =>
+        CopyThroughAsync(maria.Uri, postgres.Uri, maria.Uri, null, postgres.Uri, null);
+
+    [Fact]
+    [Trait("Suite", "mysql")]
     public async Task Only_the_newest_copy_is_taken_and_none_replaces_a_newer_one()
     {
         await WriteAsync(null, 1);
@@ -55,12 +37,39 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
     }
 
     [Fact]
+    [Trait("Suite", "mysql")]
     public async Task The_journal_of_a_manager_that_runs_is_not_copied()
     {
         await using var journal = Journals.Open(At(maria.Uri));
         await journal.OpenAsync(default);
         await journal.WriteAsync(new(new(2, new(7), 0), [Entry(1)]));
         Assert.Contains("is in use by another", Refusal(maria.Uri, null), StringComparison.Ordinal);
+    }
+
+    private async Task CopyThroughAsync(params string?[] servers)
+    {
+        var state = Enumerable.Range(0, 3_000_000).Select(i => (byte)(i / 1000)).ToArray();
+        await using (var journal = Journals.Open(At(null)))
+        {
+            await journal.OpenAsync(default);
+            await journal.WriteAsync(new(new(2, new(7), 300), [.. Enumerable.Range(1, 300).Select(i => Entry((ulong)i))]));
+            await journal.SaveSnapshotAsync(new(290, 2, Membership.FromVoters([new(7)])), state, compactThrough: 200);
+            await journal.ProtectKeysAsync(new byte[32]); // a locked journal is copied without its key
+        }
+
+        string? from = null;
+        var last = 300ul;
+        foreach (var to in servers)
+        {
+            new JournalCopy(At(from), At(to)).Run();
+            await using var journal = Journals.Open(At(to) with { UnlockKey = new byte[32] });
+            var contents = await journal.OpenAsync(default);
+            Assert.Equal(last, contents.Entries[^1].Index);
+            Assert.All(contents.Entries, e => Assert.Equal($"entry {e.Index}", Encoding.UTF8.GetString(e.Data.Span)));
+            Assert.Equal(state, (await journal.ReadSnapshotAsync(default))!.Value.State.ToArray());
+            await journal.WriteAsync(new(new(2, new(7), last), [Entry(++last)]));
+            from = to;
+        }
     }
 
     private async Task WriteAsync(string? server, ulong index)
