@@ -102,37 +102,34 @@ internal sealed class NodeAgent(
         using var session = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var heartbeats = new HeartbeatSender(dispatcher, options, describer, conditions, time);
         Task? sending = null;
-        var last = 0ul;
+        ulong? last = null;
         try
         {
             var request = new SessionRequest
             {
                 NodeId = options.Node, Description = describer.Current, Address = options.Address, Conditions = conditions.Current,
             };
-            await foreach (var assignments in dispatcher.SessionAsync(request, session.Token))
+            await foreach (var batch in AssignmentBacklog.ReadBatchesAsync(ends => dispatcher.SessionAsync(request, ends), session.Token))
             {
                 if (sending is null)
                 {
-                    if (!assignments.Complete && !assignments.Partial)
-                        throw new InvalidOperationException("the first message of the session does not contain all assignments");
-                    log.SessionOpen(assignments.SessionId);
-                    conditions.SessionOpened();
-                    await reporter.UseSessionAsync(assignments.SessionId, stop);
-                    attached?.Begin(assignments.SessionId);
-                    sending = heartbeats.SendAsync(assignments, request, session);
-                    payloads = NodePayloads.None; // a session begins with the complete set
-                }
-                else if (assignments.Sequence != last + 1)
-                {
-                    throw new InvalidOperationException($"assignment {last + 1} was lost: {assignments.Sequence} came after {last}");
+                    await BeginSessionAsync(batch[0], stop);
+                    sending = heartbeats.SendAsync(batch[0], request, session);
                 }
 
-                last = assignments.Sequence;
-                payloads = payloads.After(assignments);
-                if (!assignments.Partial)
+                foreach (var message in batch)
                 {
-                    await ApplyAsync(assignments, heartbeats, services, stop);
-                    attached?.OnApplied(last);
+                    if (last is { } before && message.Sequence != before + 1)
+                        throw new InvalidOperationException($"assignment {before + 1} was lost: {message.Sequence} came after {before}");
+                    last = message.Sequence;
+                    payloads = payloads.After(message);
+                }
+
+                if (batch.Any(message => !message.Partial))
+                {
+                    var merged = batch.Where(message => !message.Partial).Aggregate(AssignmentBacklog.Merge);
+                    await ApplyAsync(merged, heartbeats, services, stop);
+                    attached?.OnApplied(merged.Sequence);
                 }
             }
         }
@@ -150,6 +147,17 @@ internal sealed class NodeAgent(
         }
 
         return sending is not null;
+    }
+
+    private async Task BeginSessionAsync(Assignments first, CancellationToken stop)
+    {
+        if (!first.Complete && !first.Partial)
+            throw new InvalidOperationException("the first message of the session does not contain all assignments");
+        log.SessionOpen(first.SessionId);
+        conditions.SessionOpened();
+        await reporter.UseSessionAsync(first.SessionId, stop);
+        attached?.Begin(first.SessionId);
+        payloads = NodePayloads.None; // a session begins with the complete set
     }
 
     /// <summary>
