@@ -56,10 +56,9 @@ internal static class StartPlan
 
     /// <summary>
     /// The task has to stop but may still run, and its node can still report its end. If that node is silent, a task on another node does
-    /// not wait for it. One that has no node yet does, because it may get the same.
+    /// not wait for it. One that has no node yet does, because it may get the same. One on the same node always waits.
     /// </summary>
     private static bool StillStops(ServiceContext context, ServiceTask task, NodeId next) =>
         !task.IsLive && task.OccupiesNode && context.NodeOf(task) is { } node
-        && (node.Status.State != NodeState.Down
-            || (context.IsOnSilentNode(task) && (next.Value is not { Length: > 0 } || next == node.Id)));
+        && (node.Status.State != NodeState.Down || next == node.Id || (context.IsOnSilentNode(task) && next.Value is not { Length: > 0 }));
 }
