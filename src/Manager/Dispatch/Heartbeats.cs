@@ -93,8 +93,8 @@ internal sealed class Heartbeats
     }
 
     /// <summary>
-    /// Removes and returns the nodes whose time is over, in the order of their ids. There are none in the grace period: a node that loses
-    /// its new session has to compete with all that still wait for theirs.
+    /// Removes and returns the late nodes, in the order of their ids. No node is late during the grace period: a node that loses its new
+    /// session queues behind the nodes that are still connecting.
     /// </summary>
     internal IReadOnlyList<NodeId> TakeLate(TimeSpan now)
     {

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Tasks;
 
-/// <summary>Explains the tasks that still run after they were told to stop, because their service has a deregistration delay.</summary>
+/// <summary>Explains the stops that wait for their service's deregistration delay.</summary>
 internal static class StopDelayPlan
 {
     /// <param name="services">All of the cluster: a proxy's own service may set the delay of the others.</param>
