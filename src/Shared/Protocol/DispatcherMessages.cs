@@ -94,6 +94,8 @@ public sealed record Assignments
     public string? TrustedRoots { get; init; }
     /// <summary>The cluster's registry; null: unchanged. Release 0.1.0 does not read it.</summary>
     public RegistryTable? Registry { get; init; }
+    /// <summary>All volumes in which the node has a role; null: unchanged. Releases before 0.11.0 do not read them.</summary>
+    public IReadOnlyList<VolumeAssignment>? Volumes { get; init; }
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
 }
@@ -210,6 +212,12 @@ public sealed record HeartbeatReply
     /// <summary>The time until the next heartbeat is due.</summary>
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Period { get; init; }
 
+    /// <summary>
+    /// No leader gives this node's volumes to a standby before this time has passed since the heartbeat was sent. Null from leaders before
+    /// release 0.11.0, which never do.
+    /// </summary>
+    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? VolumeLease { get; init; }
+
     /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>
     public DateTimeOffset? Time { get; init; }
 
@@ -227,6 +235,7 @@ public sealed record TaskStatusReport
     public required NodeId NodeId { get; init; }
     public required string SessionId { get; init; }
     public IReadOnlyList<TaskStatusUpdate> Updates { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<VolumeReport> Volumes { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>The new status of one task in a node's report.</summary>

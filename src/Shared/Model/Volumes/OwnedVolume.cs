@@ -1,0 +1,123 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model.Volumes;
+
+/// <summary>
+/// The cluster's record of a local volume that belongs to slots. In each epoch one node, the primary, may write it. The leader decides the
+/// members here; nodes report <see cref="Status"/>. docs/design/volumes.md has the protocol.
+/// </summary>
+public sealed record OwnedVolume
+{
+    /// <summary>With its template filled in. It is the volume's name on the primary.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>Tells this record from an earlier one with the same name, whose copies nodes may still have.</summary>
+    [JsonPropertyName("ID")] public required string Id { get; init; }
+
+    /// <summary>Begins at 1, and grows whenever the primary changes or its data is replaced.</summary>
+    public required ulong Epoch { get; init; }
+
+    public required NodeId Primary { get; init; }
+    public required VolumeOrigin Origin { get; init; }
+
+    /// <summary>The slots whose tasks mount it. Empty after their services were removed: the record stays with the data.</summary>
+    public IReadOnlyList<VolumeUser> Users { get; init => field = value ?? []; } = [];
+
+    public VolumePolicy Policy { get => field ?? new(); init; } = new();
+
+    /// <summary>The mount's labels and driver options, with which another node creates the volume.</summary>
+    public VolumeOptions? Options { get; init; }
+
+    public VolumeMove? Move { get; init; }
+    public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
+
+    /// <summary>The nodes that have to retire a copy, or still keep a retired one.</summary>
+    public IReadOnlyList<FormerCopy> FormerCopies { get; init => field = value ?? []; } = [];
+
+    /// <summary>Grows with each <c>volume backup</c>. The primary makes a backup while its status has a lower number.</summary>
+    public ulong BackupRequest { get; init; }
+
+    public VolumeStatus Status { get => field ?? new(); init; } = new();
+
+    /// <summary>The primary has the data of this epoch in place, so tasks may start.</summary>
+    [JsonIgnore]
+    public bool IsActive => Status.ActiveEpoch == Epoch;
+}
+
+/// <summary>A slot that mounts a volume.</summary>
+public sealed record VolumeUser([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, int Slot);
+
+/// <summary>The kinds of <see cref="VolumeOrigin"/>.</summary>
+[JsonConverter(typeof(StrictEnumConverter<VolumeOriginKind>))]
+public enum VolumeOriginKind
+{
+    /// <summary>The node's volume of this name as it is, or a new one.</summary>
+    [JsonStringEnumMemberName("existing")] Existing,
+
+    /// <summary>The node's replica, which must be the final copy of the epoch before.</summary>
+    [JsonStringEnumMemberName("move")] Move,
+
+    /// <summary>The node's standby copy. Later writes of the former primary are missing.</summary>
+    [JsonStringEnumMemberName("failover")] Failover,
+
+    /// <summary>A new volume: the data was given up.</summary>
+    [JsonStringEnumMemberName("empty")] Empty,
+
+    [JsonStringEnumMemberName("restore")] Restore,
+}
+
+/// <summary>The source of the data with which an epoch begins.</summary>
+public sealed record VolumeOrigin
+{
+    public required VolumeOriginKind Kind { get; init; }
+
+    /// <summary>For a restore: restic's snapshot, or <c>latest</c>.</summary>
+    public string? Snapshot { get; init; }
+
+    /// <summary>For a failover: the leader's time by which the former primary had stopped writing.</summary>
+    public DateTimeOffset? FencedAt { get; init; }
+}
+
+/// <summary>The change of a volume's primary while both nodes are up.</summary>
+public sealed record VolumeMove
+{
+    /// <summary>Grows with each move, and with each return from <see cref="IsFinal"/>. Reports for another number are void.</summary>
+    public required ulong Number { get; init; }
+
+    public required NodeId Target { get; init; }
+
+    /// <summary>All tasks of the volume have ended and none starts. The primary sends the rest, and both sides verify it.</summary>
+    public bool IsFinal { get; init; }
+
+    /// <summary>A limit for the copies before the final one; 0: none.</summary>
+    public long BytesPerSecond { get; init; }
+
+    /// <summary>An operator chose the target. Else the leader may choose another one.</summary>
+    public bool IsRequested { get; init; }
+}
+
+/// <summary>The kinds of <see cref="FormerCopy"/>.</summary>
+[JsonConverter(typeof(StrictEnumConverter<FormerCopyKind>))]
+public enum FormerCopyKind
+{
+    /// <summary>The source of a move. The next epoch has all its writes, so it is deleted after a time.</summary>
+    [JsonStringEnumMemberName("source")] Source,
+
+    /// <summary>It may have writes that no other copy has. Only an operator deletes it.</summary>
+    [JsonStringEnumMemberName("diverged")] Diverged,
+
+    /// <summary>A standby copy or the target of a cancelled move. It is deleted at once.</summary>
+    [JsonStringEnumMemberName("replica")] Replica,
+}
+
+/// <summary>A copy of a volume that is no longer in use.</summary>
+public sealed record FormerCopy
+{
+    public required NodeId Node { get; init; }
+    public required ulong Epoch { get; init; }
+    public required FormerCopyKind Kind { get; init; }
+
+    /// <summary>The local volume that the node has made of it; null until the node has reported that.</summary>
+    public string? KeptAs { get; init; }
+}

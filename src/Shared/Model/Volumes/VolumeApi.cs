@@ -1,0 +1,35 @@
+namespace Orchestrator.Shared.Model.Volumes;
+
+/// <summary>An item of <c>GET /orch/volumes</c>: a volume's record with what a client needs to show it.</summary>
+public sealed record VolumeOverview
+{
+    public required OwnedVolume Volume { get; init; }
+
+    /// <summary>The hostnames of the record's nodes and the names of its services, by id.</summary>
+    public IReadOnlyDictionary<string, string> Names { get; init => field = value ?? Empty.Map; } = Empty.Map;
+
+    /// <summary>Sentences for the operator, each with what to do.</summary>
+    public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The body of <c>POST /orch/volumes/{name}/move</c>. Naming the primary cancels a move.</summary>
+public sealed record VolumeMoveRequest
+{
+    /// <summary>An id or a hostname.</summary>
+    public required string Node { get; init; }
+
+    public long BytesPerSecond { get; init; }
+}
+
+/// <summary>The body of <c>POST /orch/volumes/{name}/restore</c>.</summary>
+public sealed record VolumeRestoreRequest
+{
+    /// <summary>Null: the newest.</summary>
+    public string? Snapshot { get; init; }
+
+    /// <summary>Null: the primary, or a node that the leader chooses if that is lost.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Null: the volume's own setting. A volume that the cluster does not know needs it.</summary>
+    public VolumeBackupPolicy? From { get; init; }
+}

@@ -1,0 +1,72 @@
+namespace Orchestrator.Shared.Model.Volumes;
+
+/// <summary>The primary's report on an <see cref="OwnedVolume"/>. Times are of the primary's clock, and are only shown.</summary>
+public sealed record VolumeStatus
+{
+    /// <summary>The newest epoch whose data its primary has put in place.</summary>
+    public ulong ActiveEpoch { get; init; }
+
+    /// <summary>The epoch began with a volume that had no files.</summary>
+    public bool BeganEmpty { get; init; }
+
+    /// <summary>After a failover or a restore: the instant of the data with which the epoch began. Later writes are missing.</summary>
+    public DateTimeOffset? DataFrom { get; init; }
+
+    public long? SizeBytes { get; init; }
+    public MoveProgress? Move { get; init; }
+    public IReadOnlyList<StandbyStatus> Standbys { get; init => field = value ?? []; } = [];
+    public BackupStatus? Backup { get; init; }
+
+    /// <summary>The reason why the primary cannot put the data in place, with what to do.</summary>
+    public string? Error { get; init; }
+}
+
+/// <summary>The progress of a <see cref="VolumeMove"/>.</summary>
+public sealed record MoveProgress
+{
+    public required ulong Number { get; init; }
+    public long CopiedBytes { get; init; }
+    public long TotalBytes { get; init; }
+
+    /// <summary>Another copy ahead would not shorten the stop, so the tasks may stop now.</summary>
+    public bool IsCaughtUp { get; init; }
+
+    /// <summary>The target has the final copy on its disk, and it is verified. The primary no longer lets a container mount it.</summary>
+    public bool IsComplete { get; init; }
+
+    /// <summary>The reason why the last attempt failed. The primary goes on trying.</summary>
+    public string? Error { get; init; }
+}
+
+/// <summary>The state of one standby copy.</summary>
+public sealed record StandbyStatus
+{
+    public required NodeId Node { get; init; }
+
+    /// <summary>The epoch of the newest instant that the standby has on its disk; 0: it has none.</summary>
+    public ulong Epoch { get; init; }
+
+    /// <summary>Orders the instants of an epoch without a clock.</summary>
+    public ulong Sequence { get; init; }
+
+    public DateTimeOffset? Instant { get; init; }
+    public string? Error { get; init; }
+}
+
+/// <summary>The result of a volume's last backups.</summary>
+public sealed record BackupStatus
+{
+    /// <summary>The newest <see cref="OwnedVolume.BackupRequest"/> that has ended, well or not.</summary>
+    public ulong Request { get; init; }
+
+    /// <summary>The instant of the last backup that succeeded.</summary>
+    public DateTimeOffset? Instant { get; init; }
+
+    public string? Snapshot { get; init; }
+
+    /// <summary>The primary's verdict: the schedule's last time has passed by more than a grace period without a backup.</summary>
+    public bool IsOverdue { get; init; }
+
+    /// <summary>The reason why the last attempt failed; null if it succeeded.</summary>
+    public string? Error { get; init; }
+}

@@ -1,0 +1,42 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Shared.Protocol;
+
+/// <summary>A volume for which the node is the primary, a move's target or a standby, or of which it has a former copy.</summary>
+public sealed record VolumeAssignment
+{
+    /// <summary>A node is not sent the record again because only its status has changed.</summary>
+    public required OwnedVolume Volume { get; init; }
+
+    /// <summary>For the primary: the cluster ports of the move's target and of the standbys, <c>host:port</c> by node id.</summary>
+    public IReadOnlyDictionary<string, string>? Addresses { get; init; }
+
+    /// <summary>For the primary of a volume with backups: the secrets that the policy names. They stay in memory.</summary>
+    public AssignedPayload? BackupPassword { get; init; }
+
+    public AssignedPayload? BackupEnv { get; init; }
+}
+
+/// <summary>A node's report on a volume. The leader ignores what the node's role in the record's present epoch does not cover.</summary>
+public sealed record VolumeReport
+{
+    public required string Name { get; init; }
+
+    /// <summary>With <see cref="Epoch"/>, names the record that the node had.</summary>
+    public required string Id { get; init; }
+
+    public required ulong Epoch { get; init; }
+
+    /// <summary>From the primary.</summary>
+    public VolumeStatus? Status { get; init; }
+
+    /// <summary>From the primary: an operator has removed the volume there. The record ends, or an empty epoch begins.</summary>
+    public bool IsRemoved { get; init; }
+
+    /// <summary>
+    /// The copies that the node keeps of this volume, with <see cref="FormerCopy.KeptAs"/>. It has retired all that the record listed for
+    /// it, and those that are missing here are deleted. Null: it has not got that far.
+    /// </summary>
+    public IReadOnlyList<FormerCopy>? FormerCopies { get; init; }
+}
