@@ -1,5 +1,6 @@
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
+#   unfolded  the same without the folding of identical methods, which saves 5 % of the size and takes a quarter of the time: for tests
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the same in one file for arm64 hosts, on any machine
@@ -25,6 +26,15 @@ fingerprint() {
 
 is_built() { [ "$(cat "$root/build/$1/stamp" 2>/dev/null)" = "$(fingerprint)" ]; }
 
+# Prints the path of a native binary of the present sources; fails if none is built.
+find_native() {
+    local kind
+    for kind in release unfolded; do
+        ! is_built $kind || { echo "$root/build/$kind/orch"; return; }
+    done
+    return 1
+}
+
 build_orch() {
     is_built "$1" && return
     mkdir -p "$root/build"
@@ -40,9 +50,10 @@ publish() {
     local log="$root/build/$1.log" stamp out options=()
     stamp=$(fingerprint)
     out="$root/build/$1-${stamp:0:16}"
-    if [ "$1" = release ]; then
+    if [ "$1" = release ] || [ "$1" = unfolded ]; then
         need_packages gcc libc6-dev
         options=(-p:NativeDebugSymbols=false) # they would be made, linked and removed again
+        [ "$1" = release ] || options+=(-p:IlcFoldIdenticalMethodBodies=false)
         say "building the release binary, which takes some minutes…"
     elif [ "$1" = portable ]; then
         say "building, which takes some minutes…"

@@ -10,6 +10,7 @@ volume() { api /orch/volumes/proof_data | jq -er "$1"; } # FILTER
 primary() { volume '.Names[.Volume.Primary]'; }
 has_left() { volume ".Names[.Volume.Primary] != \"$1\" and .Volume.Status.ActiveEpoch == .Volume.Epoch" >/dev/null; }
 is_final_or_on() { volume ".Volume.Move.IsFinal or .Names[.Volume.Primary] == \"$1\"" >/dev/null; }
+# shellcheck disable=SC2016 # a variable of jq
 has_standby() { volume '.Volume | .Epoch as $epoch | any(.Status.Standbys[]?; .Epoch == $epoch)' >/dev/null; }
 
 make_image() {
