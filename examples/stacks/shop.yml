@@ -97,6 +97,9 @@ networks:
   back:
 volumes:
   data:
+    # The data moves with the database, and the database waits while its node is away: it never starts on an empty volume.
+    # database.yml adds a standby copy and backups.
+    x-orch: {data: follow}
 secrets:
   db-password:
     file: ./shop/db-password

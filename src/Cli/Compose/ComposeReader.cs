@@ -18,6 +18,7 @@ internal static class ComposeReader
         var file = Load(inputs, problems, (source, context) =>
         {
             var read = new ComposeFileParser(context).Read(source);
+            VolumeChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
             return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
         });

@@ -14,10 +14,16 @@ internal sealed record ComposeVolume
     /// <summary>The name from the file, used without the stack's prefix.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Whether the volume exists outside the stack. Then the stack sets no labels or options on it.</summary>
+    /// <summary>Whether the volume exists outside the stack. Then the stack gives it only its settings.</summary>
     public bool External { get; init; }
 
     public string? Driver { get; init; }
     public IReadOnlyDictionary<string, string> DriverOpts { get; init; } = new Dictionary<string, string>();
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The values of <c>x-orch</c>, by the labels that they become. Secrets are named by their keys.</summary>
+    public IReadOnlyDictionary<string, ComposeSetting> Settings { get; init; } = new Dictionary<string, ComposeSetting>();
 }
+
+/// <summary>One value of a volume's <c>x-orch</c>.</summary>
+internal sealed record ComposeSetting(string Text, SourceLocation At);

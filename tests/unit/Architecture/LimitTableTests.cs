@@ -29,6 +29,8 @@ public sealed partial class LimitTableTests
         ["PayloadValidation.MaxConfigBytes"],
         ["ServiceSpecValidation.MaxTasks"],
         ["CanaryValidation.MaxTime"],
+        ["VolumeLabelValidation.MaxCopies"],
+        ["VolumeLabelValidation.MaxEvery"],
         ["SpecLimit.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "StackHistory.MaxBytes"],

@@ -37,7 +37,9 @@ internal static class StackPreviewPlan
 
             // The file's image has no digest, and a tag that has moved changes nothing else.
             var image = service.TaskTemplate.ContainerSpec?.Image ?? "";
-            return Flatten(new RecoveredService(service, new(spec, stack, networkName)).Write().Node, "")
+            var file = new RecoveredFile(spec, stack, networkName);
+            var own = Flatten(new RecoveredService(service, file).Write().Node, "");
+            return own.Concat(Flatten(file.Volumes.Node, "volumes").Where(s => s.Key.Contains(".x-orch.", StringComparison.Ordinal)))
                 .ToLookup(s => s.Key, s => s.Key == "image" ? Shorten(image) : s.Value, StringComparer.Ordinal);
         }
     }

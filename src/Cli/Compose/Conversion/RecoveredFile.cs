@@ -1,6 +1,9 @@
 using System.Text;
 using System.Text.Unicode;
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 
@@ -13,6 +16,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
 {
     private readonly SortedDictionary<string, YamlMap> networks = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, YamlMap> volumes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> volumeKeys = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, YamlMap> secrets = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, YamlMap> configs = new(StringComparer.Ordinal);
 
@@ -36,7 +40,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
             Config(config.Name);
         if (networks.TryGetValue("default", out var usual) && usual.IsEmpty)
             networks.Remove("default"); // every stack has it
-        return new YamlMap().Add("services", services).Add("networks", All(networks)).Add("volumes", All(volumes))
+        return new YamlMap().Add("services", services).Add("networks", All(networks)).Add("volumes", Volumes)
             .Add("configs", All(configs)).Add("secrets", All(secrets));
     }
 
@@ -69,18 +73,37 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
             .Add("subnet", c.Subnet).Add("gateway", c.Gateway).Add("ip_range", c.IpRange)
                 .Add("aux_addresses", c.AuxiliaryAddresses).Node)));
 
+    /// <summary>The top-level <c>volumes</c> of the services that were written so far.</summary>
+    internal YamlMap Volumes => All(volumes);
+
     /// <summary>Adds the volume of a mount to the file, and returns its key there.</summary>
     internal string Volume(Mount mount)
     {
         var (name, options) = (mount.Source!, mount.VolumeOptions);
         var isOwn = options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) == stack;
-        var key = isOwn ? Key(name) : name;
-        volumes.TryAdd(key, !isOwn ? External(key, name) : new YamlMap()
-            .Add("name", key == name ? name : null)
+        if (volumeKeys.TryGetValue(name, out var key))
+            return key;
+        volumeKeys[name] = key = FreeVolumeKey(isOwn ? Key(name) : name);
+        var extension = RecoveredVolume.Extension(mount, this);
+        var volume = !isOwn ? External(key, name) : new YamlMap()
+            .Add("name", name == $"{stack}_{key}" ? null : name)
             .Add("driver", options!.DriverConfig?.Name is "local" ? null : options.DriverConfig?.Name)
             .Add("driver_opts", options.DriverConfig?.Options)
-            .Add("labels", Own(options.Labels)));
+            .Add("labels", Own(options.Labels).Where(label => extension.IsEmpty || !VolumeLabels.IsPolicy(label.Key)));
+        volumes[key] = volume.Add(ExtensionParser.Key, extension);
         return key;
+    }
+
+    /// <summary>A name may be a template, which a key cannot be.</summary>
+    private string FreeVolumeKey(string name)
+    {
+        if (!ComposeFileParser.IsName(name))
+        {
+            var text = TaskPlaceholders.Find(name).Reverse().Aggregate(name, (rest, found) => rest[..found.Start] + rest[found.End..]);
+            name = text.Trim('-', '_', '.') is var plain && ComposeFileParser.IsName(plain) ? plain : "volume";
+        }
+
+        return Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? name : $"{name}-{n}").First(key => !volumes.ContainsKey(key));
     }
 
     internal string Secret(string name)

@@ -97,7 +97,7 @@ internal static class StackConversion
                 {
                     Image = image,
                     Labels = Labelled(service.Labels, stack),
-                    Mounts = [.. service.Container.Mounts.Select(m => Mount(m, stack, volumes))],
+                    Mounts = [.. service.Container.Mounts.Select(m => Mount(m, stack, volumes, payloads))],
                     Env = [.. service.Environment.OrderBy(e => e.Key, StringComparer.Ordinal)
                         .Select(e => e.Value is null ? e.Key : $"{e.Key}={e.Value}")],
                 },
@@ -137,27 +137,13 @@ internal static class StackConversion
         };
     }
 
-    /// <summary>
-    /// A mount of the stack's volume carries the volume's options and labels, because the node creates the volume when it is first needed.
-    /// </summary>
-    private static Mount Mount(Mount mount, string stack, Dictionary<string, ComposeVolume> volumes)
-    {
-        if (mount.Type != "volume" || string.IsNullOrEmpty(mount.Source) || !volumes.TryGetValue(mount.Source, out var volume))
-            return mount;
-        var named = mount with { Source = volume.Name ?? (volume.External ? volume.Key : $"{stack}_{volume.Key}") };
-        return volume.External ? named : named with
-        {
-            VolumeOptions = (named.VolumeOptions ?? new()) with
-            {
-                Labels = Labelled(volume.Labels, stack),
-                DriverConfig = volume.Driver is null && volume.DriverOpts.Count == 0
-                    ? null
-                    : new LogDriver { Name = volume.Driver ?? "local", Options = volume.DriverOpts },
-            },
-        };
-    }
+    /// <summary>A secret that the file does not declare keeps its key. That is reported, and the spec is only checked.</summary>
+    private static Mount Mount(Mount mount, string stack, Dictionary<string, ComposeVolume> volumes, PayloadNames payloads) =>
+        mount.Type == "volume" && volumes.TryGetValue(mount.Source ?? "", out var volume)
+            ? VolumeConversion.Convert(mount, volume, stack, key => payloads.Secrets.GetValueOrDefault(key, key))
+            : mount;
 
-    private static SortedDictionary<string, string> Labelled(
+    internal static SortedDictionary<string, string> Labelled(
         IReadOnlyDictionary<string, string> labels, string stack, params ReadOnlySpan<(string Key, string Value)> more)
     {
         var all = new SortedDictionary<string, string>(StringComparer.Ordinal);

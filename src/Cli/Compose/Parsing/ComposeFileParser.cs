@@ -158,6 +158,8 @@ internal sealed class ComposeFileParser(ParserContext context)
                 context.Budget.Count(volume.Name + volume.Driver);
                 foreach (var (key, value) in volume.Labels.Concat(volume.DriverOpts))
                     context.Budget.Count(1, key.Length + value.Length);
+                foreach (var (label, setting) in volume.Settings)
+                    context.Budget.Count(1, label.Length + setting.Text.Length);
             }
         }
     }

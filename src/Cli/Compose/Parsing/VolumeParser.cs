@@ -8,7 +8,10 @@ internal static class VolumeParser
     internal static ComposeVolume Read(MapReader body, MappingEntry entry)
     {
         var (external, name) = ExternalParser.Read(body);
-        var named = new ComposeVolume { Key = entry.Key, At = entry.At, External = external, Name = name };
+        var named = new ComposeVolume
+        {
+            Key = entry.Key, At = entry.At, External = external, Name = name, Settings = VolumeExtensionParser.Read(body),
+        };
         if (external)
         {
             ExternalParser.WarnOfIgnoredKeys(body, "driver", "driver_opts", "labels");

@@ -174,7 +174,7 @@ internal static class ServiceSteps
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
         var isKept = ReferenceEquals(template, service.Spec.TaskTemplate)
-            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(service.Spec, spec));
+            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(draft, service.Spec, spec));
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
         {
             GiveTemplate(draft, service.Id, spec with { TaskTemplate = template });
@@ -205,7 +205,8 @@ internal static class ServiceSteps
     {
         var equivalent = new HashSet<TaskSpec>(
             draft.Tasks.IndexFor(service).Templates.Select(t => t.Template)
-                .Where(t => !ReferenceEquals(t, spec.TaskTemplate) && SpecEquivalence.HasSameTasks(spec, spec with { TaskTemplate = t })),
+                .Where(t => !ReferenceEquals(t, spec.TaskTemplate)
+                    && SpecEquivalence.HasSameTasks(draft, spec, spec with { TaskTemplate = t })),
             ReferenceEqualityComparer.Instance);
         if (equivalent.Count == 0)
             return;

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -24,7 +25,14 @@ internal static class SpecEquivalence
 
     /// <summary>Compares only the tasks. Both specs are of one service, so their modes are of one kind.</summary>
     internal static bool HasSameTasks(ServiceSpec a, ServiceSpec b) =>
-        IsSame(new() { Mode = a.Mode, TaskTemplate = a.TaskTemplate }, new() { Mode = a.Mode, TaskTemplate = b.TaskTemplate });
+        IsSame(a.Mode, VolumeMounts.WithoutSettings(a.TaskTemplate), VolumeMounts.WithoutSettings(b.TaskTemplate));
+
+    /// <summary>The same by the rules of the draft's entry. In older ones, the settings of volumes are part of a task.</summary>
+    internal static bool HasSameTasks(Draft draft, ServiceSpec a, ServiceSpec b) =>
+        draft.Has(ClusterCapabilities.VolumeSettings) ? HasSameTasks(a, b) : IsSame(a.Mode, a.TaskTemplate, b.TaskTemplate);
+
+    private static bool IsSame(ServiceMode mode, TaskSpec a, TaskSpec b) =>
+        IsSame(new() { Mode = mode, TaskTemplate = a }, new() { Mode = mode, TaskTemplate = b });
 
     internal static bool HasSamePorts(ServiceSpec a, ServiceSpec b) =>
         IsSame(new() { EndpointSpec = a.EndpointSpec }, new() { EndpointSpec = b.EndpointSpec });

@@ -41,7 +41,7 @@ internal static class UpdateSteps
     /// </summary>
     internal static bool Continues(Draft draft, Service service, ServiceSpec spec) =>
         draft.Has(ClusterCapabilities.ResumableUpdates) && service.UpdateStatus is { IsCompleted: false }
-        && SpecEquivalence.HasSameTasks(service.Spec, spec) && SpecEquivalence.HasSamePorts(service.Spec, spec);
+        && SpecEquivalence.HasSameTasks(draft, service.Spec, spec) && SpecEquivalence.HasSamePorts(service.Spec, spec);
 
     /// <summary>
     /// Whether the spec overtakes an update whose version has not proved itself. The previous spec then stays: a rollback would bring

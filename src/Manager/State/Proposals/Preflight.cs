@@ -20,10 +20,12 @@ internal static class Preflight
         {
             InitSwarm init => SwarmValidation.Check(init.Swarm),
             UpdateSwarm update => SwarmValidation.CheckSpec(update.Spec),
-            CreateService create => Service(state, create.Spec, null),
-            UpdateService { Rollback: false } update => Service(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
+            CreateService create => SingleService(state, create.Spec, null),
+            UpdateService { Rollback: false } update =>
+                SingleService(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
+            RemoveSecret remove => VolumeSettingChecks.CheckRemoval(state, remove.Id),
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             DeployStack deploy => Stack(state, deploy),
@@ -75,10 +77,13 @@ internal static class Preflight
             : NetworkEncryption.IsOn(wanted) ? "without encryption" : "with encryption";
     }
 
-    private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec, Service? stored) =>
+    private static IReadOnlyList<Problem> SingleService(ClusterState state, ServiceSpec spec, Service? stored) =>
+        Service(state, spec, stored, new(state, new() { Services = [spec] }));
+
+    private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec, Service? stored, VolumeSettingChecks volumes) =>
     [
         .. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.NodeIndex.Outdated.Values),
-        .. SpecLimit.Check(spec, stored?.Spec),
+        .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec),
     ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)
@@ -99,9 +104,10 @@ internal static class Preflight
             problems.AddRange(PayloadValidation.Check(payload, dataNeeded: false).Select(p => p with { Where = $"{where}.{p.Where}" }));
         }
 
+        var volumes = new VolumeSettingChecks(state, deploy.Spec, deploy.Name);
         foreach (var service in deploy.Spec.Services)
         {
-            problems.AddRange(Service(state, service, state.ServiceIndex.Named(service.Name))
+            problems.AddRange(Service(state, service, state.ServiceIndex.Named(service.Name), volumes)
                 .Select(p => p with { Where = $"services.{service.Name}.{p.Where}".TrimEnd('.') }));
         }
 

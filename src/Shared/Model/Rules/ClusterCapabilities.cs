@@ -139,6 +139,10 @@ public static class ClusterCapabilities
         StoredMembers = ["Service.VolumeLocations"],
     });
 
+    /// <summary>An older manager takes a volume's settings for plain labels, and replaces the tasks when they change.</summary>
+    public static ClusterCapability VolumeSettings { get; } = Add(
+        new("a volume that follows, or has copies or backups", Release11, Managers));
+
     /// <summary>An older leader would start a prepared task beside the one that it is to follow.</summary>
     public static ClusterCapability Handovers { get; } = Add(new("a task that is prepared before the old one stops", Release11, Managers)
     {

@@ -10,10 +10,12 @@ namespace Orchestrator.Shared.Model.Volumes;
 /// </summary>
 public static class VolumeLabels
 {
+    public const string Prefix = "orch.";
     public const string Data = "orch.data";
     public const string Copies = "orch.copies";
     public const string Every = "orch.every";
-    public const string BackupPrefix = "orch.backup.";
+    public const string Backup = "orch.backup";
+    public const string BackupPrefix = Backup + ".";
     public const string BackupTo = BackupPrefix + "to";
     public const string BackupSchedule = BackupPrefix + "schedule";
     public const string BackupKeepPrefix = BackupPrefix + "keep.";
@@ -25,6 +27,8 @@ public static class VolumeLabels
 
     public static bool IsPolicy(string label) =>
         label is Data or Copies or Every || label.StartsWith(BackupPrefix, StringComparison.Ordinal);
+
+    public static bool NamesSecret(string label) => label is BackupPassword or BackupEnv;
 
     /// <summary>Apply depends on the result. An invalid label counts as absent: the validation of a spec refuses it.</summary>
     public static VolumePolicy Parse(IReadOnlyDictionary<string, string> labels) => new()

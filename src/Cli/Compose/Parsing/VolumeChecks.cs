@@ -1,0 +1,53 @@
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Compose.Parsing;
+
+/// <summary>Checks the volumes' <c>x-orch</c> against the rest of the file.</summary>
+internal static class VolumeChecks
+{
+    internal static void Check(ComposeFile file, ProblemList problems)
+    {
+        var volumes = file.Volumes.Where(v => v.Settings.Count > 0).ToDictionary(v => v.Key, StringComparer.Ordinal);
+        if (volumes.Count == 0)
+            return;
+        var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
+        foreach (var volume in volumes.Values)
+            CheckSettings(volume, secrets, problems);
+
+        var unused = volumes.Keys.ToHashSet(StringComparer.Ordinal);
+        foreach (var service in file.Services)
+        {
+            foreach (var mount in service.Container.Mounts.Where(m => m.Type == "volume" && volumes.ContainsKey(m.Source ?? "")))
+            {
+                var volume = volumes[mount.Source!];
+                unused.Remove(volume.Key);
+                var converted = VolumeConversion.Convert(mount, volume, "stack", secret => secret);
+                if (VolumeMounts.NeedsOwner(converted) && VolumeMounts.FindBlocker(converted, service.Mode) is { } blocker)
+                {
+                    problems.Add(volume.At,
+                        $"volumes.{volume.Key} cannot follow the task of services.{service.Name}, or have copies or backups: {blocker}");
+                }
+            }
+        }
+
+        foreach (var volume in volumes.Values.Where(v => unused.Contains(v.Key)))
+            problems.Warn($"{volume.At}: no service mounts the volume {volume.Key}, so its {ExtensionParser.Key} has no effect");
+    }
+
+    private static void CheckSettings(ComposeVolume volume, HashSet<string> secrets, ProblemList problems)
+    {
+        foreach (var (label, setting) in volume.Settings.Where(s => !problems.Has(s.Value.At)))
+        {
+            var subject = VolumeExtensionParser.Subject(volume.Key, label);
+            if (volume.Labels.ContainsKey(label))
+                problems.Add(setting.At, $"{subject} is also set by the label {label}: remove the label");
+
+            // The value is not repeated: it may be the password itself.
+            if (VolumeLabels.NamesSecret(label) && !secrets.Contains(setting.Text))
+                problems.Add(setting.At,
+                    $"{subject} must name an entry of the top-level 'secrets'{problems.Suggest(setting.Text, secrets)}");
+        }
+    }
+}

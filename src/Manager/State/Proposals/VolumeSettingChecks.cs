@@ -1,0 +1,84 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Proposals;
+
+/// <summary>Checks the settings that services give their volumes, against each other and against the cluster.</summary>
+/// <param name="state">The state before the change.</param>
+/// <param name="change">The services and secrets that the change stores.</param>
+/// <param name="stack">The name of the stack that is deployed, if any.</param>
+internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, string? stack = null)
+{
+    private const string Where = "TaskTemplate.ContainerSpec.Mounts";
+
+    /// <summary>The mounts with settings after the change, by volume. Only a service with new settings causes this pass.</summary>
+    private ILookup<string, (string Service, Mount Mount)> Mounts => field ??= state.ServiceIndex.ByName.Values.Select(s => s.Spec)
+        .Where(spec => !change.Prune || spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) != stack)
+        .ExceptBy(change.Services.Select(spec => spec.Name), spec => spec.Name, StringComparer.Ordinal).Concat(change.Services)
+        .SelectMany(spec => WithSettings(spec).Select(mount => (Service: spec.Name, Mount: mount)))
+        .ToLookup(use => VolumeKey(use.Service, use.Mount), StringComparer.Ordinal);
+
+    /// <summary>The problems that the spec adds. Earlier releases accepted any label, and such a service can still be updated.</summary>
+    internal IEnumerable<Problem> Check(ServiceSpec spec, ServiceSpec? stored)
+    {
+        var changed = WithSettings(spec).Where(mount => stored is null || !WithSettings(stored).Any(old => IsSame(old, mount))).ToList();
+        return CheckAlone(spec).Except(stored is null ? [] : CheckAlone(stored))
+            .Concat(changed.SelectMany(mount => CheckSecrets(mount).Concat(CheckOthers(spec.Name, mount))))
+            .Concat(changed.Exists(VolumeMounts.NeedsOwner)
+                ? ClusterCapabilities.VolumeSettings.Check(state.NodeIndex.Outdated.Values, Where)
+                : []);
+    }
+
+    /// <summary>Backups cannot be made or restored without their secrets.</summary>
+    internal static IReadOnlyList<Problem> CheckRemoval(ClusterState state, string secretId)
+    {
+        if (state.Secrets.GetValueOrDefault(secretId) is not { Spec.Name: var name })
+            return [];
+        return
+        [
+            .. from service in state.ServiceIndex.ByName.Values
+               from mount in WithSettings(service.Spec)
+               where SecretsOf(mount).Contains(name, StringComparer.Ordinal)
+               select new Problem("", $"secret '{name}' is in use by the backups of volume {mount.Source} in service {service.Spec.Name}"),
+        ];
+    }
+
+    private static IEnumerable<Problem> CheckAlone(ServiceSpec spec)
+    {
+        foreach (var mount in VolumeMounts.All(spec.TaskTemplate))
+        {
+            foreach (var problem in VolumeLabelValidation.Check(VolumeMounts.Labels(mount)))
+                yield return new(Where, $"label '{problem.Where}' of the volume at '{mount.Target}': {problem.Message}");
+            if (VolumeMounts.NeedsOwner(mount) && VolumeMounts.FindBlocker(mount, spec.Mode) is { } blocker)
+                yield return new(Where, $"the volume at '{mount.Target}' cannot follow its task, or have copies or backups: {blocker}");
+        }
+    }
+
+    /// <summary>The name is not repeated: it may be the password itself.</summary>
+    private IEnumerable<Problem> CheckSecrets(Mount mount) => VolumeMounts.Settings(mount)
+        .Where(label => VolumeLabels.NamesSecret(label.Key)
+            && state.SecretNamed(label.Value) is null && change.Secrets.All(secret => secret.Name != label.Value))
+        .Select(label => new Problem(Where, $"label '{label.Key}' of the volume at '{mount.Target}': there is no secret of that name"));
+
+    /// <summary>A mount without settings agrees with any others.</summary>
+    private IEnumerable<Problem> CheckOthers(string service, Mount mount) => Mounts[VolumeKey(service, mount)]
+        .Where(other => !IsSame(other.Mount, mount)).Take(1)
+        .Select(other => new Problem(Where,
+            $"volume {mount.Source} has other settings in service {other.Service} (at '{other.Mount.Target}'): "
+            + "give both the same, or leave them out in one"));
+
+    /// <summary>The same text names another volume in each service if it is a template with the service in it.</summary>
+    private static string VolumeKey(string service, Mount mount) =>
+        mount.Source is { } name && !name.Contains(".Service.", StringComparison.Ordinal) ? name : $"{service}/{mount.Source}";
+
+    private static IEnumerable<Mount> WithSettings(ServiceSpec spec) =>
+        VolumeMounts.All(spec.TaskTemplate).Where(mount => VolumeMounts.Settings(mount).Any());
+
+    private static bool IsSame(Mount a, Mount b) =>
+        a.Source == b.Source && VolumeMounts.Settings(a).SequenceEqual(VolumeMounts.Settings(b));
+
+    private static IEnumerable<string?> SecretsOf(Mount mount) =>
+        VolumeMounts.Policy(mount).Backup is { } backup ? [backup.Password, backup.Env] : [];
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Shared.Model.Validation;
+
+/// <summary>
+/// Checks the <see cref="VolumeLabels"/> of one volume. It is not part of <see cref="ServiceSpecValidation"/>, because a service keeps the
+/// labels that an earlier release accepted.
+/// </summary>
+public static class VolumeLabelValidation
+{
+    private const int MaxCopies = 5;
+
+    private static readonly TimeSpan MinEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxEvery = TimeSpan.FromDays(7);
+
+    private static readonly string[] Families = [VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.Backup];
+
+    private static readonly string[] Known =
+    [
+        VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.BackupTo, VolumeLabels.BackupSchedule,
+        VolumeLabels.BackupPassword, VolumeLabels.BackupEnv, VolumeLabels.BackupBefore,
+    ];
+
+    /// <summary>Each problem names its label, which may be one that is missing.</summary>
+    public static IReadOnlyList<Problem> Check(IReadOnlyDictionary<string, string> labels)
+    {
+        var found = new ProblemCollector();
+        foreach (var (label, value) in labels.OrderBy(l => l.Key, StringComparer.Ordinal))
+        {
+            if (CheckValue(label, value) is { } message)
+                found.Add(label, message);
+        }
+
+        found.When(VolumeLabels.Parse(labels) is { Copies: > 0, Data: VolumeDataMode.Local }, VolumeLabels.Copies,
+            "standby copies need data that follows its task, but data is 'local': remove one of the two");
+        found.When(labels.ContainsKey(VolumeLabels.Every) && !labels.ContainsKey(VolumeLabels.Copies), VolumeLabels.Every,
+            "it is the time between two standby copies, and the volume has none: set copies too");
+        if (labels.Keys.Any(label => label.StartsWith(VolumeLabels.BackupPrefix, StringComparison.Ordinal)))
+            CheckBackup(found, labels);
+        return found.Problems;
+    }
+
+    private static string? CheckValue(string label, string value) => label switch
+    {
+        VolumeLabels.Data => value is "follow" or "local" ? null : $"expected follow or local, not '{value}'",
+        VolumeLabels.Copies => int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count <= MaxCopies
+            ? null
+            : $"expected a whole number from 0 to {MaxCopies}, not '{value}'",
+        VolumeLabels.Every => GoDuration.Parse(value) is { } every && every >= MinEvery && every <= MaxEvery
+            ? null
+            : $"expected a duration from {MinEvery.Seconds}s to {MaxEvery.Days * 24}h, such as 10s or 5m, not '{value}'",
+        VolumeLabels.BackupBefore when string.IsNullOrWhiteSpace(value) || value == "[]" => "the command is empty",
+        VolumeLabels.BackupBefore when value.Contains("{{", StringComparison.Ordinal) => "the command cannot contain a template",
+        _ when Known.Contains(label, StringComparer.Ordinal) || label.StartsWith(VolumeLabels.BackupKeepPrefix, StringComparison.Ordinal) =>
+            null,
+        _ when Array.Exists(Families, family => label == family || label.StartsWith(family + ".", StringComparison.Ordinal)) =>
+            $"unknown setting: use {string.Join(", ", Known)} or {VolumeLabels.BackupKeepPrefix}PERIOD",
+        _ => null,
+    };
+
+    private static void CheckBackup(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
+    {
+        // Without these two there would be no policy, and the mistakes in its other labels would stay hidden.
+        var complete = labels.ToDictionary(StringComparer.Ordinal);
+        complete.TryAdd(VolumeLabels.BackupTo, "");
+        complete.TryAdd(VolumeLabels.BackupPassword, "");
+        foreach (var problem in BackupPolicyValidation.Check(VolumeLabels.Parse(complete).Backup!))
+        {
+            var label = VolumeLabels.BackupPrefix + problem.Where;
+            found.Add(label, label == VolumeLabels.BackupPassword && !labels.ContainsKey(label)
+                ? "the password is missing: name a secret, with which restic encrypts the backups"
+                : problem.Message);
+        }
+    }
+}
