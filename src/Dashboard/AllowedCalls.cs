@@ -19,7 +19,7 @@ internal static class AllowedCalls
         "GET /api/containers/json", "GET /api/containers/{id}/json", "GET /api/containers/{id}/logs", "GET /api/containers/{id}/stats",
         "GET /api/networks", "GET /api/networks/{id}",
         "GET /api/images/json",
-        "GET /api/volumes", "GET /api/volumes/{name}",
+        "GET /api/volumes", "GET /api/volumes/{name}", "GET /api/orch/volumes",
         "GET /api/secrets", "GET /api/secrets/{id}", "GET /api/configs", "GET /api/configs/{id}",
         "GET /own/session", "GET /own/troubles", "GET /own/stacks/{name}/file",
     ];

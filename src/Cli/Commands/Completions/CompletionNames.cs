@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Contexts;
+using Orchestrator.Cli.Commands.Volumes;
 
 namespace Orchestrator.Cli.Commands.Completions;
 
@@ -29,8 +30,9 @@ internal static class CompletionNames
                     [.. (await ListAsync("/containers/json?all=1")).Select(c => c.GetProperty("Names")[0].GetString()!.TrimStart('/'))],
                 "IMAGE" => [.. (await ListAsync("/images/json")).SelectMany(i => Strings(i, "RepoTags"))],
                 "CONTEXT" => [Client.Contexts.SelectedContext.Default, .. call.Contexts().List().Select(c => c.Name)],
-                "VOLUME" => [.. (await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
-                    ? volumes.EnumerateArray().Select(v => v.GetProperty("Name").GetString()!) : []],
+                "VOLUME" => [.. ((await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
+                    ? volumes.EnumerateArray().Select(v => v.GetProperty("Name").GetString()!) : [])
+                    .Union((await call.Client.OwnedVolumesAsync(deadline.Token)).Select(v => v.Volume.Name), StringComparer.Ordinal)],
                 "REPOSITORY" when !noun.Contains('[') =>
                     [.. (await ListAsync("/orch/registry/images"))
                         .Select(i => i.GetProperty("Repository").GetString()

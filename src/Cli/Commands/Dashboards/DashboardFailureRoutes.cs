@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Dashboard;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
@@ -24,13 +25,14 @@ internal sealed class DashboardFailureRoutes(Invocation call)
     {
         var all = new Dictionary<string, IReadOnlyList<string>>();
         await using var watch = new ClusterWatch(call.Client, all, all) { WithNodes = true, IsBrief = true };
+        var volumes = new VolumePoll(call.Client, call.Shell.Time);
         byte[]? lastSent = null;
         try
         {
             while (true)
             {
                 await watch.WaitForChangeAsync(RefreshInterval, call.Shell.Time, stop);
-                var line = Line(ClusterFailurePlan.Find(TopCommand.Snapshot(watch), call.Now));
+                var line = Line(ClusterFailurePlan.Find(await TopCommand.SnapshotAsync(watch, volumes, stop), call.Now));
                 if (lastSent is null || !line.AsSpan().SequenceEqual(lastSent))
                     await page.WriteAsync(lastSent = line, stop);
                 await Task.Delay(MinUpdateInterval, call.Shell.Time, stop);

@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -52,10 +53,12 @@ internal static class InspectCommand
         };
         return new Command("inspect", $"Display detailed information on one or more {plural}").WithAction(shell, parts, async (call, stop) =>
         {
-            async Task<(Kind, JsonElement)> FindOneAsync(string name) => await FindAsync(
-                call, [Asked()], kind == "node" && name == "self"
-                    ? (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId
-                    : name, stop);
+            async Task<(Kind, JsonElement)> FindOneAsync(string name) => kind == "volume"
+                ? (what, await OwnedVolumeInspection.ReadAsync(call.Client, name, stop))
+                : await FindAsync(
+                    call, [Asked()], kind == "node" && name == "self"
+                        ? (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId
+                        : name, stop);
 
             Kind Asked() => kind switch
             {

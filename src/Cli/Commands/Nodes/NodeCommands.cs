@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -94,8 +95,10 @@ internal static class NodeCommands
         return new Command("update", "Update a node").WithAction(shell, [availability, role, add, remove, name], async (call, stop) =>
         {
             var gone = call.Get(remove) ?? [];
+            var id = default(NodeId);
             await ChangeAsync(call, call.Get(name), node =>
             {
+                id = node.Id;
                 foreach (var label in gone.Where(l => !node.Spec.Labels.ContainsKey(l)))
                     throw new CommandException($"key {label} doesn't exist in node's labels");
                 return node.Spec with
@@ -118,6 +121,8 @@ internal static class NodeCommands
                 };
             }, stop);
             await call.Shell.Out.WriteLineAsync(call.Get(name));
+            if (call.Get(availability) == "drain")
+                await DrainNotices.WriteAsync(call, id, stop);
             return 0;
         });
     }

@@ -16,8 +16,8 @@ public enum ConvergenceState
 /// <param name="Blocked">A task is waiting for a suitable node, which may never appear. The text has the reason.</param>
 internal sealed record ServiceProgress(string Name, ConvergenceState Outcome, string Text, string? Reason, bool Blocked)
 {
-    /// <summary>The tasks run, but none of them listens on a published port yet.</summary>
-    public bool IsNotListening { get; init; }
+    /// <summary>The tasks run, but that is no success: none listens on a published port yet, or their data is missing.</summary>
+    public bool HasCaveat { get; init; }
 }
 
 /// <summary>The state of the wait for a service.</summary>

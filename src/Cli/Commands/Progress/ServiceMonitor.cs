@@ -34,6 +34,8 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
     /// <summary>Replaces the monitor period of every service.</summary>
     internal TimeSpan? Period { get; init; }
 
+    internal VolumeWait Volumes { get; } = new();
+
     /// <summary>Whether the last evaluation found that all services run, and have done so for long enough.</summary>
     internal bool IsDone { get; private set; }
 
@@ -49,12 +51,14 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
         foreach (var service in services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal).Select(baseline.WithoutOldUpdate))
         {
             List<ServiceTask> own = [.. tasksOf[service.Id], .. baseline.LeftOnPausedNodes(service, tasksOf[service.Id])];
+            if (Volumes.IsCopying(service.Id))
+                blockedSince.Remove(service.Id);
             var blockedFor = now - blockedSince.GetValueOrDefault(service.Id, now);
             var progress = Convergence.Evaluate(service, own, new(baseline.Ended, blockedFor, PlacementGrace) { IsRollback = IsRollback });
             Track(blockedSince, service.Id, progress.Blocked ? now : null);
             allRun &= progress.Outcome == ConvergenceState.Running;
             var isOnTrial = !service.Spec.Mode.IsJob && progress.Outcome != ConvergenceState.Failed;
-            seen.Add(isOnTrial ? Verify(service, own, progress, now) : progress);
+            seen.Add(Volumes.Annotate(service.Id, isOnTrial ? Verify(service, own, progress, now) : progress, now));
         }
 
         steadySince = allRun ? steadySince ?? now : null;
@@ -87,7 +91,7 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
 
         if (progress.Outcome == ConvergenceState.Running && running is [{ Status.PortMismatch: { } closed }, ..]
             && running.TrueForAll(t => t.Status.PortMismatch is { IsTotal: true }))
-            progress = progress with { Text = $"{progress.Text}, but {closed.Describe()}", IsNotListening = true };
+            progress = progress with { Text = $"{progress.Text}, but {closed.Describe()}", HasCaveat = true };
         if (progress.Outcome != ConvergenceState.Running || IsScaling || period <= StablePeriod)
             return progress;
         var restarted = tasks.Where(Convergence.Ended).Select(TaskSlotKey.From).ToHashSet(StringComparer.Ordinal);

@@ -36,7 +36,7 @@ internal sealed class ServiceProgressDisplay(Shell shell)
         var columns = Math.Max(20, Console.WindowWidth - 1);
         foreach (var service in services)
         {
-            var outcome = service.IsNotListening ? ConvergenceState.Waiting : service.Outcome; // no green tick
+            var outcome = service.HasCaveat ? ConvergenceState.Waiting : service.Outcome; // no green tick
             var line = DisplayText.Clean($"{Mark(outcome)} {service.Name.PadRight(width)}  {service.Text}");
             var cut = line.Length > columns ? line[..(columns - 1)] + "…" : line;
             await shell.Out.Raw.WriteAsync($"\r\e[K{Coloured(outcome, cut)}\n");

@@ -1,7 +1,9 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -78,13 +80,21 @@ internal sealed class ServiceWaiter(Invocation call)
         {
             WithNodes = true, NodesOnlyForConditions = true,
         };
+        var poll = new VolumePoll(call.Client, time);
+        IReadOnlyList<VolumeOverview> volumes = [];
         var warned = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
             await watch.WaitForChangeAsync(PollInterval, time, stop);
             foreach (var missing in ids.Except(watch.Services.Select(s => s.Id.Value), StringComparer.Ordinal))
                 throw new CommandException($"service {missing} was removed during the wait");
-            var seen = monitor.Evaluate(watch.Services, watch.Tasks, time.GetElapsedTime(began));
+            var seen = await EvaluateAsync();
+            if (IsOver(seen))
+            {
+                poll.Expire(); // the verdict must not rest on volumes that are older than the tasks
+                seen = await EvaluateAsync();
+            }
+
             if (NodeHealth.Warnings(NodeHealth.FromNodes(watch.Nodes)).Where(warned.Add).ToList() is { Count: > 0 } warnings)
             {
                 await call.WarnAsync(warnings);
@@ -93,14 +103,23 @@ internal sealed class ServiceWaiter(Invocation call)
 
             if (!Quiet)
                 await lines.ShowAsync(seen);
-            if (seen.Any(s => s.Outcome == ConvergenceState.Failed))
-            {
-                await verdict.WriteFailureAsync(watch, seen, stop);
-                return false;
-            }
-
+            if (!IsOver(seen))
+                continue;
+            await call.WarnAsync(VolumeText.Warnings(volumes));
             if (monitor.IsDone)
                 return IsScaling || await verdict.WriteEndpointsAsync(watch, stop);
+            await verdict.WriteFailureAsync(watch, seen, stop);
+            return false;
+        }
+
+        bool IsOver(IReadOnlyList<ServiceProgress> seen) => monitor.IsDone || seen.Any(s => s.Outcome == ConvergenceState.Failed);
+
+        async Task<IReadOnlyList<ServiceProgress>> EvaluateAsync()
+        {
+            volumes = await VolumeQueries.UsedByAsync(watch.Services, poll.ReadAsync, stop);
+            var now = time.GetElapsedTime(began);
+            monitor.Volumes.Update(volumes, now);
+            return monitor.Evaluate(watch.Services, watch.Tasks, now);
         }
     }
 }

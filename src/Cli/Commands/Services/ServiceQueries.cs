@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Services;
@@ -15,7 +16,7 @@ internal static class ServiceQueries
         call.Client.GetAsync<IReadOnlyList<Service>>(
             EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(filters))), stop);
 
-    /// <summary>Tasks as rows, with the names of their services and nodes, and warnings about the services' ports.</summary>
+    /// <summary>Tasks as rows, with the names of their services and nodes, and warnings about the services' ports and volumes.</summary>
     internal static async Task<(IReadOnlyList<TaskRow> Rows, IEnumerable<string> Warnings)> TaskRowsAsync(
         this Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, bool noResolve, CancellationToken stop)
     {
@@ -30,8 +31,13 @@ internal static class ServiceQueries
             t => services.GetValueOrDefault(t.ServiceId)?.Spec.Name ?? (t.ServiceName.Length > 0 ? t.ServiceName : t.ServiceId.Value),
             n => nodes.GetValueOrDefault(n)?.Description?.Hostname ?? n.Value);
         var troubled = nodes.Values.Where(n => n.Status.Conditions.Count > 0).ToList();
+        var volumes = await VolumeQueries.UsedByAsync(
+            tasks.Select(t => t.ServiceId).Distinct().Where(services.ContainsKey).Select(id => services[id]),
+            call.Client.OwnedVolumesAsync, stop);
         return (rows, rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
             .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled))
-            .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes)));
+            .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes))
+            .Concat(volumes.Where(v => VolumeText.Progress(v) is not null).Select(v => $"Volume {v.Volume.Name}: {VolumeText.Progress(v)}"))
+            .Concat(VolumeText.Warnings(volumes)));
     }
 }

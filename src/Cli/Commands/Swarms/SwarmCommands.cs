@@ -42,7 +42,7 @@ internal static class SwarmCommands
             if (FlagValues.Parse(call, heartbeat, Compose.Values.GoDurations.Parse) is { } period)
                 spec = spec with { Dispatcher = spec.Dispatcher with { HeartbeatPeriod = period } };
             if (FlagValues.Count(call, history) is { } limit)
-                spec = spec with { Orchestration = new SwarmOrchestrationOptions { TaskHistoryRetentionLimit = (long)limit } };
+                spec = spec with { Orchestration = spec.Orchestration with { TaskHistoryRetentionLimit = (long)limit } };
             var request = new SwarmInitRequest
             {
                 ListenAddr = call.Get(listen) ?? "0.0.0.0:2377",
@@ -69,6 +69,7 @@ internal static class SwarmCommands
                 await UnlockCommands.ExplainAsync(call, stop);
             }
 
+            await more.VerifyAsync(call, stop);
             if (request.AdvertiseAddr is not null)
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -12,13 +13,29 @@ internal sealed class SwarmSpecFlags
         "--max-snapshots", "Number of additional Raft snapshots to retain (only 0: managers keep the newest one)", "uint");
     private readonly Option<string?> interval = Flags.Text(
         "--snapshot-interval", "Number of log entries between Raft snapshots (default 10000)", "uint");
+    private readonly Option<string?> volumes = Flags.Text(
+        "--volumes", "Whether the data of a volume moves with its task, unless the volume sets it (follow, local)");
 
-    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval];
+    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes];
+
+    /// <exception cref="CommandException">The manager has dropped <c>--volumes</c>, as releases before 0.11.0 do.</exception>
+    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
+    {
+        if (call.Get(volumes) == "follow"
+            && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
+            throw new CommandException("--volumes follow had no effect: it needs orch 0.11.0 on every manager");
+    }
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
     {
         if (call.Has(externalCa))
             spec = spec with { CaConfig = spec.CaConfig with { ExternalCas = [.. call.Get(externalCa)!.Select(Authority)] } };
+        if (FlagValues.OneOf(call, volumes, "follow", "local") is { } mode)
+        {
+            var data = mode == "follow" ? VolumeDataMode.Follow : VolumeDataMode.Local;
+            spec = spec with { Orchestration = spec.Orchestration with { VolumeData = data } };
+        }
+
         if (FlagValues.Count(call, maxSnapshots) is { } kept)
             spec = spec with { Raft = spec.Raft with { KeepOldSnapshots = kept } };
         return FlagValues.Count(call, interval) is { } entries ? spec with { Raft = spec.Raft with { SnapshotInterval = entries } } : spec;

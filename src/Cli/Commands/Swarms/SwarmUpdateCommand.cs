@@ -39,6 +39,7 @@ internal static class SwarmUpdateCommand
             await call.Shell.Out.WriteLineAsync("Swarm updated.");
             if (!before && spec.EncryptionConfig.AutoLockManagers)
                 await UnlockCommands.ExplainAsync(call, stop);
+            await more.VerifyAsync(call, stop);
             return 0;
         }).With(more.All);
     }

@@ -4,6 +4,7 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -72,6 +73,7 @@ internal static class InfoText
             text.Append($"  ClusterID: {cluster.Id}\n  Managers: {swarm.Managers}\n  Nodes: {swarm.Nodes}\n");
             text.Append($"  Dispatcher:\n   Heartbeat Period: {HumanDuration.Format(dispatcher.HeartbeatPeriod)}\n");
             text.Append($"   Node Lost After: {Humanized.Span(dispatcher.NodeLostAfter!.Value)}\n");
+            text.Append($"  Volume Data: {(cluster.Spec.Orchestration.VolumeData == VolumeDataMode.Follow ? "follow" : "local")}\n");
         }
         text.Append($"  Node Address: {swarm.NodeAddr}\n");
         foreach (var manager in swarm.RemoteManagers)

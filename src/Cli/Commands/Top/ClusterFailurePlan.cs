@@ -2,12 +2,13 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Top;
 
-/// <summary>A failure of a node, an update or tasks.</summary>
+/// <summary>A failure of a node, a volume, an update or tasks.</summary>
 /// <param name="OwnerId">The id of the node or service.</param>
-/// <param name="Name">The node, the service, or its one task that fails.</param>
+/// <param name="Name">The node, the volume, the service, or its one task that fails.</param>
 /// <param name="Reason">The reason, as the cluster reports it.</param>
 /// <param name="Since">When the reason was last reported; null: not known.</param>
 internal sealed record ClusterFailure(string OwnerId, string Name, string Reason, DateTimeOffset? Since)
@@ -56,11 +57,12 @@ internal static class ClusterFailurePlan
     private static readonly TimeSpan RollbackReportPeriod = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Nodes first, because a node that is down often explains the rest; then services, those without a running task first.
+    /// Nodes first, because a node that is down often explains the rest; then volumes; then services, those without a running task first.
     /// </summary>
     internal static ImmutableArray<ClusterFailure> Find(ClusterSnapshot snapshot, DateTimeOffset now) =>
     [
         .. snapshot.Nodes.OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal).SelectMany(ForNode),
+        .. snapshot.Volumes.SelectMany(ForVolume),
         .. snapshot.Services.OrderBy(s => s.ServiceStatus is { RunningTasks: > 0 }).ThenBy(s => s.Spec.Name, StringComparer.Ordinal)
             .SelectMany(s => ForService(s, snapshot.TasksOf[s.Id], now)),
     ];
@@ -87,6 +89,17 @@ internal static class ClusterFailurePlan
                 Owner = name, IsNode = true, Cause = FailureCause.NodeCondition,
             };
         }
+    }
+
+    /// <summary>A volume's problems count as those of its first service, or of its node if no service uses it.</summary>
+    private static IEnumerable<ClusterFailure> ForVolume(VolumeOverview overview)
+    {
+        var volume = overview.Volume;
+        var id = volume.Users is [var user, ..] ? user.ServiceId.Value : volume.Primary.Value;
+        return overview.Problems.Select(problem => new ClusterFailure(id, $"volume {volume.Name}", problem, Since: null)
+        {
+            Owner = overview.Names.GetValueOrDefault(id, id), IsNode = volume.Users.Count == 0, Cause = FailureCause.Volume,
+        });
     }
 
     private static IEnumerable<ClusterFailure> ForService(Service service, IEnumerable<ServiceTask> tasks, DateTimeOffset now)

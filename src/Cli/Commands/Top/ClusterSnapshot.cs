@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -6,6 +7,8 @@ namespace Orchestrator.Cli.Commands.Top;
 internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<Service> Services, IReadOnlyList<ServiceTask> Tasks)
 {
     private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NameOf);
+
+    internal IReadOnlyList<VolumeOverview> Volumes { get; init; } = [];
 
     internal ILookup<ServiceId, ServiceTask> TasksOf { get; } = Tasks.ToLookup(t => t.ServiceId);
 

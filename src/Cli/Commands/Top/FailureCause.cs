@@ -11,4 +11,7 @@ internal enum FailureCause
     NodeCondition,
     UpdatePaused,
     Rollback,
+
+    /// <summary>A problem of an owned volume. Its sentence says what to do.</summary>
+    Volume,
 }

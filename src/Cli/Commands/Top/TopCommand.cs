@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Containers;
+using Orchestrator.Cli.Commands.Volumes;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -24,18 +25,20 @@ internal static class TopCommand
                 WithNodes = true,
             };
             await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, shell.Time, stop);
+            var volumes = new VolumePoll(call.Client, shell.Time);
+            var snapshot = await SnapshotAsync(watch, volumes, stop);
             if (shell is { Redraws: true, InputIsTerminal: true })
             {
-                await new TopLoop(call, watch).RunAsync(stop);
+                await new TopLoop(call, watch, volumes, snapshot).RunAsync(stop);
                 return 0;
             }
 
-            var snapshot = Snapshot(watch);
             var loads = await new TaskUsage(call.Client).MeasureAsync(snapshot, stop);
             await shell.Out.WriteAsync(TopScreenPlan.Print(OverviewPlan.Build(snapshot, loads, call.Now), call.Now));
             return 0;
         });
     }
 
-    internal static ClusterSnapshot Snapshot(ClusterWatch watch) => new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]);
+    internal static async Task<ClusterSnapshot> SnapshotAsync(ClusterWatch watch, VolumePoll volumes, CancellationToken stop) =>
+        new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]) { Volumes = await volumes.ReadAsync(stop) };
 }

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 
@@ -11,7 +12,7 @@ namespace Orchestrator.Cli.Commands.Top;
 /// Shows a cluster until the user quits. This loop owns what is shown; keys, the terminal's size, the cluster and a log reach it as
 /// messages.
 /// </summary>
-internal sealed class TopLoop(Invocation call, ClusterWatch watch)
+internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll volumes, ClusterSnapshot first)
 {
     private const int Output = 1;
 
@@ -27,7 +28,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
     private readonly Channel<TopMessage> inbox = Channel.CreateBounded<TopMessage>(64);
 
     /// <summary>Written by the loop that follows the cluster.</summary>
-    private volatile ClusterSnapshot snapshot = TopCommand.Snapshot(watch);
+    private volatile ClusterSnapshot snapshot = first;
 
     /// <summary>Written by the loop that measures.</summary>
     private volatile FrozenDictionary<NodeId, NodeLoad> loads = TaskUsage.Unknown;
@@ -94,7 +95,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch)
                 try
                 {
                     await watch.WaitForChangeAsync(RedrawInterval, call.Shell.Time, stop);
-                    snapshot = TopCommand.Snapshot(watch);
+                    snapshot = await TopCommand.SnapshotAsync(watch, volumes, stop);
                     await inbox.Writer.WriteAsync(new TopMessage.OverviewUpdated(OverviewPlan.Build(snapshot, loads, call.Now)), stop);
                     await Task.Delay(MinUpdateInterval, call.Shell.Time, stop);
                 }

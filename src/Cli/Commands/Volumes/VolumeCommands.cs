@@ -12,7 +12,7 @@ internal static class VolumeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "volume", "Manage volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
-        Update(shell));
+        Update(shell), VolumeMoveCommand.Create(shell), VolumeAbandonCommand.Create(shell));
 
     private const string NoClusterVolumes =
         "it is for cluster volumes, which need a CSI plugin, and orch has none: every host has volumes of its own";
@@ -36,14 +36,20 @@ internal static class VolumeCommands
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
         var refused = new RefusedFlags(("--cluster!", NoClusterVolumes));
+        var owned = Flags.Switch("--owned", "List the volumes that belong to slots, on all nodes (on a manager)");
         return new Command("ls", "List volumes").Also("list")
-            .WithAction(shell, [filter, format, quiet, .. refused.All], async (call, stop) =>
+            .WithAction(shell, [filter, format, quiet, owned, .. refused.All], async (call, stop) =>
         {
             refused.Refuse(call);
+            var filters = Flags.Filters(call.Get(filter));
+            if (call.Get(owned))
+                return await OwnedVolumeList.RunAsync(call, filters, call.FormatOf(null, format, quiet, brief: "{{.Name}}"), stop);
             var reply = await call.Client.GetAsync<VolumeListReply>(
-                EngineClient.Query("/volumes", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
+                EngineClient.Query("/volumes", ("filters", EngineClient.Filters(filters))), stop);
             Volume[] volumes = [.. reply.Volumes.OrderBy(v => v.Name, StringComparer.Ordinal)];
-            await call.WriteAsync(Listing(), volumes, call.FormatOf("volumesFormat", format, quiet, brief: "{{.Name}}"));
+            var chosen = call.FormatOf("volumesFormat", format, quiet, brief: "{{.Name}}");
+            if (chosen is not (null or "" or "table") || !await OwnedVolumeList.TryWriteTableAsync(call, volumes, filters, stop))
+                await call.WriteAsync(Listing(), volumes, chosen);
             return 0;
         });
     }

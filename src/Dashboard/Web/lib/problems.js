@@ -8,6 +8,7 @@ const pause = 3_000;
 /** Advice by the cause that the server found (TroubleCause.cs). */
 const adviceByCause = {
     NodeCondition: '', // it names its remedy itself
+    Volume: '',
     NodeLeft: 'If it is gone for good, remove it: orch node rm.',
     NodeUnreachable: 'Start its daemon, or the host. If it is gone for good, remove the node: its tasks run elsewhere.',
     ManagerUnreachable: 'Check the network between the managers: most of them must reach each other.',
@@ -72,12 +73,13 @@ export async function followTroubles() {
 
 /** All problems, the worst first: { id, owner, subject, href, text, reason, advice, since, next, givenUp, logs }. */
 export const problems = () => troubles.map(trouble => ({
-    id: `${trouble.ID} ${trouble.Reason}`, owner: trouble.ID, subject: trouble.Name, href: hrefOf(trouble), text: textOf(trouble),
+    id: `${trouble.ID} ${trouble.Name} ${trouble.Reason}`, owner: trouble.ID, subject: trouble.Name, href: hrefOf(trouble), text: textOf(trouble),
     reason: `${trouble.Reason}${trouble.Times > 1 ? ` (${trouble.Times} times)` : ''}`, advice: adviceFor(trouble),
     since: trouble.Since, next: trouble.Next, givenUp: trouble.GivenUp, logs: trouble.Ended,
 }));
 
-const hrefOf = ({ Kind: kind, ID: id }) => kind === 'node' ? `/nodes/${id}` : `/services/${encodeURIComponent(live.services.get(id)?.Spec.Name ?? id)}`;
+const hrefOf = ({ Kind: kind, ID: id, Cause: cause }) => cause === 'Volume' ? '/volumes'
+    : kind === 'node' ? `/nodes/${id}` : `/services/${encodeURIComponent(live.services.get(id)?.Spec.Name ?? id)}`;
 
 function textOf({ ID: id, Tasks: tasks }) {
     if (tasks.length === 0)

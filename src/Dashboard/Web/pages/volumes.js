@@ -7,6 +7,7 @@ import { usersOfVolume } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { count, size, time } from '../lib/words.js';
 import { ask } from '../parts/dialog.js';
+import { owned, ownedVolumes } from '../parts/owned.js';
 import { counted, rooms, stored, usedBy } from '../parts/storage.js';
 import { table } from '../parts/table.js';
 
@@ -17,6 +18,7 @@ const isAnonymous = volume => 'com.docker.volume.anonymous' in (volume.Labels ??
 
 export function open(view) {
     const found = stored(view, ['volume', 'container']);
+    const records = owned(view);
     view.show(() => {
         const { here, others } = found;
         if (!here)
@@ -27,9 +29,10 @@ export function open(view) {
         const rows = [here, ...others].flatMap(node => node.volumes.map(volume => ({ volume, node })));
         return [
             h('header.head',
-                h('div', h('h1', 'Volumes'), h('p', `${counted(rows.length, 'volume', found)}. A volume keeps its data when containers go. Each node has its own, even under the same name.`)),
+                h('div', h('h1', 'Volumes'), h('p', `${counted(rows.length, 'volume', found)}. A volume keeps its data when containers go. Unless it belongs to a slot, each node has its own, even under the same name.`)),
                 !session.readOnly && unused.length > 0 && h('div.actions', h('button', { onclick: () => prune(unused, frees, here.node) }, `Remove the unused on ${here.node}${frees > 0 ? `, ${size(frees)}` : ''}`))),
-            h('section', table('volumes', rows, columns(found), { key: ({ volume, node }) => `${node.id} ${volume.Name}`, label: 'Volumes', empty: 'There are no volumes.' })),
+            ownedVolumes(records),
+            h('section', records.volumes.length > 0 && h('h2', 'On the nodes’ disks'), table('volumes', rows, columns(found), { key: ({ volume, node }) => `${node.id} ${volume.Name}`, label: 'Volumes', empty: 'There are no volumes.' })),
             rooms(found, 'volume', node => node.volumes, isUnused, volume => volume.size),
         ];
     });

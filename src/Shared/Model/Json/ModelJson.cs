@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Json;
 
@@ -194,6 +195,9 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(VolumeCreateRequest))]
 [JsonSerializable(typeof(VolumeListReply))]
 [JsonSerializable(typeof(VolumePruneReply))]
+[JsonSerializable(typeof(VolumeOverview))]
+[JsonSerializable(typeof(IReadOnlyList<VolumeOverview>))]
+[JsonSerializable(typeof(VolumeMoveRequest))]
 [JsonSerializable(typeof(ContainerPruneReply))]
 [JsonSerializable(typeof(ImagePruneReply))]
 [JsonSerializable(typeof(BuildPruneReply))]

@@ -28,6 +28,9 @@ public sealed record VolumePolicy
     public TimeSpan Every { get => field == TimeSpan.Zero ? TimeSpan.FromMinutes(1) : field; init; }
 
     public VolumeBackupPolicy? Backup { get; init; }
+
+    /// <param name="cluster">The cluster's default.</param>
+    public bool Follows(VolumeDataMode? cluster) => Copies > 0 || (Data ?? cluster) == VolumeDataMode.Follow;
 }
 
 /// <summary>The scheduled backups of a volume.</summary>

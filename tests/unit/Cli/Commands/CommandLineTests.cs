@@ -226,7 +226,7 @@ public sealed class CommandLineTests
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /volumes", """{"Volumes":[]}""");
-        Assert.Equal("GET /volumes: 200\n", (await engine.RunAsync("--log-level", "debug", "volume", "ls")).Error);
+        Assert.Equal("GET /volumes: 200\n", (await engine.RunAsync("--log-level", "debug", "volume", "ls", "-q")).Error);
         Assert.Contains(
             "unable to parse logging level: loud", (await engine.RunAsync("-l", "loud", "volume", "ls")).Error, StringComparison.Ordinal);
     }

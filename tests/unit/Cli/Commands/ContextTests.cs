@@ -28,7 +28,7 @@ public sealed class ContextTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(home, ".docker", "config.json"), """{"currentContext":"lab","auths":{}}""");
 
         Assert.Equal("lab\n", (await Orch("context", "show")).Out);
-        Assert.Equal(0, (await Orch("volume", "ls")).Code);
+        Assert.Equal(0, (await Orch("volume", "ls", "-q")).Code);
         Assert.Single(engine.Calls);
         // A variable comes first, and --context before it.
         Assert.Contains(

@@ -147,7 +147,7 @@ public sealed class ServiceMonitorTests
     public void A_program_that_opens_some_published_ports_or_no_port_yet_does_not_fail_the_deploy(bool isTotal, params string[] open)
     {
         var task = Running("a", new() { Closed = ["80/udp"], Open = open, IsTotal = isTotal });
-        Assert.Equal(isTotal, At(0, task).IsNotListening);
+        Assert.Equal(isTotal, At(0, task).HasCaveat);
         At(5, task);
         Assert.True(monitor.IsDone);
     }

@@ -1,7 +1,9 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
@@ -41,13 +43,32 @@ internal static class NodeWipe
         await NodeCommands.ChangeAsync(
             call, state.NodeId, node => node.Spec with { Role = NodeRole.Worker, Availability = NodeAvailability.Drain }, stop);
         if (!force)
+        {
             await UntilAsync(call, $"{host.Name} still runs tasks of the swarm",
                 async () => !await RunsTasksAsync(call.Client, state.NodeId, stop), stop);
+            await WaitForVolumesAsync(call, host.Name, new(state.NodeId), stop);
+        }
+
         await UntilAsync(call, $"{host.Name} is still a manager",
             async () => (await call.Client.GetAsync<Node>($"/nodes/{state.NodeId}", stop)).ManagerStatus is null, stop);
         await there.SendAsync(HttpMethod.Post, EngineClient.Query("/swarm/leave", ("force", "1")), stop);
         await call.Client.SendAsync(HttpMethod.Delete, EngineClient.Query($"/nodes/{state.NodeId}", ("force", "1")), stop);
         await NodeAddCommand.PrintAsync(call.Shell, $"{host.Name}: left the swarm");
+    }
+
+    /// <exception cref="CommandException">The node has data that exists nowhere else.</exception>
+    private static async Task WaitForVolumesAsync(Invocation call, string host, NodeId node, CancellationToken stop)
+    {
+        List<OwnedVolume> left = [];
+        await UntilAsync(call, $"{host} still sends volumes to other nodes", async () =>
+        {
+            // A manager that cannot respond must not count as one without volumes.
+            var volumes = await call.Client.OwnedVolumesOrFailAsync(stop);
+            left = [.. volumes.Select(v => v.Volume).Where(volume => volume.OnlyOn(node).Any())];
+            return left.TrueForAll(volume => volume is { Move: null, IsActive: true });
+        }, stop);
+        if (left.Count > 0)
+            throw new CommandException($"{host} is drained, but nothing was removed: {VolumeCopies.DescribeOnlyCopies(left, node)}");
     }
 
     private static async Task<bool> RunsTasksAsync(EngineClient client, string node, CancellationToken stop)

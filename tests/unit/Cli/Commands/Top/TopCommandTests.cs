@@ -11,7 +11,7 @@ public sealed class TopCommandTests
         Assert.Equal((0, ""), (ran.Code, ran.Error));
         Assert.StartsWith("1/1 nodes ready   0/1 tasks running   1 services, 1 failing\n\nFAILING", ran.Out, StringComparison.Ordinal);
         Assert.Contains("no suitable node\n", ran.Out, StringComparison.Ordinal);
-        Assert.Equal("GET /orch/watch?services={}&tasks={}&nodes={}", engine.Calls.Single().Call);
+        Assert.Equal(["GET /orch/watch?services={}&tasks={}&nodes={}", "GET /orch/volumes"], engine.Calls.Select(c => c.Call));
     }
 
     [Fact]

@@ -1,0 +1,33 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary>Says what a drain does to the volumes of its node. The command itself does not wait.</summary>
+internal static class DrainNotices
+{
+    internal static async Task WriteAsync(Invocation call, NodeId node, CancellationToken stop)
+    {
+        if (await call.Client.OwnedVolumesAsync(stop) is not { Count: > 0 } volumes)
+            return;
+        var cluster = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData;
+        await call.WarnAsync(volumes.Select(volume => Describe(volume, node, cluster)).OfType<string>());
+    }
+
+    private static string? Describe(VolumeOverview overview, NodeId node, VolumeDataMode? cluster)
+    {
+        var volume = overview.Volume;
+
+        // The leader may have begun the next epoch already.
+        var wasLeft = !volume.IsActive && volume.FormerCopies.Any(copy => copy.Node == node && copy.Epoch == volume.Epoch - 1);
+        if (volume.Primary != node && !wasLeft)
+            return null;
+        var host = overview.NameOf(node);
+        if (volume.Users.Count == 0)
+            return $"Volume {volume.Name} stays on {host}, because no service uses it.";
+        return volume.Policy.Follows(cluster)
+            ? $"Volume {volume.Name} follows {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it elsewhere."
+            : $"WARNING: volume {volume.Name} stays on {host}, and {VolumeText.Users(overview)} starts on an EMPTY volume elsewhere. "
+                + "Data moves with its task after: orch swarm update --volumes follow";
+    }
+}

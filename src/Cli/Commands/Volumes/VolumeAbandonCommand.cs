@@ -1,0 +1,45 @@
+using System.CommandLine;
+using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary><c>orch volume abandon</c>: lets the tasks of a volume start without its data.</summary>
+internal static class VolumeAbandonCommand
+{
+    internal static Command Create(Shell shell)
+    {
+        var force = Flags.Switch("--force", "Do not prompt for confirmation", "-f");
+        var name = Flags.One("VOLUME");
+        return new Command("abandon", "Give up the data of a volume whose node is lost, so that its tasks start on an empty one")
+            .WithAction(shell, [force, name], async (call, stop) =>
+        {
+            var path = VolumeQueries.PathOf(call.Get(name));
+            var before = await call.Client.GetAsync<VolumeOverview>(path, stop);
+            if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, Describe(before, call.Now), stop))
+                throw new CommandException($"volume {before.Volume.Name} was not abandoned");
+            await call.Client.SendAsync(HttpMethod.Post, $"{path}/abandon", stop);
+            await shell.Out.WriteLineAsync(
+                $"Abandoned the data of volume {before.Volume.Name} on {before.NameOf(before.Volume.Primary)}.");
+            return 0;
+        });
+    }
+
+    internal static string Describe(VolumeOverview overview, DateTimeOffset now)
+    {
+        var (volume, node) = (overview.Volume, overview.NameOf(overview.Volume.Primary));
+        var size = VolumeText.Size(volume) is { Length: > 0 } known ? $" ({known})" : "";
+        List<string> lines = [$"WARNING! This gives up all data of volume {volume.Name} on {node}{size}."];
+        if (volume.Users.Count > 0)
+            lines.Add($"{VolumeText.Users(overview)} will start on an EMPTY volume.");
+        lines.Add($"If {node} comes back, it keeps that data as a volume with another name.");
+        if (volume.Policy.Backup is not null && volume.Status.Backup?.Instant is { } instant)
+        {
+            lines.Add($"The last backup was made {VolumeText.Ago(instant, now)}. "
+                + $"To go on from it instead: orch volume restore {ShellQuoting.Quote(volume.Name)}");
+        }
+
+        return string.Join('\n', lines.Select(ControlCharacters.Escape));
+    }
+}

@@ -1,0 +1,72 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary>Asks a manager for its owned volumes.</summary>
+internal static class VolumeQueries
+{
+    internal const string All = "/orch/volumes";
+
+    internal static string PathOf(string volume) => $"{All}/{EngineClient.Name(volume)}";
+
+    /// <summary>The daemon is not a manager (503), has no such route or volume (404), or a proxy hides the route (403).</summary>
+    internal static bool IsUnknown(EngineException refusal) => refusal.Status is 403 or 404 or 503;
+
+    /// <summary>Empty if the daemon knows none.</summary>
+    internal static async Task<IReadOnlyList<VolumeOverview>> OwnedVolumesAsync(this EngineClient client, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<IReadOnlyList<VolumeOverview>>(All, stop);
+        }
+        catch (EngineException e) when (IsUnknown(e))
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Empty only if the manager has no volumes, or is of a release without them.</summary>
+    internal static async Task<IReadOnlyList<VolumeOverview>> OwnedVolumesOrFailAsync(this EngineClient client, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<IReadOnlyList<VolumeOverview>>(All, stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>The volumes of these services.</summary>
+    /// <param name="readAll">Called only if one of the services mounts a volume.</param>
+    internal static async Task<IReadOnlyList<VolumeOverview>> UsedByAsync(
+        IEnumerable<Service> services, Func<CancellationToken, Task<IReadOnlyList<VolumeOverview>>> readAll, CancellationToken stop)
+    {
+        var users = services.Where(s => VolumeMounts.All(s.Spec.TaskTemplate).Any()).Select(s => s.Id).ToHashSet();
+        return users.Count == 0
+            ? []
+            : [.. (await readAll(stop)).Where(v => v.Volume.Users.Any(user => users.Contains(user.ServiceId)))];
+    }
+
+    /// <exception cref="CommandException">The manager would take the settings of the file's volumes for plain labels.</exception>
+    internal static async Task RequireSupportAsync(EngineClient client, ComposeFile file, StackSpec spec, CancellationToken stop)
+    {
+        if (file.Volumes.All(v => v.Settings.Count == 0)
+            || spec.Services.SelectMany(s => VolumeMounts.All(s.TaskTemplate)).FirstOrDefault(VolumeMounts.NeedsOwner) is not { } mount)
+            return;
+        try
+        {
+            await client.SendAsync(HttpMethod.Get, All, stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            throw new CommandException(
+                $"the x-orch of volume {mount.Source} needs orch 0.11.0 on every manager: this one would neither move, copy nor back up "
+                + "the data. Upgrade the managers first");
+        }
+    }
+}

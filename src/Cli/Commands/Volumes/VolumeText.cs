@@ -1,0 +1,70 @@
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary>The words for the state of an owned volume, in tables and in lines of progress.</summary>
+internal static class VolumeText
+{
+    private const int MaxWarnings = 20;
+
+    internal static string NameOf(this VolumeOverview overview, NodeId node) => overview.Names.GetValueOrDefault(node.Value, node.Value);
+
+    internal static string Node(VolumeOverview overview) => overview.Volume.Move is { } move
+        ? $"{overview.NameOf(overview.Volume.Primary)} -> {overview.NameOf(move.Target)}"
+        : overview.NameOf(overview.Volume.Primary);
+
+    internal static string Size(OwnedVolume volume) => volume.Status.SizeBytes is { } bytes ? Humanized.Size(bytes) : "";
+
+    internal static string Users(VolumeOverview overview) => string.Join(',', overview.Volume.Users
+        .Select(user => $"{overview.Names.GetValueOrDefault(user.ServiceId.Value, user.ServiceId.Value)}.{user.Slot}"));
+
+    /// <summary>The standby copies that exist, of those that are wanted, and the age of the newest.</summary>
+    internal static string Copies(OwnedVolume volume, DateTimeOffset now) => volume.Policy.Copies == 0 ? ""
+        : $"{volume.StandbyInstants().Count()}/{volume.Policy.Copies}"
+            + (volume.NewestStandbyInstant() is { } newest ? $" ({Ago(newest, now)})" : "");
+
+    internal static string LastBackup(OwnedVolume volume, DateTimeOffset now)
+    {
+        var backup = volume.Status.Backup;
+        var last = backup?.Instant is { } instant ? Ago(instant, now) : volume.Policy.Backup is null ? "" : "never";
+        return volume.Policy.Backup is null ? last
+            : backup switch { { Error: not null } => $"{last} (failing)", { IsOverdue: true } => $"{last} (overdue)", _ => last };
+    }
+
+    /// <summary>The step that keeps the volume's tasks waiting; null if there is none.</summary>
+    internal static string? Progress(VolumeOverview overview)
+    {
+        var volume = overview.Volume;
+        var step = volume.Move is { } move ? MoveStep(move, MoveProgressOf(volume), overview.NameOf(move.Target))
+            : volume.IsActive ? null
+            : $"{(volume.Origin.Kind == VolumeOriginKind.Restore ? "restoring" : "preparing")} on {overview.NameOf(volume.Primary)}";
+        return step is not null && Error(volume) is { } error ? $"{step}: {error}" : step;
+    }
+
+    /// <summary>The reason why that step does not succeed. The node goes on trying.</summary>
+    internal static string? Error(OwnedVolume volume) => MoveProgressOf(volume)?.Error ?? volume.Status.Error;
+
+    /// <summary>One warning for each problem, and one for all beyond the first twenty.</summary>
+    internal static IReadOnlyList<string> Warnings(IEnumerable<VolumeOverview> volumes)
+    {
+        var lines = volumes.SelectMany(v => v.Problems, (v, problem) => $"WARNING: volume {v.Volume.Name}: {problem}").ToList();
+        return lines.Count <= MaxWarnings
+            ? lines
+            : [.. lines[..MaxWarnings], $"WARNING: the volumes have {lines.Count - MaxWarnings} more problems: \"orch top\" lists them"];
+    }
+
+    internal static string Ago(DateTimeOffset then, DateTimeOffset now) => Humanized.Ago(then, now).ToLowerInvariant();
+
+    private static MoveProgress? MoveProgressOf(OwnedVolume volume) =>
+        volume.Status.Move is { } progress && progress.Number == volume.Move?.Number ? progress : null;
+
+    private static string MoveStep(VolumeMove move, MoveProgress? progress, string target) => progress switch
+    {
+        _ when move.IsFinal => $"sending the last changes to {target}, and verifying them",
+        { IsCaughtUp: true } => $"copied to {target}, waiting for its tasks to stop",
+        { TotalBytes: > 0 } => $"copying to {target}, {Humanized.Size(progress.CopiedBytes)} of {Humanized.Size(progress.TotalBytes)}",
+        _ => $"copying to {target}",
+    };
+}

@@ -1,0 +1,33 @@
+namespace Orchestrator.Shared.Model.Volumes;
+
+/// <summary>Finds the copies of a volume that an operator can count on.</summary>
+public static class VolumeCopies
+{
+    /// <summary>The instants that the present standbys have of the present epoch.</summary>
+    public static IEnumerable<DateTimeOffset> StandbyInstants(this OwnedVolume volume) => volume.Status.Standbys
+        .Where(standby => standby.Epoch == volume.Epoch && volume.Standbys.Contains(standby.Node))
+        .Select(standby => standby.Instant).OfType<DateTimeOffset>();
+
+    public static DateTimeOffset? NewestStandbyInstant(this OwnedVolume volume) => volume.StandbyInstants().Max(i => (DateTimeOffset?)i);
+
+    /// <summary>
+    /// The local volumes of the node with writes that exist nowhere else: the primary's, a move's source until the target is active, and
+    /// diverged copies. A node that has not come back to keep its diverged copy was given up before.
+    /// </summary>
+    public static IEnumerable<string> OnlyOn(this OwnedVolume volume, NodeId node) => volume.FormerCopies
+        .Where(copy => copy.Node == node
+            && (copy is { Kind: FormerCopyKind.Diverged, KeptAs: not null } || (copy.Kind == FormerCopyKind.Source && !volume.IsActive)))
+        .Select(copy => copy.KeptAs ?? volume.Name).Concat(volume.Primary == node ? [volume.Name] : []);
+
+    /// <summary>The reason why the node should not be taken out of the cluster, with what to do; null if there is none.</summary>
+    public static string? DescribeOnlyCopies(IEnumerable<OwnedVolume> volumes, NodeId node)
+    {
+        const int MaxNames = 10;
+        var names = volumes.SelectMany(volume => volume.OnlyOn(node)).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
+            .ToList();
+        var list = string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+        return names.Count == 0 ? null
+            : $"the node has the only up-to-date copy of the volume{(names.Count == 1 ? "" : "s")} {list}. Move the data away "
+                + "(\"orch volume move\"), remove it there (\"orch volume rm\"), or use \"--force\" to go on without it";
+    }
+}

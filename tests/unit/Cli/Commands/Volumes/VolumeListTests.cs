@@ -1,0 +1,93 @@
+using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Tests.Unit.Cli.Commands.Volumes.OwnedVolumeSamples;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Volumes;
+
+public sealed class VolumeListTests
+{
+    private const string Local = """{"Volumes":[{"Name":"mine"},{"Name":"scratch"}]}""";
+
+    private static readonly OwnedVolume Mine = Data with { Name = "mine", Primary = new("n1") };
+
+    [Fact]
+    public async Task A_manager_shows_the_owned_volumes_of_all_nodes_and_their_problems_as_text()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /volumes", Local).OnVolumes(Moving().Shown("disk \e[2Jfull"), Mine.Shown());
+        var ran = await engine.RunAsync("volume", "ls");
+        Assert.Equal(
+            [
+                "DRIVER|VOLUME NAME|NODE|SIZE|USED BY|COPIES|LAST BACKUP|PROGRESS",
+                "local|data|two -> one|2MB|db.1|copying to one, 500kB of 2MB",
+                "local|mine|one|2MB|db.1", "local|scratch|one",
+            ],
+            Cells(ran.Out));
+        Assert.StartsWith("WARNING: volume data: disk ", ran.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain('\e', ran.Error);
+    }
+
+    [Theory]
+    [InlineData("mine scratch", "-q")]
+    [InlineData("mine scratch", "--format", "{{.Name}}")]
+    [InlineData("data mine", "--owned", "-q")]
+    [InlineData("data", "--owned", "--filter", "node=two", "-q")]
+    [InlineData("two", "--owned", "--filter", "name=dat", "--format", "{{.Node}}")]
+    public async Task Scripts_get_the_volumes_of_other_nodes_only_if_they_ask_for_them(string expected, params string[] flags)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /volumes", Local).OnVolumes(Data.Shown("a problem"), Mine.Shown());
+        Assert.Equal(new(0, expected.Replace(' ', '\n') + "\n", ""), await engine.RunAsync(["volume", "ls", .. flags]));
+    }
+
+    [Fact]
+    public async Task A_filter_lists_only_what_the_host_matches()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /volumes", Local).OnVolumes(Data.Shown());
+        var ran = await engine.RunAsync("volume", "ls", "-f", "dangling=true");
+        Assert.Equal(["local|mine|one", "local|scratch|one"], Cells(ran.Out).Skip(1));
+    }
+
+    [Theory]
+    [InlineData(404)]
+    [InlineData(503)]
+    public async Task A_worker_or_a_plain_engine_has_the_two_columns_of_docker(int status)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /volumes", Local).On("GET /orch/volumes", """{"message":"no"}""", status);
+        Assert.Equal(["DRIVER|VOLUME NAME", "local|mine", "local|scratch"], Cells((await engine.RunAsync("volume", "ls")).Out));
+    }
+
+    [Fact]
+    public void Only_present_standbys_with_an_instant_of_this_epoch_count_and_a_failing_backup_is_marked()
+    {
+        var now = DateTimeOffset.UnixEpoch.AddDays(1);
+        StandbyStatus Standby(string node, ulong epoch, int age) =>
+            new() { Node = new(node), Epoch = epoch, Instant = now.AddSeconds(-age) };
+        var volume = Data with
+        {
+            Epoch = 2, Standbys = [new("a"), new("b")], Policy = new() { Copies = 2, Backup = new() { To = "/b", Password = "p" } },
+            Status = new()
+            {
+                Standbys = [Standby("a", 2, 30), Standby("b", 1, 5), Standby("gone", 2, 2)],
+                Backup = new() { Instant = now.AddHours(-3), Error = "no bucket" },
+            },
+        };
+        Assert.Equal(
+            ("1/2 (30 seconds ago)", "3 hours ago (failing)"), (VolumeText.Copies(volume, now), VolumeText.LastBackup(volume, now)));
+    }
+
+    [Fact]
+    public async Task An_owned_volume_of_another_node_can_be_inspected()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.OnData(Data.Shown());
+        var ran = await engine.RunAsync(
+            "volume", "inspect", "--format", "{{.Name}} {{.Driver}} {{.Owned.Volume.Primary}}", "data", "other");
+        Assert.Equal((1, "data local n2\n"), (ran.Code, ran.Out));
+    }
+
+    private static IEnumerable<string> Cells(string table) => table.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        .Select(line => string.Join('|', line.Split("  ", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)));
+}

@@ -1,0 +1,87 @@
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Tests.Unit.Cli.Commands.Volumes.OwnedVolumeSamples;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Volumes;
+
+/// <summary>The volumes in a waiting deploy, in <c>service ps</c> and in <c>top</c>.</summary>
+public sealed class VolumeProblemDisplayTests
+{
+    private const string Db = """
+        {"ID":"s","Spec":{"Name":"db","Mode":{"Replicated":{"Replicas":1}},
+        "TaskTemplate":{"ContainerSpec":{"Image":"db","Mounts":[{"Type":"volume","Source":"data","Target":"/d"}]}}}}
+        """;
+
+    private const string Running =
+        """{"ID":"t","ServiceID":"s","Slot":1,"Spec":{},"DesiredState":"running","Status":{"State":"running"}}""";
+
+    private readonly ServiceMonitor monitor = new(new()) { Period = TimeSpan.Zero };
+
+    [Fact]
+    public void A_deploy_that_waits_for_a_copy_shows_it_and_does_not_give_up()
+    {
+        At(0, TaskState.Pending, Moving().Shown());
+        var progress = At(3600, TaskState.Pending, Moving(copied: 1_000_000).Shown());
+        Assert.Equal(ConvergenceState.Waiting, progress.Outcome);
+        Assert.EndsWith("; volume data: copying to one, 1MB of 2MB", progress.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_deploy_fails_when_the_copy_has_failed_for_a_minute()
+    {
+        var failing = Moving(error: "no space on one").Shown();
+        At(0, TaskState.Ready, failing);
+        At(30, TaskState.Ready, Moving().Shown());
+        At(40, TaskState.Ready, failing);
+        Assert.Equal(ConvergenceState.Waiting, At(99, TaskState.Ready, failing).Outcome);
+        Assert.Equal(
+            "volume data: copying to one, 500kB of 2MB: no space on one (orch keeps trying)", At(100, TaskState.Ready, failing).Reason);
+    }
+
+    [Fact]
+    public void A_task_on_an_empty_volume_is_no_plain_success_but_that_on_a_new_volume_is()
+    {
+        var empty = At(0, TaskState.Running, Next(VolumeOriginKind.Existing).Shown("its data is on two"));
+        Assert.Equal(("1/1 running, but volume data began EMPTY", true), (empty.Text, empty.HasCaveat));
+        var created = Data with { Status = Data.Status with { BeganEmpty = true } };
+        Assert.Equal("1/1 running", At(1, TaskState.Running, created.Shown("it has no standby copy")).Text);
+    }
+
+    [Theory]
+    [InlineData("service", "ps", "db")]
+    [InlineData("service", "update", "--quiet", "--force", "db")]
+    public async Task Commands_about_a_service_warn_of_its_volumes_and_of_no_others(params string[] command)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        var service = Db.ReplaceLineEndings("");
+        engine.OnVolumes(Data.Shown("the backup fails"), (Data with { Name = "other", Users = [] }).Shown("unrelated"))
+            .On("GET /services", $"[{service}]").On("GET /services/db", service).On("GET /services/s", service)
+            .On("GET /tasks", $"[{Running}]").On("GET /nodes", "[]").On("POST /services/s/update", "{}")
+            .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{Running}}]}""");
+        var ran = await engine.RunAsync(command);
+        Assert.Equal((0, "WARNING: volume data: the backup fails\n"), (ran.Code, ran.Error));
+    }
+
+    [Fact]
+    public void Top_and_the_dashboard_list_a_volumes_problem_under_its_service_or_else_its_node()
+    {
+        var snapshot = new ClusterSnapshot([], [], []) { Volumes = [Data.Shown("a"), (Data with { Users = [] }).Shown("b")] };
+        Assert.Equal(
+            [("volume data", "a", "db", false), ("volume data", "b", "two", true)],
+            ClusterFailurePlan.Find(snapshot, DateTimeOffset.UnixEpoch).Select(f => (f.Name, f.Reason, f.Owner, f.IsNode)));
+    }
+
+    private ServiceProgress At(int seconds, TaskState state, VolumeOverview volume)
+    {
+        var service = new Service { Id = new("s"), Spec = new() { Name = "db", Mode = new() { Replicated = new() } } };
+        var task = new ServiceTask
+        {
+            Id = new("t"), ServiceId = service.Id, Slot = 1, Spec = new(), DesiredState = TaskState.Running,
+            Status = new() { State = state, Err = state == TaskState.Pending ? "waits for its volume" : null },
+        };
+        monitor.Volumes.Update([volume], TimeSpan.FromSeconds(seconds));
+        return monitor.Evaluate([service], [task], TimeSpan.FromSeconds(seconds)).Single();
+    }
+}
