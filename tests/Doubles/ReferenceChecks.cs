@@ -44,7 +44,8 @@ internal static class ReferenceChecks
     {
         var made = ClusterState.Empty with
         {
-            Nodes = state.Nodes, Services = state.Services, Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan()),
+            Nodes = state.Nodes, Services = state.Services, Volumes = state.Volumes,
+            Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan()),
         };
         var (kept, fresh) = (state.Tasks, made.Tasks);
         Compare("tasks by service", kept.ByService, fresh.ByService, CompareServices);
@@ -54,6 +55,7 @@ internal static class ReferenceChecks
         Compare("tasks by state", kept.ByState, fresh.ByState, (a, b) => a == b);
         CompareMaps(state.NodeIndex, made.NodeIndex);
         CompareMaps(state.ServiceIndex, made.ServiceIndex);
+        CompareMaps(state.VolumeIndex, made.VolumeIndex);
     }
 
     internal static string Describe(IEnumerable<Command> commands) =>

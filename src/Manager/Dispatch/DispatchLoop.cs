@@ -70,10 +70,11 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
         dispatch.Close(subscriber.Feed);
     });
 
-    /// <summary>Wakes the loop for each new state. Payloads are sent with the tasks that use them, so they need no turn.</summary>
+    /// <summary>Wakes the loop for each new state. Configs are sent with the tasks that use them, so they need no turn.</summary>
     internal async Task WatchStateAsync(CancellationToken stop)
     {
-        for (var seen = cluster.Current; ; seen = await cluster.NewerThanAsync(seen, StateParts.Members | StateParts.Work, stop))
+        const StateParts Parts = StateParts.Members | StateParts.Work | StateParts.Secrets;
+        for (var seen = cluster.Current; ; seen = await cluster.NewerThanAsync(seen, Parts, stop))
             wake.TrySend(true);
     }
 

@@ -72,6 +72,8 @@ internal sealed class DispatchState
             var relocated = FollowNodes(before, state);
             FollowCluster(before, state);
             FollowServices(before, state);
+            foreach (var id in VolumeAssignments.ConcernedNodes(before, state))
+                nodes.Find(id)?.Mark(FeedParts.Volumes | FeedParts.Urgent);
             var (count, stopping) = (0, new List<ServiceTask>());
             foreach (var (_, old, task) in state.Tasks.ChangesSince(before.Tasks))
             {

@@ -25,6 +25,8 @@ internal sealed class Dispatcher : IDispatcher
     private readonly SessionTable sessions;
     private readonly NodeRegistrar registration;
     private readonly ReportWriter reports;
+    private readonly VolumeReportWriter volumeReports;
+    private readonly VolumeLeases leases;
     private readonly HeartbeatMonitor watch;
 
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
@@ -39,6 +41,8 @@ internal sealed class Dispatcher : IDispatcher
         sessions = new(cluster, options.Leader, options.Ids, time);
         registration = new(cluster, sessions, time);
         reports = new(cluster, sessions.NotLeading, time, log);
+        volumeReports = new(cluster, sessions.NotLeading, time);
+        leases = new(cluster, time);
         watch = new(cluster, sessions, time, log);
     }
 
@@ -57,6 +61,7 @@ internal sealed class Dispatcher : IDispatcher
         [
             reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
             watch.RunAsync(term.Token), loop.WatchStateAsync(term.Token), loop.RunAsync(term.Token),
+            volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token),
         ];
         try
         {
@@ -83,7 +88,7 @@ internal sealed class Dispatcher : IDispatcher
             yield return new() { SessionId = session.Id, Sequence = NodeFeed.OpeningSequence, Partial = true, Spread = Spread };
             // A manager that has lost the leadership without knowing it would send a set without the newest tasks, and the node would
             // remove those.
-            await session.BeginAsync(() => cluster.FreshAsync(session.Ended), stop);
+            await session.BeginAsync(() => leases.ConfirmAsync(session.Ended), stop);
             await registration.RegisterAsync(session, stop);
             log.SessionOpened(node, session.Id);
             while (await loop.NextAsync(session, stop) is { } messages)
@@ -112,8 +117,9 @@ internal sealed class Dispatcher : IDispatcher
         var session = sessions.Get(request.NodeId, request.SessionId);
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
-        var delay = Heartbeats.NextDelay(sessions.Now, period, options.Jitter());
-        return Task.FromResult(new HeartbeatReply { Period = delay, Time = time.GetUtcNow(), Spread = Spread });
+        var (lease, maxPeriod) = leases.Grant(request.NodeId);
+        var delay = Heartbeats.NextDelay(sessions.Now, maxPeriod < period ? maxPeriod : period, options.Jitter());
+        return Task.FromResult(new HeartbeatReply { Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = lease });
     }
 
     public async Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop)
@@ -122,6 +128,8 @@ internal sealed class Dispatcher : IDispatcher
         var own = ReportRule.Own(cluster.Current, report);
         if (own.Updates.Count > 0)
             await reports.StoreAsync(own, stop);
+        if (report.Volumes.Count > 0)
+            await volumeReports.StoreAsync(report, stop);
         return new();
     }
 

@@ -20,7 +20,10 @@ internal enum FeedParts
     /// <summary>The names, locations or backends on its networks and behind published ports.</summary>
     Rows = 16,
 
-    All = Cluster | Payloads | Networks | Peers | Rows,
+    /// <summary>The owned volumes in which the node has a role.</summary>
+    Volumes = 256,
+
+    All = Cluster | Payloads | Networks | Peers | Rows | Volumes,
 
     /// <summary>Not a part: the message goes ahead of others in the <see cref="SendQueue"/>.</summary>
     Urgent = 32,

@@ -29,6 +29,8 @@ internal sealed class MessageSplitter
         var (parts, part) = (new List<Assignments>(), Part(message));
         message = SplitPayloads(message, parts);
         message = message with { Tasks = Last(message.Tasks, t => Bytes(t, state), some => parts.Add(part with { Tasks = some })) };
+        if (message.Volumes is { } volumes)
+            message = message with { Volumes = Last(volumes, Bytes, some => parts.Add(part with { Volumes = some })) };
         if (message.EndpointChanges is { } endpoints)
         {
             // All removals are applied before the first addition.
@@ -120,6 +122,10 @@ internal sealed class MessageSplitter
     }
 
     private static long Bytes(IReadOnlyList<string> addresses) => EntryBytes + ((long)AddressBytes * addresses.Count);
+
+    /// <summary>Base64 makes the secrets a third larger.</summary>
+    private static long Bytes(VolumeAssignment assignment) => TaskBytes + ModelJson.Write(assignment.Volume).Length
+        + (2L * ((assignment.BackupPassword?.Data.Length ?? 0) + (assignment.BackupEnv?.Data.Length ?? 0)));
 
     private long Bytes(TaskAssignment assignment, ClusterState state) =>
         TaskBytes + sizes.GetValue(assignment.Task.Spec, spec => new(ModelJson.Write((TaskSpec)spec).Length)).Value

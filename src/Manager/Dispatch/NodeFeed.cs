@@ -28,6 +28,9 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     private HashSet<BackendPool>? pools;
     private ImmutableHashSet<string> payloads = [];
 
+    /// <summary>The last list of volumes that was sent was empty.</summary>
+    private bool hasNoVolumes;
+
     /// <summary>Null until the first message, which has everything and needs no marks.</summary>
     private NodeTables? tables;
 
@@ -85,15 +88,16 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         var (endpoints, overlay) = (parts & (FeedParts.Networks | FeedParts.Peers | FeedParts.Rows)) == FeedParts.None
             ? default
             : tables.Update(parts, pools ?? []);
+        var volumes = parts.HasFlag(FeedParts.Volumes) && acceptsDifferences ? TakeVolumes(state) : null;
         (parts, tasks, pools) = (FeedParts.None, null, null);
         var message = new Assignments
         {
             SessionId = session, Sequence = Sequence + 1, Complete = isFirst, Tasks = assigned, RemovedTasks = removed,
             Secrets = plan.Secrets, Configs = plan.Configs, Logins = plan.Logins, RemovedPayloads = plan.Removed,
             Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
-            EndpointChanges = endpoints, OverlayChanges = overlay,
+            EndpointChanges = endpoints, OverlayChanges = overlay, Volumes = volumes,
         };
-        var isEmpty = plan.IsEmpty
+        var isEmpty = plan.IsEmpty && volumes is null
             && message is { Tasks.Count: 0, RemovedTasks.Count: 0, Networks: null, EndpointChanges: null, OverlayChanges: null };
         var messages = (cluster.AddChanges(message) ?? (isEmpty ? null : message)) is { } due ? Split(due, state) : [];
         Sequence += (ulong)messages.Count;
@@ -134,6 +138,13 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         }
 
         return (assigned, removed);
+    }
+
+    private List<VolumeAssignment>? TakeVolumes(ClusterState state)
+    {
+        var volumes = VolumeAssignments.For(state, Node.Id);
+        (var hadNone, hasNoVolumes) = (hasNoVolumes, volumes.Count == 0);
+        return hadNone && hasNoVolumes ? null : volumes;
     }
 
     private bool IsStopHeld(ServiceTask task) =>

@@ -35,6 +35,7 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
         turn.Orchestrate();
         turn.Allocate();
         turn.Place();
+        turn.PlanVolumes();
         return new(turn.commands, queue.NextWake);
     }
 
@@ -71,6 +72,21 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
     }
 
     private void Place() => PlanTasks("placing tasks", queue.Unplaced, Resource.Capacity, SchedulePlan.Plan);
+
+    /// <summary>
+    /// The last stage. An edit of a volume is void if its record changes first, so no step of a task in the same entry may rely on it.
+    /// </summary>
+    private void PlanVolumes()
+    {
+        if (!queue.Volumes.HasWork)
+            return;
+        var stage = new VolumeStage(queue, now, ids, Apply);
+        foreach (var key in queue.Volumes.Take())
+        {
+            if (!Try("planning volumes", null, () => stage.Serve(key)))
+                queue.AddAt(now + Quarantine.Duration, key);
+        }
+    }
 
     private void PlanKey(string stage, WorkKey key, Func<ClusterState, DateTimeOffset, Decision> plan)
     {

@@ -22,7 +22,7 @@ internal static class KeyPlan
     /// <returns>A key may be listed more than once.</returns>
     internal static List<WorkKey> Plan(ClusterState before, ClusterState after)
     {
-        if (!ReferenceEquals(before.Swarm, after.Swarm))
+        if (!ReferenceEquals(before.Swarm, after.Swarm) || VolumeKeyPlan.ConcernsEverything(before, after))
             return [WorkKey.Everything];
         var keys = new List<WorkKey>();
         foreach (var change in after.Tasks.ChangesSince(before.Tasks))
@@ -35,6 +35,7 @@ internal static class KeyPlan
             AddNetwork(keys, after, change.Key);
         foreach (var dependent in Dependents(before, after).DistinctBy(s => s.Id))
             AddDependent(keys, before, after, dependent);
+        VolumeKeyPlan.Add(keys, before, after);
         AddEvictions(keys, after);
         if (!ReferenceEquals(before.LeavingNetworks, after.LeavingNetworks))
             keys.AddRange(WorkKey.Networks, Addresses);
@@ -55,6 +56,8 @@ internal static class KeyPlan
             keys.Add(new WaitingTaskKey(task.Id));
         if (ChangesCapacity(state, task, before, after))
             keys.Add(Capacity);
+        if (SlotVolumes.AreMountedBy(task))
+            VolumeKeyPlan.AddTask(keys, task);
         if (before is not { NetworksAttachments.Count: > 0 })
             return;
         if (!before.IsGone && after is not { IsGone: false, NetworksAttachments.Count: > 0 })

@@ -2,6 +2,7 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
@@ -83,6 +84,11 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             queue.AddAfter(Resource.Nodes, new SlotKey(work.Id, slot.Id));
         if (decision.WaitsForTaskLimit)
             queue.AddAfter(Resource.TaskLimit, new SlotRangeKey(work.Id));
+
+        if (decision.WaitsForVolumes)
+            queue.AddAfter(Resource.Volumes, new SlotKey(work.Id, slot.Id));
+        if (slot.Tasks.Any(static task => SlotVolumes.AreMountedBy(task)))
+            queue.Add(new VolumeUserKey(new(work.Id, slot.Id.Number)), now);
 
         // After the key of the full pass, this is how the queue learns of tasks that were waiting already.
         foreach (var task in slot.Live)

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -14,6 +15,9 @@ internal enum Resource
     Addresses,
     Ports,
     TaskLimit,
+
+    /// <summary>The records of volumes, the tasks that mount local volumes, and the services and nodes that decide who uses them.</summary>
+    Volumes,
 }
 
 /// <summary>Names a part of the state that has to be planned again.</summary>
@@ -47,3 +51,9 @@ internal sealed record WaitingTaskKey(TaskId Task) : WorkKey;
 
 /// <summary>The key of all work that waits for a resource.</summary>
 internal sealed record ResourceKey(Resource Resource) : WorkKey;
+
+/// <summary>The key of an owned volume, and of those that have to be on the same node.</summary>
+internal sealed record VolumeKey(string Name) : WorkKey;
+
+/// <summary>The key of a slot's claims to volumes. It implies the keys of the volumes that the slot uses.</summary>
+internal sealed record VolumeUserKey(VolumeUser User) : WorkKey;

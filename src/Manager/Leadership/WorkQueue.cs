@@ -28,11 +28,13 @@ internal sealed class WorkQueue
 
     internal WaitingTasks Unaddressed { get; private set; } = new();
     internal WaitingTasks Unplaced { get; private set; } = new();
+    internal VolumeWork Volumes { get; private set; } = new();
     internal bool AreNetworksDirty { get; set; }
     internal bool AreAttachmentsDirty { get; set; }
 
     internal bool HasWork =>
-        fresh.Count + busy.Count > 0 || Unaddressed.HasWork || Unplaced.HasWork || AreNetworksDirty || AreAttachmentsDirty;
+        fresh.Count + busy.Count > 0 || Unaddressed.HasWork || Unplaced.HasWork || AreNetworksDirty || AreAttachmentsDirty
+        || Volumes.HasWork;
 
     internal DateTimeOffset? NextWake => timers.Next;
 
@@ -74,6 +76,8 @@ internal sealed class WorkQueue
             case SlotRangeKey range: Dirty(range.Service, fresh).Add(range); break;
             case ServiceKey service: Dirty(service.Service, fresh); break;
             case ResourceKey changed: Wake(changed.Resource, now); break;
+            case VolumeKey volume: Volumes.Add(volume.Name); break;
+            case VolumeUserKey slot: Volumes.Add(slot.User); break;
             case NetworksKey: AreNetworksDirty = true; break;
             case AttachmentsKey: AreAttachmentsDirty = true; break;
             case EverythingKey: Reset(); break;
@@ -141,6 +145,9 @@ internal sealed class WorkQueue
         fresh.Clear();
         busy.Clear();
         (Unaddressed, Unplaced, AreNetworksDirty, AreAttachmentsDirty) = (new(), new(), true, true);
+        Volumes = new();
+        foreach (var name in State.Volumes.Keys)
+            Volumes.Add(name);
         foreach (var id in State.Services.Keys)
             Dirty(id, busy).Add(new SlotRangeKey(id));
     }

@@ -24,6 +24,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     /// <summary>The time at which the old task must stop.</summary>
     internal DateTimeOffset? StopAt => cause switch
     {
+        ReplacementCause.VolumeMoved => At(!RunsDuringCopy),
         ReplacementCause.NodeSilent when successor is not null =>
             At(slot.MayTakeOver(successor, task) || successor.Status.State == TaskState.Complete),
         ReplacementCause.NodeSilent => RepresentsSlot ? null : Context.LostAt(task),
@@ -39,6 +40,12 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     /// <summary>The time at which the new task is created.</summary>
     internal DateTimeOffset? CreateAt => cause switch
     {
+        ReplacementCause.VolumeMoved when !VolumeTies.IsReplaced(Context.State, task) => null,
+        ReplacementCause.VolumeMoved when !RunsDuringCopy => At(!slot.Others(task).Any()),
+
+        // A job may complete during the copy, so it gets no replacement before it stops.
+        ReplacementCause.VolumeMoved when task.JobIteration is null && !VolumeTies.Successors(Context.State, task).Any() =>
+            FailedReplacement is { } failed ? StartDeadline(failed) + PlacementTimeout : Now,
         ReplacementCause.NodeSilent when NeedsOtherNode =>
             Context.IsLost(task) ? Context.OtherNodeAvailableAt(task) : Context.LostAt(task),
         ReplacementCause.Ended when IsRestarted => StopAt,
@@ -54,6 +61,8 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private ServiceContext Context => slot.Context;
     private DateTimeOffset Now => Context.Now;
 
+    private bool RunsDuringCopy => VolumeTies.RunsDuringCopy(Context.State, task);
+
     /// <summary>The task does not wait for its replacement. A job's work must not be done twice at a time.</summary>
     private bool LeavesAtOnce => !MayMove || slot.Service.Spec.Mode.IsJob || !task.IsServing
         || (successor is null && FailedReplacement is null && IsWaitingUseless);
@@ -65,7 +74,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
 
     /// <summary>The replacement must not run beside the task. After a change of constraints, only start-first allows that.</summary>
     private bool IsExclusive =>
-        cause == ReplacementCause.Misplaced ? slot.Service.Spec.UpdateConfig?.Order != "start-first" : slot.IsExclusive(task);
+        slot.IsExclusive(task) || (cause == ReplacementCause.Misplaced && slot.Service.Spec.UpdateConfig?.Order != "start-first");
 
     /// <summary>The update's new task finds no node, so the slot goes on with the old version.</summary>
     private bool OutlastsUpdate => slot.Live.Length == 2 && task.Status.State != TaskState.Rejected
@@ -112,6 +121,11 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
                 return IsExclusive
                     ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }
                     : slot.CreateTask(Context.FirstDesiredState, task) with { Replaces = link };
+            case ReplacementCause.VolumeMoved:
+                return RunsDuringCopy
+                    ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }
+                    : slot.CreateTask(TaskState.Ready, task) with { NotBefore = task.NotBefore > Now ? task.NotBefore : null };
+
             case ReplacementCause.Evicted:
                 return slot.CreateTask(TaskState.Ready);
             default:
@@ -120,7 +134,8 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
                 {
                     NotBefore = !HasFailed ? null : task.Status.State == TaskState.Rejected ? Now : Now + RestartRule.Delay(task),
                     Replaces = slot.ReplacedBy(task) is null ? null : task.Replaces,
-                    Handover = task.Handover is not null && successor is null && slot.Others(task).Any() ? new() : null,
+                    Handover = (task.Handover is not null || slot.WritesOwnedVolume(task.Spec)) && successor is null
+                        && slot.Others(task).Any() ? new() : null,
                 };
         }
     }

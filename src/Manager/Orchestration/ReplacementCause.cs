@@ -11,6 +11,9 @@ internal enum ReplacementCause
     /// </summary>
     Abandoned,
 
+    /// <summary>Its volume moves to another node, has another primary by now, or is about to get other data.</summary>
+    VolumeMoved,
+
     /// <summary>
     /// Its node is silent. The task keeps its slot until its replacement runs on another node: if no replacement gets to run, the node
     /// keeps the task when it is back. Tasks of global services stay as they are.

@@ -50,9 +50,10 @@ internal static class ReplacementPlan
     }
 
     /// <summary>The update has reached the slot: creates its new task. Tasks that serve stay until that one can take over.</summary>
-    internal static SlotDecision BeginUpdate(Slot slot) => slot.Context.Rollout.StartFirst
-        ? SlotDecision.Desire(TaskState.Shutdown, Useless(slot)) with { Create = slot.CreateTask(slot.Context.FirstDesiredState) }
-        : BeginHandover(slot, new());
+    internal static SlotDecision BeginUpdate(Slot slot) =>
+        slot.Context.Rollout.StartFirst && !slot.WritesOwnedVolume(slot.Service.Spec.TaskTemplate)
+            ? SlotDecision.Desire(TaskState.Shutdown, Useless(slot)) with { Create = slot.CreateTask(slot.Context.FirstDesiredState) }
+            : BeginHandover(slot, new());
 
     /// <summary>Creates a task that starts after the slot's old one has ended. It replaces a new task that has found no node.</summary>
     internal static SlotDecision BeginHandover(Slot slot, TaskHandover handover)
@@ -92,7 +93,7 @@ internal static class ReplacementPlan
 
     /// <summary>The common case, decided without asking for each cause: the slot's only task has no reason to leave.</summary>
     private static bool IsUndisturbed(Slot slot, ServiceTask task) => !task.Status.State.IsTerminal()
-        && slot.Context.Index.EvictingSlots.Count == 0
+        && slot.Context.Index.EvictingSlots.Count == 0 && !VolumeTies.MustFollow(slot.Context.State, task)
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
                 && PlacementConstraint.AllHold(task.Spec.Placement, node)));
@@ -105,6 +106,10 @@ internal static class ReplacementPlan
             ReplacementCause.Abandoned => IsAbandoned(slot, task),
             ReplacementCause.Ended => hasEnded || (!isGlobal && HasLeftCluster(context, task)),
             _ when hasEnded => false,
+            ReplacementCause.VolumeMoved => VolumeTies.MustFollow(context.State, task),
+
+            // No other cause, and so no deadline, stops a task while its data is being copied.
+            _ when VolumeTies.MustFollow(context.State, task) => false,
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
             ReplacementCause.NodeDrained => context.IsOnDrainedNode(task),
             ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true },

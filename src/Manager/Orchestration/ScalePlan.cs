@@ -53,6 +53,10 @@ internal static class ScalePlan
         var order = held.Select(id => Describe(new(context, id))).GroupBy(slot => slot.Worth).OrderBy(equal => equal.Key)
             .SelectMany(equal => FullestFirst([.. equal], groupings)).ToList();
 
+        // A single replica owns its volumes, so the slot that stays is one that has their data.
+        if (SlotPlan.Count(context.Service) == 1 && order.FindLast(slot => HasOwnedData(context, slot.Id)) is { } owner)
+            return order.Select(slot => slot.Id).Where(id => id != owner.Id).Take(Excess(context));
+
         // One task of the old version stays during a canary or a pause. Without it, all slots that are added would get the new version.
         if (context.StableTask is { } stable && order.FindLast(slot => slot.Worth == order[^1].Worth
             && new Slot(context, slot.Id).Live.Any(t => t.IsServing && ReferenceEquals(t.Spec, stable.Spec) && !context.IsUpToDate(t)))
@@ -64,6 +68,11 @@ internal static class ScalePlan
     }
 
     internal static SlotDecision Remove(Slot slot) => SlotDecision.Desire(TaskState.Remove, slot.Tasks);
+
+    /// <summary>A volume with the slot in its name does not count: every slot has one.</summary>
+    private static bool HasOwnedData(ServiceContext context, SlotId id) => new Slot(context, id).Live.Any(task => SlotVolumes.For(task)
+        .Any(mounted => !SlotVolumes.IsPerSlot(mounted.Mount)
+            && context.State.Volumes.GetValueOrDefault(mounted.Name)?.Primary == task.NodeId));
 
     private static HeldSlot Describe(Slot slot)
     {

@@ -50,19 +50,23 @@ internal sealed class Slot
 
     /// <summary>
     /// Whether the task must have ended before the next one of its slot starts: the service says <c>stop-first</c>, or it states no order
-    /// and the task can write to storage that outlives it.
+    /// and the task can write to storage that outlives it. The writer of an owned volume is exclusive in either order.
     /// </summary>
-    internal bool IsExclusive(ServiceTask task) => Service.Spec.UpdateConfig?.Order switch
+    internal bool IsExclusive(ServiceTask task) => WritesOwnedVolume(task.Spec) || Service.Spec.UpdateConfig?.Order switch
     {
         "stop-first" => true,
         "start-first" => false,
         _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
     };
 
+    /// <summary>Whether a task with this template is the one writer of an owned volume.</summary>
+    internal bool WritesOwnedVolume(TaskSpec template) => OwnedVolumes(template).Any(mounted => mounted.NeedsOneWriter);
+
     /// <param name="after">The task whose version the new one gets, if the slot keeps its version. Null: the spec's version.</param>
     internal NewTask CreateTask(TaskState desired, ServiceTask? after = null)
     {
         var kept = after is not null && Context.KeepsVersionOf(after) ? after : null;
+        desired = OwnedVolumes(kept?.Spec ?? Service.Spec.TaskTemplate).Any() ? TaskState.Ready : desired;
         return new(Context.NextTaskId(), Service.Id, Service.SpecVersion.Index, Id.Number, Id.Node, desired)
         {
             TemplateOf = kept?.Id,
@@ -107,4 +111,7 @@ internal sealed class Slot
     internal IEnumerable<ServiceTask> UpdatesOf(ServiceTask task) => Context.IsUpToDate(task)
         ? Live.SkipWhile(t => t.Id != task.Id).Skip(1).Where(t => Context.IsUpToDate(t) && ReplacedBy(t) is null)
         : Live.Where(Context.IsUpToDate);
+
+    private IEnumerable<SlotVolume> OwnedVolumes(TaskSpec template) =>
+        template.ContainerSpec is { Mounts.Count: > 0 } ? VolumeTies.Owned(Context.State, Service, template, Id.Number) : [];
 }

@@ -21,6 +21,9 @@ internal sealed record SlotDecision
     /// <summary>The slot stays empty because the cluster has reached its <see cref="TaskLimit"/>.</summary>
     internal bool WaitsForTaskLimit { get; init; }
 
+    /// <summary>A task waits for a volume that the slot does not use yet, or for another slot's task that mounts it.</summary>
+    internal bool WaitsForVolumes { get; init; }
+
     /// <summary>The number of tasks that the step changes.</summary>
     internal int Count => Change.Count + Delete.Count + (Create is null ? 0 : 1) + (Explain is null ? 0 : 1);
 
@@ -53,6 +56,7 @@ internal sealed record SlotDecision
             WakeAt = Decision.Earlier(WakeAt, next.WakeAt),
             WaitsForNodes = WaitsForNodes || next.WaitsForNodes,
             WaitsForTaskLimit = WaitsForTaskLimit || next.WaitsForTaskLimit,
+            WaitsForVolumes = WaitsForVolumes || next.WaitsForVolumes,
         };
     }
 }

@@ -5,7 +5,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Orchestration;
 
 /// <summary>
-/// Starts a prepared task when its delay is over, its slot's former task has ended, and the services that it depends on are ready.
+/// Starts a prepared task when its delay is over, its slot's former task has ended, the services that it depends on are ready, and its
+/// owned volumes are on its node.
 /// </summary>
 internal static class StartPlan
 {
@@ -13,6 +14,7 @@ internal static class StartPlan
     {
         var context = slot.Context;
         DateTimeOffset? wake = null;
+        var waitsForVolumes = false;
         foreach (var task in slot.Live)
         {
             if (task.DesiredState != TaskState.Ready || task.Status.State.IsTerminal())
@@ -25,6 +27,12 @@ internal static class StartPlan
             {
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
                     return new() { Explain = new(task.Id, reason) };
+            }
+            else if (MountPlan.Plan(slot, task) is { } wait)
+            {
+                if (wait.Reason is { } why && task.Status.State == TaskState.Ready && task.Status.Err != why)
+                    return new() { Explain = new(task.Id, why) };
+                waitsForVolumes |= wait.IsForOthers;
             }
             else if (task.AwaitsHandover && (slot.Others(task).Any() || WaitsForEvictions(slot, task)))
             {
@@ -40,7 +48,7 @@ internal static class StartPlan
             }
         }
 
-        return wake is null ? SlotDecision.Nothing : new() { WakeAt = wake };
+        return wake is null && !waitsForVolumes ? SlotDecision.Nothing : new() { WakeAt = wake, WaitsForVolumes = waitsForVolumes };
     }
 
     /// <summary>A task that has no node yet may still be placed instead of the tasks that it evicts.</summary>

@@ -36,14 +36,6 @@ internal sealed record Filter(
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
     ];
 
-    internal static bool HasPlatform(IReadOnlyList<Platform> platforms, Node node)
-    {
-        var own = node.Description?.Platform ?? new();
-        return platforms.Count == 0 || platforms.Any(p =>
-            (p.Os.Length == 0 || Same(p.Os, own.Os)) && (p.Architecture.Length == 0
-                || Same(HostPlatform.ImageArchitecture(p.Architecture), HostPlatform.ImageArchitecture(own.Architecture))));
-    }
-
     private static string Nodes(IReadOnlyList<Node> nodes) => nodes.Count == 1 ? "1 node" : $"{nodes.Count} nodes";
 
     /// <summary>The constraints that at least one of the nodes does not satisfy.</summary>
@@ -101,7 +93,7 @@ internal sealed record Filter(
         if (task.Spec.Placement?.Platforms is not { Count: > 0 } platforms)
             return [];
         var names = NodeCache.Join(platforms.SelectMany(p => (string[])[p.Os, p.Architecture]));
-        return [Cached(set, "platforms", names, node => HasPlatform(platforms, node.Node))];
+        return [Cached(set, "platforms", names, node => NodeFit.HasPlatform(platforms, node.Node))];
     }
 
     private static IEnumerable<NodeTest> HasFreePorts(ServiceTask task, CandidateSet set) =>
@@ -138,6 +130,4 @@ internal sealed record Filter(
         var results = set.Cache.Condition(kind, subject, holds);
         return (node, _) => results[node];
     }
-
-    private static bool Same(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 }

@@ -36,6 +36,8 @@ internal sealed class GroupScheduler(ClusterState state)
     {
         Array.ForEach(refusals, nodes => nodes.Clear());
         var left = tasks.ToList();
+        if (group.Pin is { IsBlocked: true } blocked)
+            return (left, blocked.Explanation);
         var filter = candidates.FilterFor(left[0]);
         if (group.FixedNode is { } only)
             PlaceOnOne(only, filter, left, placed);
@@ -148,7 +150,7 @@ internal sealed class GroupScheduler(ClusterState state)
         var reasons = refusals.Select((nodes, i) => (nodes, i)).Where(r => r.nodes.Count > 0)
             .OrderByDescending(r => r.nodes.Count).ThenBy(r => r.i).Select(r => Filter.All[r.i].Explain(task, r.nodes)).ToList();
         if (pin is not null)
-            reasons.Add($"the task stays with its volume {pin.Volume} on node {pin.Node.Description?.Hostname}, unless that is drained");
+            reasons.Add(pin.Explanation);
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";
     }
 }

@@ -21,7 +21,7 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
     internal VolumePin? Pin { get; }
 
     /// <summary>The only node that may take the tasks: that of a global service's task, or of its volume. Null: any node.</summary>
-    internal NodeId? FixedNode => (Pin?.Node.Id ?? Task.NodeId) is { Value.Length: > 0 } node ? node : null;
+    internal NodeId? FixedNode => (Pin?.Node ?? Task.NodeId) is { Value.Length: > 0 } node ? node : null;
 
     /// <summary>The time at which the volume's node, which is down, counts as lost. The tasks change their group then.</summary>
     internal DateTimeOffset? PinnedUntil => Pin?.Until;
@@ -39,7 +39,7 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
     public static bool operator !=(PlacementGroup a, PlacementGroup b) => !a.Equals(b);
 
     public bool Equals(PlacementGroup other) => Service == other.Service && FixedNode == other.FixedNode
-        && Pin?.Volume == other.Pin?.Volume && PinnedUntil == other.PinnedUntil && HaveSameNeeds(Task, other.Task);
+        && Pin == other.Pin && HaveSameNeeds(Task, other.Task);
 
     public override bool Equals(object? obj) => obj is PlacementGroup other && Equals(other);
 

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -32,12 +33,29 @@ internal static class SchedulePlan
             explained.AddRange(left.Where(task => task.Status.Err != reason).Select(task => new TaskExplanation(task.Id, reason)));
         }
 
+        var mountsVolumes = Array.Exists(tasks, static task => task.Spec.ContainerSpec is { Mounts.Count: > 0 });
         var commands = new List<Command>();
         if (placed.Count > 0)
-            commands.Add(new PlaceTasks(placed) { At = now });
+            commands.Add(new PlaceTasks(mountsVolumes ? FirstOfSharers(state, placed) : placed) { At = now });
         if (explained.Count > 0)
             commands.Add(new ExplainTasks(explained) { At = now });
         return new(commands, wake);
+    }
+
+    /// <summary>
+    /// Of the tasks that share a volume without a record, only the oldest that can be placed is placed. The record that is made for it
+    /// wakes the others and pins them.
+    /// </summary>
+    private static List<TaskPlacement> FirstOfSharers(ClusterState state, List<TaskPlacement> placed)
+    {
+        var claimed = new HashSet<string>(StringComparer.Ordinal);
+        return placed.FindAll(placement =>
+        {
+            var names = VolumeTies.Unrecorded(state, state.Tasks[placement.Id]).Select(mounted => mounted.Name).ToList();
+            var isFirst = !claimed.Overlaps(names);
+            claimed.UnionWith(names);
+            return isFirst;
+        });
     }
 
     private static bool HaveSamePenalties(ServiceTask a, ServiceTask b) =>

@@ -2,18 +2,20 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Scheduling;
 
 /// <summary>A task's tie to the node that has its local volume.</summary>
-/// <param name="Until">When the node, which is down, counts as lost; null: it is up.</param>
-internal sealed record VolumePin(Node Node, string Volume, DateTimeOffset? Until);
+/// <param name="Explanation">Says why no other node is tried.</param>
+/// <param name="Until">When the node, which is down, counts as lost; null: it is up, or the task waits for it.</param>
+/// <param name="IsBlocked">The task gets no node at present.</param>
+internal sealed record VolumePin(NodeId Node, string Explanation, DateTimeOffset? Until = null, bool IsBlocked = false);
 
 /// <summary>
-/// Keeps a slot on the node that has its local volumes: on another node its next task would find empty ones. The task waits while that
-/// node is full, paused or briefly down. It goes elsewhere only when the node is drained, lost or removed, or when the service's own
-/// placement rules exclude the node.
+/// Keeps a slot on the node that has its local volumes: on another node its next task would find empty ones. If a volume follows its task,
+/// that is the only node, until the volume's plan moves it. Else the task waits while that node is full, paused or briefly down, and goes
+/// elsewhere when the node is drained, lost or removed, or when the service's own placement rules exclude the node.
 /// </summary>
 internal static class VolumeAffinity
 {
@@ -23,19 +25,55 @@ internal static class VolumeAffinity
         if (task.Slot == 0 || task.Spec.ContainerSpec is not { Mounts.Count: > 0 } || !LocalVolumes.Names(task.Spec).Any()
             || !state.Services.TryGetValue(task.ServiceId, out var service))
             return null;
+        var owned = SlotVolumes.For(task).Where(mounted => VolumeClaims.Decide(state, task, mounted) is VolumeClaim.Used or VolumeClaim.Join)
+            .Select(mounted => state.Volumes[mounted.Name]).ToList();
+        if (owned.FindAll(volume => volume.IsCarried(state)) is [_, ..] carried)
+            return Require(state, task, carried);
         var slot = state.Tasks.InSlot(task.ServiceId, new(task.Slot));
+        if (owned is [var first, ..])
+        {
+            // If the users have to leave the primary, they follow the first one that has left.
+            return first.Tasks(state).Where(t => t.IsLive && t.OccupiesNode && !slot.Contains(t)).Select(t => t.NodeId).Prepend(first.Primary)
+                .Select(node => Prefer(state, task, slot, (node, first.Name), now)).FirstOrDefault(pin => pin is not null);
+        }
+
         foreach (var (location, _) in LocalVolumes.Locations(service, task.Slot, slot))
         {
-            if (LocalVolumes.Names(task.Spec).Intersect(location.Volumes, StringComparer.Ordinal).FirstOrDefault() is not { } volume)
-                continue;
-            if (!state.Nodes.TryGetValue(location.NodeId, out var node) || !MayKeep(state, task, slot, node))
-                return null;
-            return node.Status.State != NodeState.Down ? new(node, volume, null)
-                : NodeLoss.ReplacedAt(state, node) is { } lost && lost > now ? new(node, volume, lost)
-                : null;
+            if (LocalVolumes.Names(task.Spec).Intersect(location.Volumes, StringComparer.Ordinal).FirstOrDefault() is { } volume)
+                return Prefer(state, task, slot, (location.NodeId, volume), now);
         }
 
         return null;
+    }
+
+    private static VolumePin Require(ClusterState state, ServiceTask task, List<OwnedVolume> volumes)
+    {
+        var first = volumes[0];
+        if (volumes.Find(v => v.Reset is not null || (v.PrimaryIfUp(state) is null && v.Home == v.Primary)) is { } absent)
+            return new(absent.Home, VolumeReasons.Explain(state, absent)!, IsBlocked: true);
+        if (volumes.Find(volume => volume.Home != first.Home) is { } other)
+        {
+            var both = $"{VolumeReasons.ExplainStay(state, first)}; {VolumeReasons.ExplainStay(state, other)}";
+            return new(first.Home, $"the task's volumes have to be on one node: {both}", IsBlocked: true);
+        }
+
+        // A task from before the record was made would start as soon as it has a node.
+        var moving = volumes.Find(volume => volume.Home != volume.Primary);
+        return new(
+            first.Home,
+            moving is null ? VolumeReasons.ExplainStay(state, first) : VolumeReasons.Explain(state, moving)!,
+            IsBlocked: task.DesiredState == TaskState.Running && !volumes.TrueForAll(volume => volume.IsMountableOn(state, first.Home)));
+    }
+
+    private static VolumePin? Prefer(
+        ClusterState state, ServiceTask task, ImmutableArray<ServiceTask> slot, (NodeId Node, string Volume) data, DateTimeOffset now)
+    {
+        if (!state.Nodes.TryGetValue(data.Node, out var node) || !MayKeep(state, task, slot, node))
+            return null;
+        var explanation = $"the task stays with its volume {data.Volume} on node {node.Description?.Hostname}, unless that is drained";
+        return node.Status.State != NodeState.Down ? new(node.Id, explanation)
+            : NodeLoss.ReplacedAt(state, node) is { } lost && lost > now ? new(node.Id, explanation, lost)
+            : null;
     }
 
     private static bool MayKeep(ClusterState state, ServiceTask task, ImmutableArray<ServiceTask> slot, Node node)
@@ -44,8 +82,7 @@ internal static class VolumeAffinity
         var index = state.Tasks.IndexFor(task.ServiceId);
         var ofOtherSlots = index.LiveByNode.GetValueOrDefault(node.Id) - index.LeavingByNode.GetValueOrDefault(node.Id)
             - (task.AwaitsHandover ? 0 : slot.Count(t => t.IsLive && t.OccupiesNode && t.NodeId == node.Id));
-        return node.Spec.Availability != NodeAvailability.Drain && PlacementConstraint.AllHold(task.Spec.Placement, node)
-            && Filter.HasPlatform(task.Spec.Placement?.Platforms ?? [], node)
+        return node.Spec.Availability != NodeAvailability.Drain && NodeFit.Allows(node, task.Spec)
             && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)Math.Max(0, ofOtherSlots) < max);
     }
 }

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State;
 
@@ -94,6 +95,16 @@ public sealed record ClusterState
 
     /// <summary>Follows <see cref="Configs"/>.</summary>
     internal IdsByName ConfigNames { get; private init; } = IdsByName.Empty;
+
+    /// <summary>The local volumes that belong to slots, by name.</summary>
+    public BTreeMap<string, OwnedVolume> Volumes
+    {
+        get;
+        init => (field, VolumeIndex) = (value, value.ChangesSince(field).Aggregate(VolumeIndex, (index, change) => index.With(change)));
+    } = BTreeMap<string, OwnedVolume>.Empty;
+
+    /// <summary>Follows <see cref="Volumes"/>.</summary>
+    internal VolumeIndex VolumeIndex { get; private init; } = VolumeIndex.Empty;
 
     /// <summary>Earlier versions of secrets and configs that a spec, a history or a task still needs, by id.</summary>
     internal BTreeMap<string, RetiredPayload> RetiredPayloads { get; init; } = BTreeMap<string, RetiredPayload>.Empty;

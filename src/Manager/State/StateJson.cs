@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State;
 
@@ -18,6 +19,8 @@ internal static class StateJson
     internal static JsonTypeInfo<Outcome> Outcome { get; } = (JsonTypeInfo<Outcome>)Options.GetTypeInfo(typeof(Outcome));
     internal static JsonTypeInfo<TaskSpec> TaskSpec { get; } = (JsonTypeInfo<TaskSpec>)Options.GetTypeInfo(typeof(TaskSpec));
     internal static JsonTypeInfo<ServiceSpec> ServiceSpec { get; } = (JsonTypeInfo<ServiceSpec>)Options.GetTypeInfo(typeof(ServiceSpec));
+
+    internal static JsonTypeInfo<OwnedVolume> Volume { get; } = (JsonTypeInfo<OwnedVolume>)Options.GetTypeInfo(typeof(OwnedVolume));
 
     /// <summary>Whether two specs have the same content.</summary>
     internal static bool Same<T>(T a, T b, JsonTypeInfo<T> type) where T : class =>

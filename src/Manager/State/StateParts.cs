@@ -9,6 +9,8 @@ internal enum StateParts
     /// <summary>The swarm, its security, its nodes, revoked certificates, and the settings and tokens of its registry.</summary>
     Members = 1,
 
-    /// <summary>Services, tasks, networks, manually attached containers and registry credentials.</summary>
+    /// <summary>Services, tasks, networks, owned volumes, manually attached containers and registry credentials.</summary>
     Work = 2,
+
+    Secrets = 4,
 }

@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State;
 
@@ -29,6 +30,7 @@ internal sealed record SnapshotRecord
     public RetiredPayload? RetiredPayload { get; init; }
     public ServiceHistory? ServiceHistory { get; init; }
     public StackHistory? StackHistory { get; init; }
+    public OwnedVolume? OwnedVolume { get; init; }
     public StoredTask? Task { get; init; }
     public StoredRequest? Request { get; init; }
 

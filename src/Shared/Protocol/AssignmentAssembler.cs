@@ -7,6 +7,7 @@ namespace Orchestrator.Shared.Protocol;
 public sealed class AssignmentAssembler
 {
     private List<TaskAssignment>? tasks;
+    private List<VolumeAssignment>? volumes;
     private EndpointTable? endpoints;
     private OverlayTable? overlay;
     private RegistryTable? registry;
@@ -21,13 +22,17 @@ public sealed class AssignmentAssembler
         if (message.Partial)
         {
             (tasks ??= []).AddRange(message.Tasks);
-            return plain with { Tasks = [] };
+            if (message.Volumes is { } some)
+                (volumes ??= []).AddRange(some);
+            return plain with { Tasks = [], Volumes = null };
         }
 
         (var earlier, tasks) = (tasks, null);
+        (var earlierVolumes, volumes) = (volumes, null);
         return plain with
         {
             Tasks = earlier is null ? message.Tasks : [.. earlier, .. message.Tasks],
+            Volumes = earlierVolumes is null ? message.Volumes : [.. earlierVolumes, .. message.Volumes ?? []],
             Endpoints = message.EndpointChanges is null ? message.Endpoints : endpoints,
             Overlay = message.OverlayChanges is null ? message.Overlay : overlay,
             Registry = message.RegistryChanges is null ? message.Registry : registry,

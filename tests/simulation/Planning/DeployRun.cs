@@ -94,6 +94,8 @@ internal sealed class DeployRun : TimeProvider
             now += TimeSpan.FromSeconds(1);
             if (events.Report(state, now) is [_, ..] reports)
                 Apply(new ReportTasks(reports) { At = clock.Now(this) });
+            if (RandomEvents.Activate(state, clock.Now(this)) is { Reports.Count: > 0 } activated)
+                Apply(activated);
             Settle();
         }
     }

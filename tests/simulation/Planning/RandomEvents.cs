@@ -36,8 +36,16 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
         {
             Orchestration = new() { TaskHistoryRetentionLimit = random.Below(4) },
         }) { At = at },
+        11 or 12 when state.Volumes.Count > 0 => Activate(state, at),
         _ => Report(state, at, share: specs.Pick(30, 100), failures: specs.Pick(0, 0, 25)),
     };
+
+    /// <summary>The primaries that are up put the data of their epochs in place.</summary>
+    internal static ReportVolumes Activate(ClusterState state, DateTimeOffset at) => new(
+    [
+        .. state.Volumes.Values.Where(v => !v.IsActive && v.PrimaryIfUp(state) is not null).Select(v => new NodeVolumeReport(
+            v.Primary, new() { Name = v.Name, Id = v.Id, Epoch = v.Epoch, Status = new() { ActiveEpoch = v.Epoch } })),
+    ]) { At = at };
 
     /// <summary>Nodes that are up take the next step with some of their tasks.</summary>
     /// <param name="share">The percentage of the tasks.</param>

@@ -59,6 +59,7 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.Orchestration", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Allocation", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Scheduling", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Volumes", "Orchestrator.Manager.State", "Orchestrator.Manager.Scheduling")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
@@ -113,6 +114,7 @@ public sealed class LayeringTests
     [InlineData("Orchestration")]
     [InlineData("Allocation")]
     [InlineData("Scheduling")]
+    [InlineData("Volumes")]
     [InlineData("State/Apply")]
     public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
         Directory.GetFiles(Checkout.At($"src/Manager/{folder}")),

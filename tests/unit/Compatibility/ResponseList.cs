@@ -5,6 +5,7 @@ using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Shared.Http;
 using Orchestrator.Worker.Images;
 
@@ -41,6 +42,12 @@ internal static class ResponseList
         ["PUT /orch/configs/{name}/data"] = typeof(StackReply),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
+        ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),
+        ["GET /orch/volumes/{name}"] = typeof(VolumeOverview),
+        ["POST /orch/volumes/{name}/move"] = typeof(VolumeOverview),
+        ["POST /orch/volumes/{name}/abandon"] = typeof(VolumeOverview),
+        ["POST /orch/volumes/{name}/backup"] = typeof(VolumeOverview),
+        ["POST /orch/volumes/{name}/restore"] = typeof(VolumeOverview),
         ["GET /orch/watch"] = typeof(WatchedChanges),
     };
 

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager;
@@ -113,9 +114,17 @@ internal sealed class Scene
             At = Now, Rules = rules,
         });
 
+    internal void Report(OwnedVolume volume, VolumeStatus status) =>
+        Do(new ReportVolumes([new(volume.Primary, new() { Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = status })])
+        {
+            At = Now,
+        });
+
     /// <summary>The nodes, or this one, obey: what is to run runs, what is to stop has stopped, a handover is prepared.</summary>
     internal void Obey(NodeId? node = null)
     {
+        foreach (var volume in State.Volumes.Values.Where(v => !v.IsActive && (node is null || v.Primary == node)))
+            Report(volume, volume.Status with { ActiveEpoch = volume.Epoch });
         foreach (var task in Tasks.Where(
             t => t.Status.State is >= TaskState.Assigned and <= TaskState.Running && (node is null || t.NodeId == node)))
         {

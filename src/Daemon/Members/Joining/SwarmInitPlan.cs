@@ -4,6 +4,7 @@ using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Daemon.Members.Joining;
 
@@ -111,6 +112,7 @@ internal sealed record SwarmInitPlan(Swarm Swarm, Node FirstNode, ClusterEndpoin
         {
             Name = spec.Name is "" ? usual.Name : spec.Name,
             Dispatcher = spec.Dispatcher.HeartbeatPeriod == TimeSpan.Zero ? usual.Dispatcher : spec.Dispatcher,
+            Orchestration = spec.Orchestration with { VolumeData = spec.Orchestration.VolumeData ?? VolumeDataMode.Follow },
             Raft = spec.Raft with
             {
                 SnapshotInterval = spec.Raft.SnapshotInterval == 0 ? usual.Raft.SnapshotInterval : spec.Raft.SnapshotInterval,

@@ -32,6 +32,7 @@ internal static class AuditPlan
         Network n => ("network", Action(change), n.Id.Value, n.Name),
         StoredPayload p => (p.Noun, Action(change), p.Id, p.Content.Name),
         RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
+        VolumeAction v => ("volume", v.Action, v.Name, v.Name),
         Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),
         _ => null,
     };

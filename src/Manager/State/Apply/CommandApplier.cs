@@ -139,6 +139,12 @@ internal static class CommandApplier
             case RemoveRegistryToken remove: RegistrySteps.Remove(draft, remove); break;
             case PutManifest put: RegistrySteps.Put(draft, put); break;
             case RemoveManifest remove: RegistrySteps.Remove(draft, remove); break;
+            case MoveVolume move: VolumeRequestSteps.Move(draft, move); break;
+            case AbandonVolume abandon: VolumeRequestSteps.Abandon(draft, abandon); break;
+            case BackUpVolume backup: VolumeRequestSteps.BackUp(draft, backup); break;
+            case RestoreVolume restore: VolumeRequestSteps.Restore(draft, restore); break;
+            case EditVolumes edit: VolumeSteps.Edit(draft, edit); break;
+            case ReportVolumes report: VolumeSteps.Report(draft, report); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;

@@ -162,6 +162,8 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     internal void RecordChange(RegistryChange act, ChangeKind kind) =>
         changes.Add(act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
 
+    internal void RecordChange(VolumeAction act) => changes.Add(act, act, act);
+
     internal ClusterState Finish()
     {
         var tasks = Tasks;

@@ -38,6 +38,12 @@ internal static class NodeSteps
         {
             draft.Refuse(RefusalKind.Conflict, $"node {command.Id} is not down and can't be removed");
         }
+        else if (!command.Force && VolumeRequestSteps.FindStranded(draft.State, command.Id) is { } volume)
+        {
+            draft.Refuse(RefusalKind.Conflict,
+                $"node {command.Id} has the data of volume {volume.Name}: bring the node back and drain it, "
+                + $"or give the data up with \"orch volume abandon {volume.Name}\"");
+        }
         else
         {
             draft.Remove(StoredKinds.Nodes, command.Id);

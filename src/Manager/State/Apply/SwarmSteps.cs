@@ -37,6 +37,11 @@ internal static class SwarmSteps
     internal static void Update(Draft draft, UpdateSwarm command)
     {
         var swarm = draft.Swarm!;
+
+        // Stock clients and older managers post the settings back without the member.
+        var (old, wanted) = (swarm.Spec.Orchestration, command.Spec.Orchestration);
+        var volumeData = draft.Has(ClusterCapabilities.OwnedVolumes) ? wanted.VolumeData ?? old.VolumeData : old.VolumeData;
+        command = command with { Spec = command.Spec with { Orchestration = wanted with { VolumeData = volumeData } } };
         if (swarm.Version.Index != command.Version)
             draft.Refuse(
                 RefusalKind.OutOfSequence, $"update out of sequence: the swarm is at version {swarm.Version.Index}, not {command.Version}");

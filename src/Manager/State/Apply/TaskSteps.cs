@@ -112,11 +112,11 @@ internal static class TaskSteps
 
     /// <summary>
     /// Writes into services where their slots' local volumes are, before the tasks that record it are deleted: by a short history, a crash
-    /// loop, scaling down, or a job's next run.
+    /// loop, scaling down, or a job's next run. An owned volume needs none of this: its record has the node.
     /// </summary>
     private static void RememberVolumes(Draft draft, List<ServiceTask> gone)
     {
-        var users = gone.Where(t => t.Slot > 0 && LocalVolumes.Names(t.Spec).Any()).ToList();
+        var users = gone.Where(t => t.Slot > 0 && LocalVolumes.Names(t.Spec).Count() > VolumeTies.Used(draft.State, t).Count()).ToList();
         if (users.Count == 0)
             return;
         var ids = users.Select(t => (TaskId?)t.Id).ToHashSet();

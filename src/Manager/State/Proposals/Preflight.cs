@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Proposals;
 
@@ -19,11 +20,12 @@ internal static class Preflight
         var problems = command switch
         {
             InitSwarm init => SwarmValidation.Check(init.Swarm),
-            UpdateSwarm update => SwarmValidation.CheckSpec(update.Spec),
+            UpdateSwarm update => [.. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec)],
             CreateService create => SingleService(state, create.Spec, null),
             UpdateService { Rollback: false } update =>
                 SingleService(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
+            VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             RemoveSecret remove => VolumeSettingChecks.CheckRemoval(state, remove.Id),
             CreateConfig create => PayloadValidation.Check(create.Spec),
@@ -45,6 +47,11 @@ internal static class Preflight
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal?.Problems ?? [];
         return new(RefusalKind.Invalid, [.. problems, .. also]);
     }
+
+    private static IReadOnlyList<Problem> VolumeData(ClusterState state, SwarmSpec spec) =>
+        spec.Orchestration.VolumeData is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.VolumeData ?? VolumeDataMode.Local)
+            ? ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values, "Orchestration.VolumeData")
+            : [];
 
     /// <summary>The new spec with the settings that the service keeps when an update leaves them out.</summary>
     private static ServiceSpec Kept(ClusterState state, UpdateService update) =>

@@ -9,4 +9,12 @@ internal static class NodeLoss
     internal static DateTimeOffset? ReplacedAt(ClusterState state, Node node) =>
         (node.Status.SilentSince is { } since ? state.CountedFrom(since) : default(DateTimeOffset?))
             + (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter;
+
+    /// <summary>The time at which a node has been down for this long; long ago if it has left or was removed. Null: it is up.</summary>
+    internal static DateTimeOffset? DownFor(ClusterState state, Node? node, TimeSpan time) => node?.Status switch
+    {
+        { State: not NodeState.Down } => null,
+        { SilentSince: { } since } => state.CountedFrom(since) + time,
+        _ => DateTimeOffset.MinValue,
+    };
 }

@@ -16,6 +16,9 @@ internal static class TaskConditions
         /// <summary>It has a node and has not ended there, so it holds its reservations and host ports.</summary>
         internal bool OccupiesNode => task.Status.State is >= TaskState.Assigned and <= TaskState.Running;
 
+        /// <summary>Its node may run its program: it is no longer only prepared, and has not ended.</summary>
+        internal bool MayRun => task.OccupiesNode && task.DesiredState >= TaskState.Running;
+
         /// <summary>No host has anything of it: it never reached one, or it has ended there. Until then it holds its addresses.</summary>
         internal bool IsGone => !task.IsLive && !task.OccupiesNode;
 

@@ -1,12 +1,16 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tables;
 
-/// <summary>The services that hold each published port, and those that use each secret or config. Removed services hold nothing.</summary>
+/// <summary>The services that hold each published port, and those that use each secret, config or volume. Removed ones do not.</summary>
 internal sealed record ServiceReferences
 {
     private BTreeMap<(long Port, ServiceId Service), bool> ByPort { get; init; } = BTreeMap<(long, ServiceId), bool>.Empty;
     private BTreeMap<ServiceIndex.NameKey, bool> ByPayload { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
+
+    /// <summary>By <see cref="SlotVolumes.Key"/>. True: the service claims the volume.</summary>
+    private BTreeMap<ServiceIndex.NameKey, bool> ByVolume { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
     internal static ServiceReferences Empty { get; } = new();
 
@@ -17,6 +21,10 @@ internal sealed record ServiceReferences
     /// <summary>The services whose spec refers to a secret or a config with this id, in the order of the ids.</summary>
     internal IEnumerable<ServiceId> Using(string payload) =>
         ByPayload.From(new(payload, default)).TakeWhile(entry => entry.Key.Name == payload).Select(entry => entry.Key.Service);
+
+    /// <summary>The services whose spec mounts the volume with this <see cref="SlotVolumes.Key"/>, in the order of the ids.</summary>
+    internal IEnumerable<(ServiceId Service, bool IsClaim)> Mounting(string volume) =>
+        ByVolume.From(new(volume, default)).TakeWhile(entry => entry.Key.Name == volume).Select(entry => (entry.Key.Service, entry.Value));
 
     internal ServiceReferences With(EntryChange<ServiceId, Service> change)
     {
@@ -37,7 +45,16 @@ internal sealed record ServiceReferences
             byPayload = Payloads(after).Aggregate(byPayload, (map, payload) => map.SetItem(new(payload, id), true, batch));
         }
 
-        return byPort == ByPort && byPayload == ByPayload ? this : new() { ByPort = byPort, ByPayload = byPayload };
+        var byVolume = ByVolume;
+        if (!ReferenceEquals(before?.Spec, after?.Spec))
+        {
+            byVolume = SlotVolumes.Keys(before).Aggregate(byVolume, (map, use) => map.Remove(new(use.Key, id), batch));
+            byVolume = SlotVolumes.Keys(after).Aggregate(byVolume, (map, use) => map.SetItem(new(use.Key, id), use.IsClaim, batch));
+        }
+
+        return byPort == ByPort && byPayload == ByPayload && byVolume == ByVolume
+            ? this
+            : new() { ByPort = byPort, ByPayload = byPayload, ByVolume = byVolume };
     }
 
     private static IEnumerable<long> Ports(Service? service) => service is null

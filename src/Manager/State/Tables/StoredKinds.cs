@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Tables;
 
@@ -45,7 +46,7 @@ internal static class StoredKinds
     internal static readonly StoredKind<string, Secret> Secrets = new()
     {
         Key = s => s.Id, Get = state => state.Secrets, Set = (state, table) => state with { Secrets = table },
-        ToRecord = s => new() { Secret = s }, FromRecord = record => record.Secret, IsWatched = true,
+        ToRecord = s => new() { Secret = s }, FromRecord = record => record.Secret, Part = StateParts.Secrets, IsWatched = true,
     };
 
     internal static readonly StoredKind<string, Config> Configs = new()
@@ -84,6 +85,12 @@ internal static class StoredKinds
         ToRecord = h => new() { StackHistory = h }, FromRecord = record => record.StackHistory,
     };
 
+    internal static readonly StoredKind<string, OwnedVolume> Volumes = new()
+    {
+        Key = v => v.Name, Get = state => state.Volumes, Set = (state, table) => state with { Volumes = table },
+        ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume, Part = StateParts.Work,
+    };
+
     internal static readonly StoredKind<int, CommandPart> CommandParts = new()
     {
         Key = p => p.Number, Get = state => state.CommandParts, Set = (state, table) => state with { CommandParts = table },
@@ -94,6 +101,6 @@ internal static class StoredKinds
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
-        RetiredPayloads, ServiceHistories, StackHistories,
+        RetiredPayloads, ServiceHistories, StackHistories, Volumes,
     ];
 }

@@ -198,6 +198,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(VolumeOverview))]
 [JsonSerializable(typeof(IReadOnlyList<VolumeOverview>))]
 [JsonSerializable(typeof(VolumeMoveRequest))]
+[JsonSerializable(typeof(VolumeRestoreRequest))]
 [JsonSerializable(typeof(ContainerPruneReply))]
 [JsonSerializable(typeof(ImagePruneReply))]
 [JsonSerializable(typeof(BuildPruneReply))]

@@ -133,6 +133,19 @@ public static class ClusterCapabilities
         StoredMembers = ["(kind=payload-replace)", "snapshot.RetiredPayload"],
     });
 
+    /// <summary>The cluster keeps a record of each local volume that belongs to slots.</summary>
+    public static ClusterCapability OwnedVolumes { get; } = Add(new("a volume that belongs to a slot", Release11, Managers)
+    {
+        StoredMembers =
+        [
+            "snapshot.OwnedVolume", "Orchestration.VolumeData", "(kind=volumes-edit)", "(kind=volumes-report)", "(kind=volume-move)",
+            "(kind=volume-abandon)", "(kind=volume-backup)", "(kind=volume-restore)",
+        ],
+    });
+
+    /// <summary>An older node reports no epoch, and neither sends nor receives a copy.</summary>
+    public static ClusterCapability VolumeRoles { get; } = Add(new("copying a volume", Release11, OneNode));
+
     /// <summary>A service remembers the nodes of its slots' local volumes when their tasks are deleted.</summary>
     public static ClusterCapability VolumeLocations { get; } = Add(new("the locations of local volumes", Release11, Managers)
     {

@@ -29,7 +29,16 @@ public sealed record OwnedVolume
     /// <summary>The mount's labels and driver options, with which another node creates the volume.</summary>
     public VolumeOptions? Options { get; init; }
 
+    /// <summary>Changes with every write. The leader's edit applies only to the revision that it was planned for.</summary>
+    public string? Revision { get; init; }
+
     public VolumeMove? Move { get; init; }
+
+    /// <summary>The last <see cref="VolumeMove.Number"/> that was used.</summary>
+    public ulong LastMove { get; init; }
+
+    public VolumeReset? Reset { get; init; }
+    public PrimaryLoss? Loss { get; init; }
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
     /// <summary>The nodes that have to retire a copy, or still keep a retired one.</summary>
@@ -95,6 +104,42 @@ public sealed record VolumeMove
 
     /// <summary>An operator chose the target. Else the leader may choose another one.</summary>
     public bool IsRequested { get; init; }
+
+    /// <summary>The copy has caught up and the replacements are prepared, so the tasks on the primary stop.</summary>
+    public bool IsStopping { get; init; }
+
+    /// <summary>The tasks return to the primary. The move ends when none is left on the target.</summary>
+    public bool IsCancelled { get; init; }
+
+    /// <summary>The leader's time since which the target is down, or the copy or the replacements fail there.</summary>
+    public DateTimeOffset? FailingSince { get; init; }
+
+    /// <summary>The target has failed, so the tasks run on the primary: until this time, and until a copy has caught up.</summary>
+    public DateTimeOffset? StalledUntil { get; init; }
+
+    /// <summary>Earlier targets, oldest first. They are chosen last.</summary>
+    public IReadOnlyList<NodeId> FailedTargets { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>A request for an epoch with other data. The epoch begins when the volume's tasks have ended.</summary>
+public sealed record VolumeReset
+{
+    public required VolumeOrigin Origin { get; init; }
+
+    /// <summary>Null: the leader chooses the next primary.</summary>
+    public NodeId? Node { get; init; }
+
+    /// <summary>For a restore: the repository.</summary>
+    public VolumeBackupPolicy? From { get; init; }
+}
+
+/// <summary>The leader's note that the primary of a volume with standbys is down. No lease is given to the primary after it.</summary>
+public sealed record PrimaryLoss
+{
+    public required DateTimeOffset NoticedAt { get; init; }
+
+    /// <summary>The node's own <see cref="NodeStatus.SilentSince"/>. If that differs, the node was back in between.</summary>
+    public DateTimeOffset? SilentSince { get; init; }
 }
 
 /// <summary>The kinds of <see cref="FormerCopy"/>.</summary>
@@ -118,6 +163,9 @@ public sealed record FormerCopy
     public required ulong Epoch { get; init; }
     public required FormerCopyKind Kind { get; init; }
 
-    /// <summary>The local volume that the node has made of it; null until the node has reported that.</summary>
+    /// <summary>
+    /// The local volume that the node has made of it; null until the node has reported that. The volume's own name: a task has left the
+    /// data there in Swarm's way. Nodes are not sent such an entry, so nothing touches that data.
+    /// </summary>
     public string? KeptAs { get; init; }
 }

@@ -24,7 +24,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
         foreach (var (task, pin) in waiting.Select(t => (Task: t, Pin: VolumeAffinity.Find(state, t, now))).OrderBy(t => t.Pin is null)
             .ThenBy(t => t.Task.CreatedAt).ThenBy(t => t.Task.ServiceId).ThenBy(t => t.Task.Slot).ThenBy(t => t.Task.Id))
         {
-            var only = pin?.Node.Id ?? task.NodeId;
+            var only = pin?.Node ?? task.NodeId;
             var verdicts = state.Nodes.Values.Where(n => string.IsNullOrEmpty(only.Value) || n.Id == only)
                 .ToLookup(n => FindRefusal(task, n));
             if (string.IsNullOrEmpty(only.Value))
@@ -50,7 +50,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             Fits(r => r.NanoCpus) && Fits(r => r.MemoryBytes),
             PlacementConstraint.AllHold(task.Spec.Placement, node),
             VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Description, plugin)),
-            Filter.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
+            NodeFit.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),
             networks.TrueForAll(n => n.Ipam.Config.Count < 2 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node)),
             networks.TrueForAll(n => EncryptedNetworks.CanHave(state, node, n)),
@@ -74,7 +74,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
         var reasons = verdicts.OrderByDescending(v => v.Count()).ThenBy(v => v.Key)
             .Select(v => Filter.All[v.Key].Explain(task, [.. v])).ToList();
         if (pin is not null)
-            reasons.Add($"the task stays with its volume {pin.Volume} on node {pin.Node.Description?.Hostname}, unless that is drained");
+            reasons.Add(pin.Explanation);
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";
     }
 

@@ -1,0 +1,85 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary><c>/orch/volumes</c>: the volumes that belong to slots. A POST responds as soon as its request is stored.</summary>
+internal sealed class OwnedVolumeApi(ClusterAccess access)
+{
+    private const int MaxNameLength = 255;
+
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/volumes", ListAsync);
+        router.Map("GET", "/orch/volumes/{name}", InspectAsync);
+        router.Map("POST", "/orch/volumes/{name}/move", MoveAsync);
+        router.Map("POST", "/orch/volumes/{name}/abandon", r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/backup", r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/restore", RestoreAsync);
+    }
+
+    internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
+    {
+        Volume = volume,
+        Names = volume.Nodes.Where(state.Nodes.ContainsKey).Select(node => (Id: node.Value, Name: VolumeReasons.Hostname(state, node)))
+            .Concat(volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
+                .Select(service => (Id: service.Id.Value, service.Spec.Name)))
+            .Distinct().ToDictionary(named => named.Id, named => named.Name, StringComparer.Ordinal),
+        Problems = VolumeProblems.List(state, volume, now),
+    };
+
+    private Task ListAsync(ApiRequest request)
+    {
+        var (state, now) = (access.State, access.Now);
+        return request.ReplyAsync<IReadOnlyList<VolumeOverview>>([.. state.Volumes.Values.Select(volume => Describe(state, volume, now))]);
+    }
+
+    private Task InspectAsync(ApiRequest request)
+    {
+        var (state, name) = (access.State, request.Argument("name"));
+        var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
+        return request.ReplyAsync(Describe(state, volume, access.Now));
+    }
+
+    private async Task MoveAsync(ApiRequest request)
+    {
+        var wanted = await request.StrictBodyAsync<VolumeMoveRequest>();
+        Require(string.IsNullOrEmpty(wanted.Node) ? [new("Node", "expected the id or the hostname of a node")]
+            : wanted.BytesPerSecond < 0 ? [new("BytesPerSecond", "must not be negative; 0 means no limit")]
+            : []);
+        var node = ClusterLookup.Node(access.State, wanted.Node);
+        await ChangeAsync(request, new MoveVolume(request.Argument("name"), node.Id, wanted.BytesPerSecond) { At = access.Now });
+    }
+
+    private async Task RestoreAsync(ApiRequest request)
+    {
+        var (wanted, name) = (await request.StrictBodyAsync<VolumeRestoreRequest>(), request.Argument("name"));
+        var snapshot = wanted.Snapshot is { Length: > 0 } given ? given : "latest";
+        var problems = (wanted.From is { } from ? BackupPolicyValidation.Check(from) : []).Select(p => p with { Where = $"From.{p.Where}" }).ToList();
+        if (snapshot != "latest" && (snapshot.Length > 64 || !snapshot.All(char.IsAsciiHexDigitLower)))
+            problems.Add(new("Snapshot", "expected \"latest\", or an id from \"orch volume snapshots\""));
+        if (name.Length is < 2 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
+            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-'))
+            problems.Add(new("name", "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit"));
+        Require(problems);
+        var node = wanted.Node is { Length: > 0 } reference ? ClusterLookup.Node(access.State, reference).Id : default(NodeId?);
+        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, node, wanted.From) { At = access.Now });
+    }
+
+    private async Task ChangeAsync(ApiRequest request, VolumeCommand command)
+    {
+        await access.ProposeAsync(command, request);
+        await InspectAsync(request);
+    }
+
+    private static void Require(List<Problem> problems)
+    {
+        if (problems.Count > 0)
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
+    }
+}

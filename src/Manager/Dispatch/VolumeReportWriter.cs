@@ -1,0 +1,44 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+
+namespace Orchestrator.Manager.Dispatch;
+
+/// <summary>Writes nodes' reports on volumes to the log, except those that change nothing.</summary>
+/// <param name="notLeading">Makes the error for reports that arrive when the term of leadership has ended.</param>
+internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> notLeading, TimeProvider time)
+{
+    private readonly BatchWriter<NodeVolumeReport> writer = new(
+        cluster, reports => new ReportVolumes(reports) { At = cluster.Clock.Now(time) }, r => ModelJson.Write(r.Report).Length, notLeading);
+
+    /// <summary>The reports that the node's roles cover and that change a record, cut to their limits.</summary>
+    internal static List<NodeVolumeReport> Select(ClusterState state, NodeId node, IEnumerable<VolumeReport> reports) =>
+    [
+        .. from report in reports
+           let volume = VolumeReports.FindRecord(state, report)
+           where volume is not null
+           let limited = VolumeReports.Limit(volume, report)
+           where VolumeReports.Merge(state, volume, node, limited) is not { } merged || !StateJson.Same(volume, merged, StateJson.Volume)
+           select new NodeVolumeReport(node, limited),
+    ];
+
+    internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
+
+    /// <summary>Completes when the reports are stored. After an error the agent repeats them.</summary>
+    internal async Task StoreAsync(TaskStatusReport report, CancellationToken stop)
+    {
+        try
+        {
+            if (Select(cluster.Current, report.NodeId, report.Volumes) is [_, ..] due && await writer.WriteAsync(due, stop) is [var faulty, ..])
+                throw new RpcException(RpcStatus.Internal, $"the state of volume {faulty.Report.Name} could not be applied");
+        }
+        catch (ClusterUnavailableException failure)
+        {
+            throw new RpcException(RpcStatus.Unavailable, failure.Message, failure);
+        }
+    }
+}

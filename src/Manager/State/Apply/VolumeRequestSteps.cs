@@ -1,0 +1,149 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>A client's request for a volume, for the audit trail.</summary>
+internal sealed record VolumeAction(string Action, string Name);
+
+/// <summary>Applies operators' requests for owned volumes. They only record the request: the leader's plans stop tasks and begin epochs.</summary>
+internal static class VolumeRequestSteps
+{
+    internal static void Move(Draft draft, MoveVolume command)
+    {
+        if (Find(draft, command) is not { } volume)
+            return;
+        var group = new VolumeGroup(draft.State, volume);
+        var leaving = group.Volumes.Where(other => other.Primary != command.Node).ToList();
+        if (volume.Primary == command.Node)
+            leaving.Clear();
+        else if ((CheckNode(draft, group, command.Node) ?? leaving.Select(v => CheckSource(draft, v)).FirstOrDefault(p => p is not null))
+            is { } problem)
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} cannot be moved: {problem}");
+        if (draft.Refused is not null)
+            return;
+        var wanted = new VolumeMove { Number = 0, Target = command.Node, BytesPerSecond = command.BytesPerSecond, IsRequested = true };
+        foreach (var other in group.Volumes)
+        {
+            if (!leaving.Contains(other))
+                VolumeSteps.Put(draft, other.Move is null ? CancelRestore(draft.State, other, command) : VolumeEdits.Cancel(other));
+            else if (other.Move is { } move && other.Home == command.Node)
+                VolumeSteps.Put(draft, other with { Move = move with { BytesPerSecond = command.BytesPerSecond, IsRequested = true } });
+            else
+                VolumeSteps.Put(draft, VolumeEdits.BeginMove(other, wanted));
+        }
+
+        draft.RecordChange(new VolumeAction("move", volume.Name));
+    }
+
+    /// <summary>The data that tasks can use is never given up: the request would empty a database that works.</summary>
+    internal static void Abandon(Draft draft, AbandonVolume command)
+    {
+        if (Find(draft, command) is not { } volume)
+            return;
+        var isUsable = volume.PrimaryIfUp(draft.State) is { } primary && volume is { Status.Error: null, Reset: null }
+            && (volume.IsActive || volume.Origin.Kind != VolumeOriginKind.Restore)
+            && primary.Spec.Availability != NodeAvailability.Drain && new VolumeGroup(draft.State, volume).IsAllowedOn(primary);
+        if (!isUsable)
+            VolumeSteps.Put(draft, VolumeEdits.EndMove(volume) with { Reset = new() { Origin = new() { Kind = VolumeOriginKind.Empty } } });
+        else if (volume.FormerCopies.Any(copy => volume.IsLeftInPlace(copy)))
+            VolumeSteps.Put(draft, volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => !volume.IsLeftInPlace(copy))] });
+        else
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has nothing to give up: its tasks can use its data on node "
+                + $"{VolumeReasons.Hostname(draft.State, volume.Primary)}. To delete the data, remove its services and then the volume");
+        draft.RecordChange(new VolumeAction("abandon", volume.Name));
+    }
+
+    internal static void BackUp(Draft draft, BackUpVolume command)
+    {
+        if (Find(draft, command) is not { } volume)
+            return;
+        if (volume.Policy.Backup is not { } policy)
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no backup setting: add x-orch.backup to it in its stack file");
+        else if ((VolumeReasons.FindMissingSecret(draft.State, policy) ?? CheckPrimary(draft, volume)) is { } problem)
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} cannot be backed up: {problem}");
+        else
+            VolumeSteps.Put(draft, volume with { BackupRequest = Math.Max(volume.BackupRequest, volume.Status.Backup?.Request ?? 0) + 1 });
+        draft.RecordChange(new VolumeAction("backup", volume.Name));
+    }
+
+    internal static void Restore(Draft draft, RestoreVolume command)
+    {
+        var volume = draft.State.Volumes.GetValueOrDefault(command.Name);
+        var from = command.From ?? (volume?.Options is { } options ? VolumeLabels.Parse(options.Labels).Backup : null) ?? volume?.Policy.Backup;
+        var node = command.Node ?? (volume is null ? draft.Nodes.Values.FirstOrDefault(NodeFit.TakesVolumes)?.Id : null);
+        var problem = from is null ? "it has no backup setting, so the request must name the repository and its password's secret"
+            : VolumeReasons.FindMissingSecret(draft.State, from)
+            ?? (node is { } named ? CheckNode(draft, volume is null ? null : new(draft.State, volume), named) : null)
+            ?? (volume is not null ? CheckMounts(draft, volume)
+                : draft.ServiceIndex.References.Mounting(command.Name).Any(use => !SlotVolumes.IsSingle(draft.Services[use.Service]))
+                    ? "several replicas mount it, each on its own node: scale the service to one replica"
+                : node is null ? "no node is ready, active and of release 0.11.0 or later"
+                : null);
+        if (problem is not null)
+        {
+            draft.Refuse(RefusalKind.Conflict, $"volume {command.Name} cannot be restored: {problem}");
+            return;
+        }
+
+        var origin = new VolumeOrigin { Kind = VolumeOriginKind.Restore, Snapshot = command.Snapshot };
+        from = from! with { Schedule = null };
+        VolumeSteps.Put(draft, volume is null
+            ? new() { Name = command.Name, Id = command.Id, Epoch = 1, Primary = node!.Value, Origin = origin, Policy = new() { Backup = from } }
+            : VolumeEdits.EndMove(volume) with { Reset = new() { Origin = origin, Node = node, From = from } });
+        draft.RecordChange(new VolumeAction("restore", command.Name));
+    }
+
+    /// <summary>A volume whose tasks would wait for ever without the node.</summary>
+    internal static OwnedVolume? FindStranded(ClusterState state, NodeId node) =>
+        state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).FirstOrDefault(volume =>
+            volume is { Users.Count: > 0, Reset: null } && volume.Primary == node && volume.Follows(state)
+            && volume.Standbys.All(standby => volume.CopyOn(standby) is null));
+
+    /// <summary>A restore that has not succeeded is taken back, if the primary still has the former data under the volume's name.</summary>
+    private static OwnedVolume CancelRestore(ClusterState state, OwnedVolume volume, MoveVolume command) =>
+        volume.Name != command.Name || volume.Primary != command.Node ? volume
+        : VolumeEdits.FindReplaced(volume) is not { } former ? volume with { Reset = null }
+        : VolumeEdits.BeginEpoch(
+            state, volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => copy.Node != former.Node || copy.KeptAs is not null)] },
+            volume.Primary, new() { Kind = VolumeOriginKind.Existing });
+
+    private static OwnedVolume? Find(Draft draft, VolumeCommand command)
+    {
+        if (!draft.State.Volumes.TryGetValue(command.Name, out var volume))
+            draft.Refuse(RefusalKind.NotFound, VolumeReasons.NotOwned(command.Name));
+        return volume;
+    }
+
+    private static string? CheckNode(Draft draft, VolumeGroup? group, NodeId id)
+    {
+        var name = VolumeReasons.Hostname(draft.State, id);
+        return !draft.Nodes.TryGetValue(id, out var node) ? $"node {name} is not in the cluster"
+            : !ClusterCapabilities.VolumeRoles.IsSupportedBy(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
+            : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"
+            : group?.IsAllowedOn(node) == false ? $"node {name} does not satisfy the constraints of the services that use it"
+            : null;
+    }
+
+    private static string? CheckPrimary(Draft draft, OwnedVolume volume)
+    {
+        var name = VolumeReasons.Hostname(draft.State, volume.Primary);
+        return volume.PrimaryIfUp(draft.State) is null ? $"node {name}, which has the data of {volume.Name}, is down or was removed"
+            : volume.IsOnOlderNode(draft.State) ? $"node {name}, which has the data of {volume.Name}, runs a release before 0.11.0: upgrade it first"
+            : volume.Reset is not null || !volume.IsActive ? $"the data of {volume.Name} is not in place on node {name}"
+            : null;
+    }
+
+    private static string? CheckSource(Draft draft, OwnedVolume volume) => CheckPrimary(draft, volume) ?? CheckMounts(draft, volume);
+
+    /// <summary>The leader stops only the tasks of users.</summary>
+    private static string? CheckMounts(Draft draft, OwnedVolume volume) => draft.Tasks.OnNode(volume.Primary).FirstOrDefault(task =>
+            task.IsLive && task.OccupiesNode && !draft.State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
+            && (task.Spec.ContainerSpec?.Mounts ?? []).Any(m => m is { Type: "volume", ReadOnly: false } && m.Source == volume.Name))
+        is { } writer
+        ? $"service {writer.ServiceName} writes a volume of that name on each of its nodes: run it with one replica"
+        : null;
+}

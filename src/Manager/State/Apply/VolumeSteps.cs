@@ -1,0 +1,59 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>Applies the leader's decisions on owned volumes, and the nodes' reports.</summary>
+internal static class VolumeSteps
+{
+    internal static void Edit(Draft draft, EditVolumes command)
+    {
+        if (!command.Volumes.All(volume => IsCurrent(draft, volume)))
+            return;
+        foreach (var volume in command.Volumes)
+            Put(draft, volume, command.Revision);
+    }
+
+    internal static void Report(Draft draft, ReportVolumes command)
+    {
+        foreach (var (node, report) in command.Reports)
+        {
+            if (VolumeReports.FindRecord(draft.State, report) is not { } volume)
+                continue;
+            if (VolumeReports.Merge(draft.State, volume, node, report) is not { } merged)
+                draft.Remove(StoredKinds.Volumes, volume.Name);
+            else if (!StateJson.Same(volume, merged, StateJson.Volume))
+                Put(draft, merged);
+        }
+    }
+
+    /// <summary>Every write of a record goes through here.</summary>
+    internal static void Put(Draft draft, OwnedVolume volume, string? revision = null)
+    {
+        var before = draft.State.Volumes.GetValueOrDefault(volume.Name);
+        Invariant.Assert(
+            before is null || volume.Epoch == before.Epoch + 1 || (volume.Epoch, volume.Primary) == (before.Epoch, before.Primary),
+            "a volume's primary changes only with its next epoch");
+        Invariant.Assert(
+            volume.Move?.Target != volume.Primary && !volume.Standbys.Contains(volume.Primary), "a volume's primary has no other role");
+        Invariant.Assert(
+            before is null || volume.Epoch == before.Epoch || volume.Origin.Kind != VolumeOriginKind.Move
+                || (before.Move is { IsFinal: true } && before.Move.Target == volume.Primary && before.Progress is { IsComplete: true }),
+            "a move ends only with a verified final copy");
+        draft.Put(StoredKinds.Volumes, volume with { Revision = revision ?? FormattableString.Invariant($"{draft.Version.Index}") });
+    }
+
+    /// <summary>The record is as the leader saw it. A primary that is replaced because it is down has not been back since.</summary>
+    private static bool IsCurrent(Draft draft, OwnedVolume planned)
+    {
+        var stored = draft.State.Volumes.GetValueOrDefault(planned.Name);
+        if (stored?.Revision != planned.Revision)
+            return false;
+        return stored?.Loss is not { } loss || planned.Epoch == stored.Epoch || !draft.Nodes.TryGetValue(stored.Primary, out var node)
+            || (node.Status.State == NodeState.Down && node.Status.SilentSince == loss.SilentSince);
+    }
+}

@@ -1,0 +1,38 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.State.Commands;
+
+/// <summary>An operator's request for an owned volume.</summary>
+internal abstract record VolumeCommand(string Name) : Command;
+
+/// <summary>Moves a volume, with those that have to be on the same node. Naming the primary cancels a move.</summary>
+internal sealed record MoveVolume(string Name, NodeId Node, long BytesPerSecond) : VolumeCommand(Name);
+
+/// <summary>Gives up the data that tasks wait for, or forgets the copies that tasks have left behind.</summary>
+internal sealed record AbandonVolume(string Name) : VolumeCommand(Name);
+
+/// <summary>Asks the primary for a backup.</summary>
+internal sealed record BackUpVolume(string Name) : VolumeCommand(Name);
+
+/// <summary>Asks for an epoch with the data of a backup.</summary>
+/// <param name="Id">The record's id, if the cluster does not know the volume.</param>
+internal sealed record RestoreVolume(string Name, string Id, string Snapshot, NodeId? Node, VolumeBackupPolicy? From) : VolumeCommand(Name);
+
+/// <summary>Stores the leader's decisions on volumes: all of them or, if a record has changed since they were planned, none.</summary>
+/// <param name="Revision">The records' next revision.</param>
+internal sealed record EditVolumes(IReadOnlyList<OwnedVolume> Volumes, string Revision) : LeaderCommand
+{
+    /// <summary>Each has the revision that it was planned for; a new record has none.</summary>
+    public IReadOnlyList<OwnedVolume> Volumes { get; init => field = value ?? []; } = Volumes ?? [];
+}
+
+/// <summary>The reports of nodes on volumes in which they have a role.</summary>
+internal sealed record ReportVolumes(IReadOnlyList<NodeVolumeReport> Reports) : LeaderCommand
+{
+    public IReadOnlyList<NodeVolumeReport> Reports { get; init => field = value ?? []; } = Reports ?? [];
+}
+
+/// <summary>An item of <see cref="ReportVolumes"/>.</summary>
+internal sealed record NodeVolumeReport(NodeId NodeId, VolumeReport Report);

@@ -1,0 +1,65 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>The predicates on an owned volume that plans, Apply, the dispatcher and the API share.</summary>
+internal static class VolumeConditions
+{
+    /// <summary>
+    /// The longest lease of a leader. It is the same in every cluster, so that a new leader knows it for the leases of all earlier ones.
+    /// </summary>
+    internal static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
+
+    extension(OwnedVolume volume)
+    {
+        /// <summary>The node on which its new tasks are prepared.</summary>
+        internal NodeId Home => volume.Move is { IsCancelled: false, StalledUntil: null } move ? move.Target : volume.Primary;
+
+        /// <summary>The nodes that the record names, some of them more than once.</summary>
+        internal IEnumerable<NodeId> Nodes => volume.Standbys.Concat(volume.FormerCopies.Select(copy => copy.Node))
+            .Concat(volume.Move is { } move ? [volume.Primary, move.Target] : [volume.Primary]);
+
+        /// <summary>The primary has no data of the epoch, and cannot get any by itself.</summary>
+        internal bool HasLostData => volume.Status is { ActiveEpoch: 0, Error: not null } && volume.Origin.Kind != VolumeOriginKind.Restore;
+
+        /// <summary>A move or another origin of the data has been requested, or the new primary has not put that data in place yet.</summary>
+        internal bool IsChanging =>
+            volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
+
+        internal bool Follows(ClusterState state) =>
+            volume.Policy.Copies > 0 || (volume.Policy.Data ?? state.Swarm?.Spec.Orchestration.VolumeData) == VolumeDataMode.Follow;
+
+        /// <summary>Its users' tasks run nowhere but with its data.</summary>
+        internal bool IsCarried(ClusterState state) => volume.IsChanging || volume.Follows(state);
+
+        /// <summary>Null if the node is down or was removed.</summary>
+        internal Node? PrimaryIfUp(ClusterState state) =>
+            state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: not NodeState.Down } node ? node : null;
+
+        /// <summary>The primary runs a release that knows nothing of owned volumes.</summary>
+        internal bool IsOnOlderNode(ClusterState state) =>
+            state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node && !ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
+
+        /// <summary>Whether a task may start with it on the node.</summary>
+        internal bool IsMountableOn(ClusterState state, NodeId node) => volume.Primary == node && volume.Home == node && volume.Reset is null
+            && (volume.IsActive || (volume.Origin.Kind == VolumeOriginKind.Existing && volume.IsOnOlderNode(state)));
+
+        /// <summary>The node's standby copy; null if it has no complete one.</summary>
+        internal StandbyStatus? CopyOn(NodeId node) => volume.Status.Standbys.FirstOrDefault(s => s.Node == node && s.Epoch > 0);
+
+        /// <summary>The primary's report on the present move; null if there is none yet.</summary>
+        internal MoveProgress? Progress => volume.Status.Move is { } progress && progress.Number == volume.Move?.Number ? progress : null;
+
+        /// <summary>A task has left this data behind in Swarm's way. It is still its node's volume of that name.</summary>
+        internal bool IsLeftInPlace(FormerCopy copy) => copy.KeptAs == volume.Name;
+
+        /// <summary>The tasks of its users that mount it, also those that have ended.</summary>
+        internal IEnumerable<ServiceTask> Tasks(ClusterState state) => volume.Users
+            .SelectMany(user => state.Tasks.InSlot(user.ServiceId, new(user.Slot))).Where(task => SlotVolumes.Mounts(task, volume.Name));
+
+        /// <summary>Whether a task on the primary has been told to start, and has not ended.</summary>
+        internal bool MayBeWritten(ClusterState state) => volume.Tasks(state).Any(task => task.MayRun && task.NodeId == volume.Primary);
+    }
+}

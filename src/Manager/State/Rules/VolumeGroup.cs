@@ -1,0 +1,50 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>The volumes that have to be on one node, because a chain of users connects them. Most groups have one volume and one user.</summary>
+internal sealed class VolumeGroup
+{
+    internal VolumeGroup(ClusterState state, OwnedVolume first)
+    {
+        var (volumes, names, users) = (new List<OwnedVolume> { first }, new HashSet<string>([first.Name]), new List<VolumeUser>());
+        var seen = new HashSet<VolumeUser>();
+        for (var i = 0; i < volumes.Count; i++)
+        {
+            foreach (var user in volumes[i].Users.Where(seen.Add))
+            {
+                users.Add(user);
+                volumes.AddRange(state.VolumeIndex.UsedBy(user).Where(names.Add).Select(name => state.Volumes[name]));
+            }
+        }
+
+        State = state;
+        Volumes = [.. volumes.OrderBy(volume => volume.Name, StringComparer.Ordinal)];
+        Users = [.. users.OrderBy(user => user.ServiceId).ThenBy(user => user.Slot)];
+    }
+
+    internal ClusterState State { get; }
+    internal IReadOnlyList<OwnedVolume> Volumes { get; }
+    internal IReadOnlyList<VolumeUser> Users { get; }
+
+    /// <summary>The users' live tasks that mount a volume of the group, those of each slot oldest first.</summary>
+    internal IReadOnlyList<ServiceTask> Live => field ??=
+    [
+        .. Users.SelectMany(user => State.Tasks.InSlot(user.ServiceId, new(user.Slot)))
+            .Where(task => task.IsLive && VolumeTies.Used(State, task).Any()),
+    ];
+
+    /// <summary>The newest live task of each user: those that the group's node has to take.</summary>
+    internal IReadOnlyList<ServiceTask> Wanted => field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(slot => slot.Last())];
+
+    /// <summary>The templates of <see cref="Wanted"/>, and those of the services that have no such task at present.</summary>
+    internal IReadOnlyList<TaskSpec> Templates => field ??=
+    [
+        .. Wanted.Select(task => task.Spec).Concat(Users.Select(user => user.ServiceId).Except(Wanted.Select(task => task.ServiceId))
+            .Select(State.Services.GetValueOrDefault).OfType<Service>().Where(s => !s.PendingDelete).Select(s => s.Spec.TaskTemplate)),
+    ];
+
+    /// <summary>Whether the node satisfies the constraints of all users.</summary>
+    internal bool IsAllowedOn(Node node) => Templates.All(template => NodeFit.Allows(node, template));
+}

@@ -1,0 +1,60 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>Promotes the standby with the newest instant when the primary is lost, or has lost the data.</summary>
+internal static class FailoverPlan
+{
+    /// <summary>Covers clocks that run at different rates, and the time that a node needs to freeze its containers.</summary>
+    private static readonly TimeSpan LeaseMargin = TimeSpan.FromSeconds(2);
+
+    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
+    {
+        var state = group.State;
+        var noted = VolumeDecision.Edit(group.Volumes.Where(volume => FindLoss(state, volume, now) != volume.Loss)
+            .Select(volume => volume with { Loss = FindLoss(state, volume, now) }));
+        var lost = group.Volumes.Where(v => v.Follows(state) && v.Reset is null && (v.PrimaryIfUp(state) is null || v.HasLostData)).ToList();
+        if (noted.Edits.Count > 0 || lost.Count == 0 || group.Live.Count == 0)
+            return noted;
+
+        // Without a copy of each lost volume the tasks could not start, and a primary that returns would have lost writes for nothing.
+        var standby = lost[0].Standbys.Select(state.Nodes.GetValueOrDefault).OfType<Node>()
+            .Where(node => node.Status.State == NodeState.Ready && ClusterCapabilities.VolumeRoles.IsSupportedBy(node)
+                && lost.TrueForAll(volume => volume.CopyOn(node.Id) is not null))
+            .OrderByDescending(node => (lost[0].CopyOn(node.Id)!.Epoch, lost[0].CopyOn(node.Id)!.Sequence))
+            .ThenByDescending(node => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node)).FirstOrDefault();
+        if (standby is null || lost.Exists(volume => FencedAt(state, volume) is null || IsAboutToMove(state, volume)))
+            return VolumeDecision.Nothing;
+        var due = lost.Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: NodeState.Down } node
+            && NodeLoss.ReplacedAt(state, node) is { } replaced && replaced > FencedAt(state, volume) ? replaced : FencedAt(state, volume));
+        var origin = new VolumeOrigin { Kind = VolumeOriginKind.Failover, FencedAt = now };
+        return due > now ? VolumeDecision.WaitFor(VolumeWaits.None, due)
+            : VolumeDecision.Edit(lost.Select(volume => VolumeEdits.BeginEpoch(state, volume, standby.Id, origin)));
+    }
+
+    /// <summary>
+    /// The time from which the primary's tasks do not write, as far as the leader can ensure that; null while they have not ended on a node
+    /// that is up. A new leader waits for a full lease, because the stored time is of another clock.
+    /// </summary>
+    internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
+        volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + VolumeConditions.Lease + LeaseMargin
+        : volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null
+        : DateTimeOffset.MinValue;
+
+    /// <summary>The target has all writes, which no standby may have.</summary>
+    private static bool IsAboutToMove(ClusterState state, OwnedVolume volume) => volume is { Move.IsFinal: true, Progress.IsComplete: true }
+        && state.Nodes.GetValueOrDefault(volume.Move.Target) is { Status.State: NodeState.Ready };
+
+    /// <summary>The state in which the leader notices the loss is committed, and no manager grants a lease in such a state.</summary>
+    private static PrimaryLoss? FindLoss(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        if (volume.Standbys.Count == 0 || volume.PrimaryIfUp(state) is not null)
+            return null;
+        var since = state.Nodes.GetValueOrDefault(volume.Primary)?.Status.SilentSince;
+        return volume.Loss is { } known && known.SilentSince == since ? known : new() { NoticedAt = now, SilentSince = since };
+    }
+}

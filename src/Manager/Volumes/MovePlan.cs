@@ -1,0 +1,91 @@
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>Takes the volumes of a group through the steps of a move. Each step waits until all of them have reached it.</summary>
+internal static class MovePlan
+{
+    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
+    {
+        var state = group.State;
+        var moving = group.Volumes.Where(volume => volume.Move is not null).ToList();
+        if (moving.FindAll(volume => volume.Move!.IsCancelled) is [_, ..] cancelled)
+        {
+            // A task that is prepared on the target must not outlive the move: in Swarm's way it would start there, without the data.
+            return VolumeDecision.Edit(cancelled
+                .Where(v => !v.Tasks(state).Any(t => t.IsLive && t.OccupiesNode && t.NodeId == v.Move!.Target)).Select(VolumeEdits.EndMove));
+        }
+
+        if (moving.Count == 0)
+            return Begin(group);
+        var move = moving.Select(volume => volume.Move!).OrderByDescending(m => m.IsRequested).First();
+        return Align(group, move).OrElse(() => Finish(group, moving, move)).OrElse(() => MoveTargetPlan.Plan(group, moving, move, now))
+            .OrElse(() => Advance(group, moving));
+    }
+
+    /// <summary>Moves the volumes that follow their tasks if they are on several nodes, or if the tasks cannot stay on theirs.</summary>
+    private static VolumeDecision Begin(VolumeGroup group)
+    {
+        var state = group.State;
+        var following = group.Volumes.Where(volume => volume.Follows(state)).ToList();
+        if (following.Count == 0 || group.Templates.Count == 0 || following.Exists(v => v.Reset is not null || v.PrimaryIfUp(state) is null))
+            return VolumeDecision.Nothing;
+        var choice = new NodeChoice(group);
+
+        // A volume that has just been restored or promoted stays. Else the one with the most data does.
+        var primaries = following.OrderBy(v => v.IsActive && v.Origin.Kind is not (VolumeOriginKind.Restore or VolumeOriginKind.Failover))
+            .ThenByDescending(volume => volume.Status.SizeBytes).Select(volume => volume.Primary).Distinct().ToList();
+        var hasUnplaced = group.Wanted.Any(task => task.Status is { State: TaskState.Pending, Err: not null });
+        if (primaries is [var only] && (hasUnplaced ? choice.CanKeep(only) : choice.AllowsStay(only)))
+            return VolumeDecision.WaitFor(hasUnplaced ? VolumeWaits.Capacity : VolumeWaits.None);
+        var target = primaries.Select(node => (NodeId?)node).FirstOrDefault(node => choice.CanTake(node!.Value)) ?? choice.FindTarget(primaries);
+        var leaving = following.FindAll(volume => volume.Primary != target);
+        return target is null || !leaving.TrueForAll(volume => CanSend(group, volume))
+            ? VolumeDecision.WaitFor(VolumeWaits.Capacity)
+            : VolumeDecision.Edit(leaving.Select(volume => VolumeEdits.BeginMove(volume, new() { Number = 0, Target = target.Value })));
+    }
+
+    /// <summary>A volume that joins the group during a move goes to the same target.</summary>
+    private static VolumeDecision Align(VolumeGroup group, VolumeMove move) => VolumeDecision.Edit(group.Volumes
+        .Where(volume => volume.Move is { } own
+            ? own.Target != move.Target
+            : volume.Follows(group.State) && volume.Primary != move.Target && CanSend(group, volume))
+        .Select(volume => volume.Primary == move.Target
+            ? VolumeEdits.Cancel(volume)
+            : VolumeEdits.BeginMove(volume, move with { IsStopping = false, IsFinal = false })));
+
+    private static bool CanSend(VolumeGroup group, OwnedVolume volume) =>
+        volume is { IsActive: true, Reset: null } && !volume.IsOnOlderNode(group.State);
+
+    /// <summary>While the target is down the source keeps the epoch, so that the tasks can go back.</summary>
+    private static VolumeDecision Finish(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move) =>
+        moving.TrueForAll(volume => volume is { Move.IsFinal: true, Progress.IsComplete: true })
+        && group.State.Nodes.GetValueOrDefault(move.Target) is { Status.State: NodeState.Ready }
+            ? VolumeDecision.Edit(moving.Select(v => VolumeEdits.BeginEpoch(group.State, v, move.Target, new() { Kind = VolumeOriginKind.Move })))
+            : VolumeDecision.Nothing;
+
+    private static VolumeDecision Advance(VolumeGroup group, List<OwnedVolume> moving)
+    {
+        var state = group.State;
+        if (moving.Exists(volume => volume.Move!.StalledUntil is not null || volume.PrimaryIfUp(state) is null))
+            return VolumeDecision.Nothing;
+        if (moving.FindAll(volume => !volume.Move!.IsStopping) is [_, ..] ahead)
+        {
+            return ahead.TrueForAll(volume => volume is { Move.FailingSince: null, Progress: { IsCaughtUp: true, Error: null } })
+                && group.Live.All(task => IsPrepared(group, task))
+                ? VolumeDecision.Edit(ahead.Select(volume => volume with { Move = volume.Move! with { IsStopping = true } }))
+                : VolumeDecision.Nothing;
+        }
+
+        return moving.Exists(volume => volume.MayBeWritten(state))
+            ? VolumeDecision.Nothing
+            : VolumeDecision.Edit(moving.Where(v => !v.Move!.IsFinal).Select(v => v with { Move = v.Move! with { IsFinal = true } }));
+    }
+
+    /// <summary>The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.</summary>
+    private static bool IsPrepared(VolumeGroup group, ServiceTask task) =>
+        !VolumeTies.MustFollow(group.State, task) || !task.MayRun || task.JobIteration is not null || !VolumeTies.IsReplaced(group.State, task)
+        || VolumeTies.Successors(group.State, task).Any(next => next.Status is { State: >= TaskState.Ready } or { State: TaskState.New, Err: not null });
+}

@@ -1,0 +1,72 @@
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>
+/// Decides whether a move keeps its target. The leader's own move is cancelled when its reason is gone, and gets another target when this
+/// one fails. A move that keeps a failing target stalls: the primary goes on trying, and the tasks run there meanwhile if they can.
+/// </summary>
+internal static class MoveTargetPlan
+{
+    /// <summary>Long enough for the target to restart.</summary>
+    private static readonly TimeSpan FailureTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Shorter, because the service is down.</summary>
+    private static readonly TimeSpan StoppedFailureTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A final copy that fails each time must not stop the service again and again.</summary>
+    private static readonly TimeSpan FinalRetryDelay = TimeSpan.FromMinutes(10);
+
+    internal static VolumeDecision Plan(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move, DateTimeOffset now)
+    {
+        var (state, choice) = (group.State, new NodeChoice(group));
+        if (moving.Exists(volume => volume.PrimaryIfUp(state) is null))
+            return VolumeDecision.Nothing;
+        var primaries = group.Volumes.Where(volume => volume.IsCarried(state)).Select(volume => volume.Primary).Distinct().ToList();
+        var canStay = primaries is [var only] && choice.CanKeep(only);
+        var target = state.Nodes.GetValueOrDefault(move.Target);
+        if (target is null || (!move.IsRequested && !move.IsStopping && (canStay || group.Templates.Count == 0)))
+            return VolumeDecision.Edit(moving.Select(VolumeEdits.Cancel));
+
+        var isDown = target.Status.State != NodeState.Ready;
+        var isUnfit = !isDown && !choice.CanTake(move.Target);
+        var hasError = moving.Exists(volume => volume.Progress?.Error is not null);
+        var isFailing = isDown || hasError || (!move.IsStopping && (isUnfit || IsRejected(group, move)));
+        if (moving.Exists(volume => isFailing == (volume.Move!.FailingSince is null)))
+            return Change(moving, m => m with { FailingSince = isFailing ? m.FailingSince ?? now : null });
+        if (moving.Exists(volume => volume.Move!.StalledUntil is not null)
+            && (!canStay || (!isFailing && !(move.StalledUntil > now) && moving.TrueForAll(v => v.Progress is { IsCaughtUp: true }))))
+            return Change(moving, m => m with { StalledUntil = null });
+        if (move.FailingSince is not { } since)
+            return VolumeDecision.WaitFor(VolumeWaits.Capacity, move.StalledUntil > now ? move.StalledUntil : null);
+
+        var due = state.CountedFrom(since) + (move.IsStopping ? StoppedFailureTimeout : FailureTimeout);
+        if (due > now && (!isUnfit || move.IsRequested))
+            return VolumeDecision.WaitFor(VolumeWaits.Capacity, due);
+        if (!move.IsRequested && FindOther(choice, move, primaries) is { } other)
+        {
+            var next = new VolumeMove { Number = 0, Target = other, FailedTargets = [.. move.FailedTargets.Where(n => n != other), move.Target] };
+            return VolumeDecision.Edit(moving.Select(volume => VolumeEdits.BeginMove(volume, next)));
+        }
+
+        var until = move.IsStopping && !isDown ? now + FinalRetryDelay : now;
+        return canStay && move.StalledUntil is null && due <= now
+            ? VolumeDecision.Edit(moving.Select(volume => VolumeEdits.Rewind(volume, volume.Move! with { StalledUntil = until })))
+            : VolumeDecision.WaitFor(VolumeWaits.Capacity, due > now ? due : null);
+    }
+
+    /// <summary>When all have failed, they are tried in turn: the operator may repair any of them.</summary>
+    private static NodeId? FindOther(NodeChoice choice, VolumeMove move, List<NodeId> primaries) =>
+        choice.FindTarget([.. primaries, .. move.FailedTargets, move.Target])
+        ?? move.FailedTargets.Except(primaries).Where(choice.CanTake).Select(node => (NodeId?)node).FirstOrDefault();
+
+    /// <summary>A replacement could not be prepared on the target, and none has been since.</summary>
+    private static bool IsRejected(VolumeGroup group, VolumeMove move) => move.StalledUntil is null && group.Live.Any(old => old.MayRun
+        && group.State.Tasks.InSlot(old.ServiceId, new(old.Slot)).LastOrDefault(t => t.NodeId == move.Target && t.Status.State >= TaskState.Ready)
+            is { Status.State: TaskState.Rejected } rejected && rejected.CreatedAt >= old.CreatedAt);
+
+    private static VolumeDecision Change(List<OwnedVolume> moving, Func<VolumeMove, VolumeMove> change) =>
+        VolumeDecision.Edit(moving.Select(volume => volume with { Move = change(volume.Move!) }));
+}

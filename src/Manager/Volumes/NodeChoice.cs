@@ -1,0 +1,98 @@
+using Orchestrator.Manager.Scheduling;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>Chooses nodes for a group of volumes, by the scheduler's filters for all of its tasks at once. Used for one plan.</summary>
+internal sealed class NodeChoice(VolumeGroup group)
+{
+    private ClusterState State => group.State;
+
+    /// <summary>The resources of tasks that are stopping are free by the time the data has arrived.</summary>
+    private CandidateSet Candidates => field ??= CandidateSet.WithoutStopping(State);
+
+    private List<ServiceId> Services => field ??= [.. group.Users.Select(user => user.ServiceId).Distinct()];
+
+    private List<string> SpreadAttributes => field ??=
+    [
+        .. group.Templates.SelectMany(template => template.Placement?.Preferences ?? [])
+            .Select(p => NodeAttributes.Find(p.Spread?.SpreadDescriptor ?? "")).OfType<string>().Distinct(StringComparer.Ordinal),
+    ];
+
+    /// <summary>Whether the node can receive the volumes and run all their tasks.</summary>
+    internal bool CanTake(NodeId id) =>
+        State.Nodes.TryGetValue(id, out var node) && NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && HasCapacity(id);
+
+    /// <summary>Whether the tasks can stay on a node that has their data. They wait for one that is paused.</summary>
+    internal bool CanKeep(NodeId id) => AllowsStay(id) && (State.Nodes[id].Spec.Availability == NodeAvailability.Pause || HasCapacity(id));
+
+    /// <summary>The part of <see cref="CanKeep"/> that concerns tasks that already have the node.</summary>
+    internal bool AllowsStay(NodeId id) => State.Nodes.GetValueOrDefault(id) is
+        { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node && group.IsAllowedOn(node);
+
+    /// <summary>
+    /// The best node that can take the group. A standby comes first, because it has most of the data. The rest is the scheduler's order,
+    /// with the volumes that are on their way to a node counted as tasks. It passes over all nodes, once for each move.
+    /// </summary>
+    internal NodeId? FindTarget(IReadOnlyCollection<NodeId> excluded)
+    {
+        var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && NodeFit.TakesVolumes(node) && group.IsAllowedOn(node));
+        var byZone = Services.SelectMany(service => State.Tasks.IndexFor(service).LiveByNode)
+            .ToLookup(count => Zone(State.Nodes.GetValueOrDefault(count.Key)), count => count.Value, StringComparer.Ordinal);
+        return nodes.OrderBy(node => Candidates.Find(node.Id)!.IsImpaired)
+            .ThenByDescending(node => group.Volumes.Count(volume => volume.CopyOn(node.Id) is not null))
+            .ThenBy(node => byZone[Zone(node)].Sum())
+            .ThenBy(node => TasksOfServices(node.Id) + Arriving(node.Id).Count(IsOfServices))
+            .ThenBy(node => Candidates.Find(node.Id)!.Tasks + Arriving(node.Id).Count())
+            .FirstOrDefault(node => HasCapacity(node.Id))?.Id;
+    }
+
+    /// <summary>
+    /// The best node for another standby copy: one that has copies of the group's other volumes, then one in a zone without a copy, without
+    /// other members of the service, and with the fewest volumes. It passes over all nodes.
+    /// </summary>
+    internal NodeId? FindStandby(OwnedVolume volume)
+    {
+        var zones = volume.Standbys.Append(volume.Primary).Select(id => Zone(State.Nodes.GetValueOrDefault(id))).ToList();
+
+        // A node that has yet to retire a replica could delete the new one, and one with the volume left in place may use it.
+        return State.Nodes.Values
+            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node) && group.IsAllowedOn(node)
+                && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
+            .OrderByDescending(node => group.Volumes.Count(other => other.Standbys.Contains(node.Id)))
+            .ThenBy(node => Candidates.Find(node.Id)!.IsImpaired)
+            .ThenBy(node => zones.Count(zone => zone == Zone(node)))
+            .ThenBy(node => TasksOfServices(node.Id))
+            .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count())
+            .FirstOrDefault()?.Id;
+    }
+
+    private string Zone(Node? node) => string.Join('\0', SpreadAttributes.Select(key => node is null ? null : NodeAttributes.GetValue(node, key)));
+
+    private int TasksOfServices(NodeId node) => Services.Sum(service => State.Tasks.IndexFor(service).LiveByNode.GetValueOrDefault(node));
+
+    private IEnumerable<OwnedVolume> Arriving(NodeId node) =>
+        State.VolumeIndex.OnNode(node).Select(name => State.Volumes[name]).Where(volume => volume.Move?.Target == node);
+
+    private bool IsOfServices(OwnedVolume volume) => volume.Users.Any(user => Services.Contains(user.ServiceId));
+
+    /// <summary>Whether the wanted tasks pass the scheduler's filters in place of the live tasks that their slots have on the node.</summary>
+    private bool HasCapacity(NodeId id)
+    {
+        var node = Candidates.Find(id)!;
+        var present = group.Wanted.SelectMany(task => State.Tasks.InSlot(task.ServiceId, new(task.Slot)))
+            .Where(task => task.IsLive && task.OccupiesNode && task.NodeId == id).ToList();
+        present.ForEach(node.Remove);
+        var added = 0;
+        for (; added < group.Wanted.Count && node.Passes(group.Wanted[added]); added++)
+            node.Add(group.Wanted[added]);
+        foreach (var task in group.Wanted.Take(added))
+            node.Remove(task);
+        present.ForEach(node.Add);
+        return added == group.Wanted.Count;
+    }
+}

@@ -1,0 +1,63 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>Keeps a record in line with the services and nodes: its users, its settings, and the former copies that can still exist.</summary>
+internal static class SettingsPlan
+{
+    /// <summary>The source of a move is deleted after a time. It must not be while it may be all that is left of the data.</summary>
+    private static readonly TimeSpan SourceKeptAfter = TimeSpan.FromMinutes(10);
+
+    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) =>
+        group.Volumes.Aggregate(VolumeDecision.Nothing, (earlier, volume) => earlier.OrElse(() => Plan(group.State, volume, now)));
+
+    /// <summary>
+    /// The settings are those of the first user whose spec has any. A volume that no spec mounts keeps its last ones, without the schedule:
+    /// its data no longer changes, and the secrets may go with its stack.
+    /// </summary>
+    internal static OwnedVolume WithSettings(ClusterState state, OwnedVolume volume)
+    {
+        var offered = (from user in volume.Users
+                       let service = state.Services.GetValueOrDefault(user.ServiceId)
+                       where service is { PendingDelete: false }
+                       from mounted in SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot)
+                       where mounted.Name == volume.Name
+                       select SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()).ToList();
+        if (offered.Count == 0)
+            return volume.Policy.Backup is { } kept ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null } } } : volume;
+        var options = offered.Find(o => o.Labels.Keys.Any(VolumeLabels.IsPolicy)) ?? offered[0];
+        var policy = VolumeLabels.Parse(options.Labels);
+        var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false };
+        return volume with { Options = options, Policy = isRestoring ? policy with { Backup = volume.Policy.Backup } : policy };
+    }
+
+    private static VolumeDecision Plan(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        var keptAt = !volume.FormerCopies.Any(copy => copy.Kind == FormerCopyKind.Source) ? null
+            : volume.HasLostData ? now
+            : NodeLoss.DownFor(state, state.Nodes.GetValueOrDefault(volume.Primary), SourceKeptAfter);
+        var edited = WithSettings(state, volume with
+        {
+            Users = [.. volume.Users.Where(user => IsUser(state, volume, user))],
+            FormerCopies = [.. volume.FormerCopies.Where(copy => state.Nodes.ContainsKey(copy.Node))],
+        });
+        edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;
+        return StateJson.Same(volume, edited, StateJson.Volume) ? VolumeDecision.WaitFor(VolumeWaits.None, keptAt) : new([edited]);
+    }
+
+    /// <summary>A service that is scaled to zero keeps its volumes, so a drain moves them.</summary>
+    private static bool IsUser(ClusterState state, OwnedVolume volume, VolumeUser user)
+    {
+        if (!state.Services.TryGetValue(user.ServiceId, out var service))
+            return false;
+        var tasks = state.Tasks.InSlot(user.ServiceId, new(user.Slot));
+        if (service.PendingDelete
+            || SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot).FirstOrDefault(m => m.Name == volume.Name) is not { } mounted)
+            return tasks.Any(task => !task.IsGone && SlotVolumes.Mounts(task, volume.Name));
+        return (!tasks.IsEmpty || service.Spec.Mode.Replicated is { Replicas: 0 })
+            && (volume.IsChanging || VolumeClaims.IsClaimed(state, service, mounted));
+    }
+}
