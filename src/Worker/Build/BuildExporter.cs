@@ -75,7 +75,7 @@ internal sealed class BuildExporter(ImageStorage content, IBuildClient client, I
 
     private static void WriteTar(IEnumerable<(string Folder, LayeredView Files)> all, Stream to, CancellationToken stop)
     {
-        CopyRequest Everything(string folder, LayeredView files) =>
+        CopyArguments Everything(string folder, LayeredView files) =>
             new() { Keyword = "", Sources = [new(files, "/")], Destination = $"/{folder}", WorkingDir = "/", Now = 0 };
         CopyLayer.Write([.. all.SelectMany(f => CopySelection.Build(new([]), Everything(f.Folder, f.Files)))], to, stop);
     }

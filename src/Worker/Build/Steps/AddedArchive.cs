@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Build.Steps;
 /// keeps the image's attributes, and the image's link in its place is followed.
 /// </summary>
 /// <param name="target">The destination without links. The layer has it already.</param>
-internal sealed class AddedArchive(LayeredView image, CopyRequest request, string target)
+internal sealed class AddedArchive(LayeredView image, CopyArguments request, string target)
 {
     /// <summary>The resolved paths of the layer's directories and links, by their paths as written.</summary>
     private readonly Dictionary<string, string> resolved = new(StringComparer.Ordinal) { [""] = "", [target] = target };

@@ -14,16 +14,16 @@ namespace Orchestrator.Worker.Build.Steps;
 internal sealed class CopySelection
 {
     private readonly LayeredView to;
-    private readonly CopyRequest request;
+    private readonly CopyArguments request;
     private readonly List<CopyItem> items = [];
     private readonly HashSet<string> folders = new(StringComparer.Ordinal);
     private readonly Dictionary<(ulong Device, ulong Inode), string> inodes = [];
 
-    private CopySelection(LayeredView to, CopyRequest request) => (this.to, this.request) = (to, request);
+    private CopySelection(LayeredView to, CopyArguments request) => (this.to, this.request) = (to, request);
 
     /// <summary>Entries in the order in which they are written, parents first.</summary>
     /// <exception cref="ImageException">A source is missing, or the destination is not suitable.</exception>
-    internal static ImmutableArray<CopyItem> Build(LayeredView to, CopyRequest request)
+    internal static ImmutableArray<CopyItem> Build(LayeredView to, CopyArguments request)
     {
         var plan = new CopySelection(to, request);
         plan.Run();
@@ -218,7 +218,7 @@ internal sealed class CopySelection
     }
 
     /// <summary>The directory as the image has it, or a new one.</summary>
-    internal static TarEntry FolderEntry(LayeredView image, string path, CopyRequest request) =>
+    internal static TarEntry FolderEntry(LayeredView image, string path, CopyArguments request) =>
         image.FindLink(path) is { Status.Kind: FileKind.Directory } node
             ? HostEntries.Describe(node.HostPath, path, node.Status)!
             : new()

@@ -16,22 +16,22 @@ internal static class CopySources
 {
     /// <summary>A link is followed, but keeps its own name. A pattern may match nothing, as in <c>COPY .npmrc* ./</c>.</summary>
     /// <exception cref="ImageException">A source that is not a pattern does not exist.</exception>
-    internal static List<FoundSource> Find(CopyRequest request) =>
+    internal static List<FoundSource> Find(CopyArguments request) =>
         [.. request.Sources.SelectMany(s => Find(s, request))
             .Where(f => Keeps(f, request))];
 
-    private static IEnumerable<FoundSource> Find(CopySource source, CopyRequest request)
+    private static IEnumerable<FoundSource> Find(CopySource source, CopyArguments request)
     {
         request.Stop.ThrowIfCancellationRequested();
         return request.KeepsParents ? WithParents(source, request) : Named(source, request);
     }
 
-    internal static ImageException Failed(CopyRequest request, string why) => ImageException.Invalid($"{request.Keyword} failed: {why}");
+    internal static ImageException Failed(CopyArguments request, string why) => ImageException.Invalid($"{request.Keyword} failed: {why}");
 
     /// <summary>The parts of a path below the context's root. As with BuildKit, <c>..</c> above the root stays at the root.</summary>
     private static string[] Parts(string path) => ConfigChanges.Join(null, path).Split('/', StringSplitOptions.RemoveEmptyEntries);
 
-    private static IEnumerable<FoundSource> Named(CopySource source, CopyRequest request)
+    private static IEnumerable<FoundSource> Named(CopySource source, CopyArguments request)
     {
         var parts = source.IsLiteral ? [source.Path] : Parts(source.Path);
         if (!source.IsLiteral && PathPattern.HasMagic(source.Path))
@@ -41,7 +41,7 @@ internal static class CopySources
             : throw Missing(source, request);
     }
 
-    private static bool Keeps(FoundSource found, CopyRequest request) =>
+    private static bool Keeps(FoundSource found, CopyArguments request) =>
         found.Node.Status.Kind == FileKind.Directory || !request.Excluded.Excludes(found.Name);
 
     private static IEnumerable<(ViewNode Node, string Name)> Match(LayeredView from, ViewNode folder, ReadOnlyMemory<string> parts)
@@ -63,7 +63,7 @@ internal static class CopySources
         }
     }
 
-    private static IEnumerable<FoundSource> WithParents(CopySource source, CopyRequest request)
+    private static IEnumerable<FoundSource> WithParents(CopySource source, CopyArguments request)
     {
         var pivot = source.Path.IndexOf("/./", StringComparison.Ordinal);
         var top = source.From.Find(string.Join('/', pivot < 0 ? [] : Parts(source.Path[..pivot]))) ?? throw Missing(source, request);
@@ -87,7 +87,7 @@ internal static class CopySources
         }
     }
 
-    private static ImageException Missing(CopySource source, CopyRequest request)
+    private static ImageException Missing(CopySource source, CopyArguments request)
     {
         var outside = source.Path.StartsWith("..", StringComparison.Ordinal)
             ? $" (paths begin at the root of the build context, so this is /{string.Join('/', Parts(source.Path))})"

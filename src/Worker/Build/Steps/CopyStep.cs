@@ -25,7 +25,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         var destination = Expanded(arguments[^1]);
         var excluded = string.Join('\n', step.FlagValues("exclude").Select(Expanded));
         (uint, uint)? owner = step.Flag("chown") is { } account ? ImageAccounts.Owner(image, Expanded(account)) : null;
-        var request = new CopyRequest
+        var request = new CopyArguments
         {
             Keyword = step.Keyword,
             Sources = sources.ToImmutable(),
@@ -60,7 +60,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
     }
 
     /// <summary>Differs wherever other files would be written, or others of their attributes, if the sources are the same.</summary>
-    private static string Key(CopyRequest request, string image, string mode, string excluded) => BuildCache.Key(
+    private static string Key(CopyArguments request, string image, string mode, string excluded) => BuildCache.Key(
         image,
         [
             request.Keyword, request.Destination, request.WorkingDir, $"{request.Owner}", mode, excluded,

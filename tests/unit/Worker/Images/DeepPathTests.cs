@@ -34,7 +34,7 @@ public sealed class DeepPathTests : IDisposable
             Assert.Equal(2u, view.Find($"/{folder}/deep")!.Status.Links);
         }
 
-        var copy = new CopyRequest
+        var copy = new CopyArguments
         {
             Keyword = "COPY", Sources = [new(new([first]), "/")], Destination = "/to/", WorkingDir = "/", Now = 0,
         };

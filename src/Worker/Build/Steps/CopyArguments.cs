@@ -19,7 +19,7 @@ internal sealed record CopySource(LayeredView From, string Path)
 }
 
 /// <summary>The arguments of COPY or ADD after substitution.</summary>
-internal sealed record CopyRequest
+internal sealed record CopyArguments
 {
     public required string Keyword { get; init; }
     public required ImmutableArray<CopySource> Sources { get; init; }
