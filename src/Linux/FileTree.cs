@@ -25,23 +25,30 @@ public static partial class FileTree
     /// <summary>The names in an open directory, in the file system's order.</summary>
     public static List<string> Names(SafeFileHandle folder)
     {
-        const int nameOffset = 19; // struct linux_dirent64: inode (8), offset (8), length (2), type (1), name
         using var readable = FileOps.OpenForReading(folder, ".");
         var names = new List<string>();
-        var buffer = new byte[32 * 1024];
+        ReadNames(readable, names.Add);
+        return names;
+    }
+
+    /// <summary>Passes on each name of a directory that was just opened for reading, without keeping the names.</summary>
+    [SkipLocalsInit]
+    public static void ReadNames(SafeFileHandle readable, Action<string> found)
+    {
+        const int nameOffset = 19; // struct linux_dirent64: inode (8), offset (8), length (2), type (1), name
+        Span<byte> buffer = stackalloc byte[16 * 1024];
         while (Read(readable, buffer) is > 0 and var length)
         {
-            var entries = buffer.AsSpan(0, length);
+            var entries = buffer[..length];
             while (!entries.IsEmpty)
             {
                 var name = entries[nameOffset..];
                 name = name[..name.IndexOf((byte)0)];
                 if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8))
-                    names.Add(FileNames.Read(name));
+                    found(FileNames.Read(name));
                 entries = entries[BinaryPrimitives.ReadUInt16LittleEndian(entries[16..])..];
             }
         }
-        return names;
     }
 
     /// <summary>

@@ -1,0 +1,103 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Orchestrator.Linux;
+
+/// <summary>The content of an open regular file, by offsets: its data, its holes, its way to the disk, and reflinks.</summary>
+public static unsafe partial class FileBlocks
+{
+    private const int SEEK_DATA = 3, SEEK_HOLE = 4;
+    private const int FALLOC_FL_KEEP_SIZE = 1, FALLOC_FL_PUNCH_HOLE = 2;
+    private const uint SYNC_FILE_RANGE_WRITE = 2, SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
+    private const nuint FICLONERANGE = 0x4020940d;
+
+    /// <summary>Fills the buffer, and returns less than its length only at the file's end.</summary>
+    public static int Read(SafeFileHandle file, Span<byte> into, long offset)
+    {
+        var done = 0;
+        while (done < into.Length)
+        {
+            var count = pread(file, into[done..], into.Length - done, offset + done);
+            if (count == 0)
+                break;
+            done += Counted(count, "read");
+        }
+
+        return done;
+    }
+
+    public static void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset)
+    {
+        for (var done = 0; done < bytes.Length;)
+            done += Counted(pwrite(file, bytes[done..], bytes.Length - done, offset + done), "write");
+    }
+
+    /// <summary>The first offset from this one on that has data; null if there is none.</summary>
+    public static long? FindData(SafeFileHandle file, long offset) => Seek(file, offset, SEEK_DATA);
+
+    /// <summary>The first offset from this one on that is in a hole or at the file's end; null if the file ends before.</summary>
+    public static long? FindHole(SafeFileHandle file, long offset) => Seek(file, offset, SEEK_HOLE);
+
+    public static void SetLength(SafeFileHandle file, long length) => Check(ftruncate(file, length), "truncate");
+
+    public static void PunchHole(SafeFileHandle file, long offset, long length) =>
+        Check(fallocate(file, FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE, offset, length), "punch a hole");
+
+    /// <summary>Starts to write the file's dirty pages, so that a later sync has less to wait for.</summary>
+    public static void StartWriteback(SafeFileHandle file) => Check(sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WRITE), "write back");
+
+    /// <summary>
+    /// Writes the file's dirty pages, which also write-protects them in every shared mapping. It does not make them durable.
+    /// </summary>
+    public static void WriteBack(SafeFileHandle file) => Check(sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT), "write back");
+
+    /// <summary>
+    /// Lets a file share all blocks of another one, from an offset that is a multiple of the file system's block. False if the file
+    /// system cannot do that for these two files.
+    /// </summary>
+    public static bool TryClone(SafeFileHandle from, SafeFileHandle to, long offset)
+    {
+        var range = stackalloc long[4] { from.DangerousGetHandle(), 0, 0, offset }; // struct file_clone_range; length 0: to the end
+        if (ioctl(to, FICLONERANGE, range) == 0)
+            return true;
+        if (Marshal.GetLastPInvokeError() is Errno.EOPNOTSUPP or Errno.EXDEV or Errno.EINVAL or Errno.EFBIG or Errno.ETXTBSY or Errno.EPERM
+            or Errno.EAGAIN)
+            return false;
+        throw LinuxException.Last("clone");
+    }
+
+    private static long? Seek(SafeFileHandle file, long offset, int whence) =>
+        lseek(file, offset, whence) is >= 0 and var found ? found
+        : Marshal.GetLastPInvokeError() == Errno.ENXIO ? null
+        : throw LinuxException.Last("seek");
+
+    private static int Counted(nint count, string operation) =>
+        count >= 0 ? (int)count : Marshal.GetLastPInvokeError() == Errno.EINTR ? 0 : throw LinuxException.Last(operation);
+
+    private static void Check(int result, string operation)
+    {
+        if (result != 0)
+            throw LinuxException.Last(operation);
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint pread(SafeFileHandle fd, Span<byte> buffer, nint count, long offset);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint pwrite(SafeFileHandle fd, ReadOnlySpan<byte> buffer, nint count, long offset);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial long lseek(SafeFileHandle fd, long offset, int whence);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int ftruncate(SafeFileHandle fd, long length);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fallocate(SafeFileHandle fd, int mode, long offset, long length);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int sync_file_range(SafeFileHandle fd, long offset, long count, uint flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int ioctl(SafeFileHandle fd, nuint request, long* argument);
+}

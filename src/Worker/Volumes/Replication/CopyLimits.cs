@@ -1,0 +1,23 @@
+namespace Orchestrator.Worker.Volumes.Replication;
+
+/// <summary>The bounds of a sender.</summary>
+internal sealed record CopyLimits
+{
+    /// <summary>The writers are thawed after this time, and the copy fails.</summary>
+    internal TimeSpan MaxFreeze { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The same for a freeze for which busy files were left. Another one follows, after a pass that reads them.</summary>
+    internal TimeSpan ShortFreeze { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>After a freeze that reached <see cref="MaxFreeze"/>, there is none for this time, so that the writers mostly run.</summary>
+    internal TimeSpan FreezeBackoff { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The changes that one freeze may put on the local disk.</summary>
+    internal long MaxSpoolBytes { get; init; } = 2L << 30;
+
+    /// <summary>
+    /// A ctime proves a file unchanged only if it was this old when the file was read. A second write within one tick of the file system's
+    /// clock, which may be a second, leaves the same ctime, and a direct write sets the ctime before its data arrives.
+    /// </summary>
+    internal TimeSpan Settling { get; init; } = TimeSpan.FromSeconds(2);
+}

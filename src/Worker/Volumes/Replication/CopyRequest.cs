@@ -1,0 +1,38 @@
+namespace Orchestrator.Worker.Volumes.Replication;
+
+/// <summary>The consistency of a copy.</summary>
+public enum CopyKind
+{
+    /// <summary>
+    /// Read while the writers run, so it may be a mix of instants. For a replica that holds an instant it is made as an
+    /// <see cref="Instant"/>, because the replica must not lose that.
+    /// </summary>
+    Ahead,
+
+    /// <summary>One instant, as after a power cut.</summary>
+    Instant,
+
+    /// <summary>Read after the writers have ended, and compared with the replica's tree.</summary>
+    Final,
+}
+
+/// <summary>Identifies the complete copy that a replica holds.</summary>
+/// <param name="Instant">By the sender's clock. The copy has every write that ended before.</param>
+public sealed record CopyMark(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, DateTimeOffset Instant);
+
+/// <summary>Asks for one copy.</summary>
+/// <param name="BytesPerSecond">The limit for the stream; 0 means none.</param>
+public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, long BytesPerSecond = 0);
+
+/// <summary>A copy that the replica has durably.</summary>
+/// <param name="SentBytes">The bytes that were written to the stream.</param>
+/// <param name="TotalBytes">The volume's size, as by <see cref="VolumeSender.MeasureSize"/>.</param>
+/// <param name="Frozen">The time for which the writers were frozen.</param>
+public sealed record CopyResult(CopyMark Mark, long SentBytes, long TotalBytes, TimeSpan Frozen)
+{
+    /// <summary>The replica's disk did not hold what had been written to it. This copy has replaced the damaged parts.</summary>
+    public bool IsRepaired { get; init; }
+}
+
+/// <summary>The part of the volume that has been sent or found unchanged.</summary>
+public readonly record struct CopyProgress(long CopiedBytes, long TotalBytes);

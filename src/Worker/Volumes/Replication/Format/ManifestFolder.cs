@@ -1,0 +1,57 @@
+using System.IO.Hashing;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Worker.Volumes.Replication.Format;
+
+/// <summary>The manifests of one replica, named by their digests. The folder may also have those of other replicas.</summary>
+/// <param name="key">The replica's random seed of all hashes. Containers do not know it, and so cannot prepare colliding blocks.</param>
+internal sealed class ManifestFolder(string folder, long key)
+{
+    internal const string StampSuffix = ".stamps";
+
+    internal long Key => key;
+
+    internal string PathOf(string name) => Path.Combine(folder, $"{key:x16}-{name}");
+
+    /// <summary>Null if the manifest is missing or damaged.</summary>
+    internal TreeManifest? Find(UInt128 digest)
+    {
+        if (!File.Exists(PathOf(digest)))
+            return null;
+        var (manifest, hash) = (Open(digest), new XxHash128(key));
+        manifest.Export(hash.Append);
+        if (hash.GetCurrentHashAsUInt128() == digest)
+            return manifest;
+        manifest.Dispose();
+        return null;
+    }
+
+    /// <summary>Takes a finished file, with its stamps if it has any.</summary>
+    internal TreeManifest Add(string path, UInt128 digest)
+    {
+        if (File.Exists(path + StampSuffix))
+            FileOps.Rename(path + StampSuffix, PathOf(digest) + StampSuffix);
+        FileOps.Rename(path, PathOf(digest));
+        return Open(digest);
+    }
+
+    /// <summary>Deletes the replica's other manifests.</summary>
+    internal void Retain(UInt128? digest)
+    {
+        foreach (var path in Directory.GetFiles(folder, $"{key:x16}-*"))
+        {
+            if (digest is not { } kept || !path.StartsWith(PathOf(kept), StringComparison.Ordinal))
+                File.Delete(path);
+        }
+    }
+
+    private string PathOf(UInt128 digest) => PathOf($"{digest:x32}");
+
+    private TreeManifest Open(UInt128 digest)
+    {
+        var stamps = PathOf(digest) + StampSuffix;
+        return new(
+            KernelFile.Open(PathOf(digest), KernelFile.ReadOnly), File.Exists(stamps) ? KernelFile.Open(stamps, KernelFile.ReadOnly) : null,
+            digest);
+    }
+}

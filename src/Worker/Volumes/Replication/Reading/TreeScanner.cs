@@ -1,0 +1,198 @@
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+
+namespace Orchestrator.Worker.Volumes.Replication.Reading;
+
+/// <summary>The conditions under which a tree is read.</summary>
+internal enum ScanMode
+{
+    /// <summary>The writers run.</summary>
+    Live,
+
+    /// <summary>The writers run, and a freeze follows. A file that is being written is left for the freeze, which must read it anyway.</summary>
+    BeforeFreeze,
+
+    /// <summary>The same, but such a file's dirty pages are written, which a clone would have to do in the freeze.</summary>
+    BeforeClone,
+
+    /// <summary>The writers are frozen or have ended. A change during the scan is an error.</summary>
+    Still,
+
+    /// <summary>The tree is a btrfs snapshot of the data.</summary>
+    Snapshot,
+
+    /// <summary>A replica is compared with its own manifest. A file with the right length and time is not read.</summary>
+    Verify,
+}
+
+/// <summary>A regular file's bytes, which begin at an offset of an open file.</summary>
+internal sealed record FileContent(SafeFileHandle File, long Start);
+
+/// <summary>An entry that a scan has found.</summary>
+/// <param name="Bytes">Its part of the volume's size.</param>
+/// <param name="IsShared">Later entries may be hard links to it.</param>
+/// <param name="Content">Valid until the next entry. Null for a regular file whose blocks are those of the former manifest.</param>
+internal readonly record struct ScannedEntry(
+    TreeEntry Entry, FileStamp Stamp, Timespec Accessed, long Bytes, bool IsShared, FileContent? Content = null);
+
+/// <summary>Lists a tree, and opens the files that may differ from a former manifest.</summary>
+/// <param name="settling">See <see cref="CopyLimits.Settling"/>.</param>
+internal sealed class TreeScanner(string root, string scratch, ScanMode mode, TimeSpan settling) : IDisposable
+{
+    /// <summary>After so many files, one sync of the file system is cheaper than waiting for each further one.</summary>
+    private const int MaxSingleWritebacks = 256;
+
+    private readonly TreeWalker walker = new(root, scratch);
+    private readonly InodeTable firstNames = new(scratch);
+    private readonly long started = Now;
+    private ulong device;
+    private bool hasReliableTimes;
+    private long writebacks;
+
+    /// <summary>The tree has a mount or a btrfs subvolume in it.</summary>
+    internal bool SpansDevices { get; private set; }
+
+    /// <summary>The path of the entry that is being read.</summary>
+    internal string Path => walker.Path;
+
+    /// <summary>The clock with which the kernel stamps files, which no other can stand in for.</summary>
+    private static long Now => (TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
+
+    internal IEnumerable<ScannedEntry> Scan(TreeManifest? basis, CancellationToken cancel)
+    {
+        // Other file systems, such as tmpfs, do not stamp every first write to a clean page of a shared mapping.
+        (device, hasReliableTimes) = (Inodes.Status(walker.Root).Device, Enum.IsDefined(FileSystems.Magic(walker.Root)));
+        var old = basis?.Read() ?? new(null, null);
+        while (walker.MoveNext())
+        {
+            cancel.ThrowIfCancellationRequested();
+            SpansDevices |= walker.Status.Device != device;
+            if (mode == ScanMode.Snapshot && walker.Status.Inode == FileSystems.OmittedSubvolumeInode)
+                throw new ReplicationException($"/{Path} has become a btrfs subvolume, which a snapshot omits; the next copy clones its files");
+            EnsureStill(walker.Status);
+            while (old.IsBefore(walker.Depth, walker.Name))
+                old.MoveNext();
+            var (known, stamp) = (old.Match(walker.Depth, walker.Name), old.Stamp);
+            if (known is not null)
+                old.MoveNext();
+            if ((FindLink(known) ?? Recognize(known, stamp) ?? Open(known)) is not { } found)
+                continue;
+            using var file = found.Content?.File;
+            yield return found;
+            if (file is not null && mode == ScanMode.Still)
+                EnsureStill(Inodes.Status(file));
+        }
+
+        EnsureStill(default);
+    }
+
+    public void Dispose()
+    {
+        walker.Dispose();
+        firstNames.Dispose();
+    }
+
+    private ScannedEntry? FindLink(TreeEntry? known)
+    {
+        // A large file that is renamed during the scan is seen twice. It must not be both moved from its name and unchanged there.
+        var status = walker.Status;
+        return status.Kind != FileKind.Directory && (status.Links > 1 || known?.Size >= MovedFiles.MinBytes)
+            && firstNames.Find(status.Identity) is { } first
+            ? new(new(walker.Depth, walker.Name, TreeEntry.HardLink) { Target = first }, new(InodeOf(status), 0), default, 0, false)
+            : null;
+    }
+
+    /// <summary>The former entry, if the file need not be opened.</summary>
+    private ScannedEntry? Recognize(TreeEntry? known, FileStamp stamp)
+    {
+        if (known is null)
+            return null;
+        var status = walker.Status;
+        var isSameInode = stamp.Inode != 0 && stamp.Inode == InodeOf(status);
+        if (known.Matches(status) && (mode == ScanMode.Verify
+            ? known is { Attributes.IsEmpty: true, Kind: not FileKind.Symlink }
+            : isSameInode && stamp.Changed != 0 && stamp.Changed == status.Changed))
+            return Found(known, stamp, status, null);
+        if (mode is not (ScanMode.BeforeFreeze or ScanMode.BeforeClone) || !isSameInode || IsSettled(status)
+            || (known.Kind, status.Kind) is not (FileKind.Regular, FileKind.Regular))
+            return null;
+        using var pinned = mode == ScanMode.BeforeClone ? Inodes.Pin(walker.Directory, walker.Name) : null;
+        if (pinned is not null && Inodes.Status(pinned).Kind == FileKind.Regular)
+        {
+            using var file = Inodes.OpenPinned(pinned, FileAccess.Read);
+            FileBlocks.WriteBack(file);
+        }
+
+        return Found(known, stamp, status, null);
+    }
+
+    /// <summary>Null if the file has vanished, or has become a directory.</summary>
+    private ScannedEntry? Open(TreeEntry? known)
+    {
+        if (walker.Status.Kind == FileKind.Directory)
+            return Describe(walker.Directory, walker.Status);
+        using var pinned = Inodes.Pin(walker.Directory, walker.Name);
+        if (pinned is null || Inodes.Status(pinned) is not { Kind: not FileKind.Directory } status)
+            return mode == ScanMode.Still ? throw Changed() : null;
+        EnsureStill(status);
+        if (status.Kind != FileKind.Regular || (mode == ScanMode.Verify && known?.Matches(status) == true))
+            return Describe(pinned, status);
+        var file = Inodes.OpenPinned(pinned, FileAccess.Read);
+        try
+        {
+            // A write to a dirty page of a shared mapping changes no time. After a writeback no page is dirty, so the next write changes
+            // the ctime, and the read sees every earlier one. A freeze cannot wait for that: the next scan reads its files again.
+            var isReliable = mode is not (ScanMode.Still or ScanMode.Verify) && IsReliable(status);
+            if (isReliable && ++writebacks == MaxSingleWritebacks)
+                FileSystems.Sync(walker.Root);
+            if (isReliable)
+                FileBlocks.WriteBack(file);
+            var entry = TreeEntry.From(walker.Depth, walker.Name, status) with { Attributes = AttributeSet.From(file) };
+            return Found(entry, new(InodeOf(status), isReliable ? status.Changed : 0), status, new(file, 0));
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    private ScannedEntry Describe(SafeFileHandle file, in InodeStatus status)
+    {
+        var stamp = new FileStamp(InodeOf(status), IsReliable(status) ? status.Changed : 0);
+        var entry = TreeEntry.From(walker.Depth, walker.Name, status) with
+        {
+            Target = status.Kind == FileKind.Symlink ? Inodes.ReadLink(file) : "", Attributes = AttributeSet.From(file),
+        };
+        return Found(entry, stamp, status, null);
+    }
+
+    private ScannedEntry Found(TreeEntry entry, FileStamp stamp, in InodeStatus status, FileContent? content)
+    {
+        var isShared = status.Kind != FileKind.Directory && (status.Links > 1 || (content is not null && entry.Size >= MovedFiles.MinBytes));
+        if (isShared)
+            firstNames.Add(status.Identity, walker.Path);
+        return new(entry, stamp, status.Accessed, status.DataBytes, isShared, content);
+    }
+
+    private ulong InodeOf(in InodeStatus status) => status.Device == device ? status.Inode : 0;
+
+    private bool IsSettled(in InodeStatus status) => status.Changed < Now - (settling.Ticks * TimeSpan.NanosecondsPerTick);
+
+    private bool IsReliable(in InodeStatus status) =>
+        hasReliableTimes && mode != ScanMode.Snapshot && status.Device == device && IsSettled(status);
+
+    /// <summary>A ctime in the future comes from a clock that was set back, and not from a writer.</summary>
+    private void EnsureStill(in InodeStatus status)
+    {
+        if (mode == ScanMode.Still && (walker.HasMissed || (status.Changed > started + TimeSpan.NanosecondsPerTick && status.Changed <= Now)))
+            throw Changed();
+    }
+
+    private ReplicationException Changed() => new(
+        $"{root}/{Path} changed while the volume's containers were stopped or frozen: end the process on the host that writes there")
+    {
+        IsWorthRetrying = true,
+    };
+}

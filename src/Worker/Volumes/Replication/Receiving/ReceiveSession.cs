@@ -1,0 +1,176 @@
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+
+namespace Orchestrator.Worker.Volumes.Replication.Receiving;
+
+/// <summary>The receiver's side of one copy. It writes redo logs if the replica holds an instant, and otherwise the data itself.</summary>
+internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, Func<CopyMark, bool> admits, CancellationToken cancel)
+    : IDisposable
+{
+    /// <summary>An Ahead copy after so long without one begins a move, and first has every block of the replica read.</summary>
+    private static readonly TimeSpan ScrubInterval = TimeSpan.FromHours(1);
+
+    private readonly SpaceGuard space = new(folder.Root);
+    private TreeManifest? manifest;
+    private bool isLogged;
+    private int passes;
+    private long loggedBytes, loggedInodes;
+
+    /// <summary>False for a replica whose former instant has no value.</summary>
+    internal bool KeepsInstant { get; init; } = true;
+
+    internal void Run()
+    {
+        var asked = MarkCodec.Read(channel.Reader);
+        Admit(asked);
+        folder.ApplyLogs();
+        folder.Load();
+        isLogged = KeepsInstant && folder.Record.Mark is { Kind: not CopyKind.Ahead };
+        var kind = isLogged && asked.Kind == CopyKind.Ahead ? CopyKind.Instant : asked.Kind;
+        Offer(kind, FindManifest(asked));
+        DirectoryStack.CreatePrivate(folder.Update);
+        PassTrailer trailer;
+        do
+        {
+            trailer = ReceivePass();
+        }
+        while (trailer.Instant is null);
+
+        Commit(asked with { Instant = trailer.Instant.Value }, kind, trailer);
+        channel.Writer.WriteFlag(true);
+        channel.Writer.Flush();
+    }
+
+    public void Dispose() => manifest?.Dispose();
+
+    private void Admit(CopyMark asked)
+    {
+        if (folder.Record.Mark is { } held && (held.VolumeId != asked.VolumeId || held.Epoch > asked.Epoch))
+        {
+            throw new ReplicationException(
+                $"{folder.Data} holds a copy of volume {held.VolumeId} in epoch {held.Epoch}, which volume {asked.VolumeId} in epoch "
+                + $"{asked.Epoch} must not overwrite. If nobody needs that copy, delete {folder.Root}");
+        }
+
+        if (!admits(asked))
+        {
+            throw new ReplicationException(
+                $"the receiving node does not expect a copy of this volume in epoch {asked.Epoch}. "
+                + "If this lasts, check that both nodes reach a manager");
+        }
+    }
+
+    /// <summary>Returns whether the data differs from the manifest that was recorded for it.</summary>
+    private bool FindManifest(CopyMark asked)
+    {
+        var isNew = !Directory.Exists(folder.Data);
+        if (isNew)
+        {
+            folder.Save(ReplicaRecord.Create());
+            DirectoryStack.CreatePrivate(folder.Data);
+        }
+
+        var record = folder.Record;
+        var needsScrub = asked.Kind == CopyKind.Ahead && (asked.Instant - record.LastAhead).Duration() > ScrubInterval;
+        if (record.Digest is { } digest && !needsScrub && (manifest = folder.Manifests.Find(digest)) is not null)
+            return false;
+        (manifest, var bytes) = ReplicaCheck.ReadAll(folder, cancel);
+        // After an interrupted copy, the blocks that were just read may be only in memory.
+        if (record.Digest is null && !isNew)
+            FileOps.SyncFileSystem(folder.Data);
+        Save(record with { Digest = manifest.Digest, Bytes = bytes });
+        return record.Digest is not null && record.Digest != manifest.Digest;
+    }
+
+    private void Offer(CopyKind kind, bool isDamaged)
+    {
+        var record = folder.Record;
+        new ReplicaOffer(kind, record.Key, manifest!.Digest, record.Bytes, record.Mark is not null, isDamaged, space.AvailableBytes,
+            space.AvailableInodes).Write(channel.Writer);
+        channel.Writer.Flush();
+        if (!channel.Reader.ReadFlag())
+            return;
+        manifest.Export(channel.Writer.WriteBytes);
+        channel.Writer.WriteBytes([]);
+        channel.Writer.Flush();
+    }
+
+    private PassTrailer ReceivePass()
+    {
+        var hasChanges = !ChangeCodec.TrySkipEmpty(channel.Reader);
+        if (hasChanges && isLogged)
+        {
+            using var log = new RedoLog(folder.LogPath(passes++));
+            Merge(log);
+            loggedBytes += log.Finish();
+        }
+        else if (hasChanges)
+        {
+            folder.Save(folder.Record with { Mark = null, Digest = null });
+            folder.Apply(passes++, Merge);
+        }
+
+        var trailer = PassTrailer.Read(channel.Reader);
+        if (trailer.Digest != manifest!.Digest)
+            throw new InvalidDataException("the digest of the copy is not the digest of the files that the other node has read");
+        if (hasChanges && !isLogged && trailer.Instant is null)
+            Save(folder.Record with { Digest = trailer.Digest, Bytes = trailer.Bytes });
+        return trailer;
+    }
+
+    private void Merge(IChangeSink sink)
+    {
+        using var next = new ManifestWriter(folder.Manifests);
+        var merger = new ManifestMerger(manifest!, next, sink, space);
+        ChangeCodec.Replay(channel.Reader, merger);
+        var merged = merger.Finish();
+        manifest!.Dispose();
+        manifest = merged;
+        loggedInodes += merger.NewInodes;
+    }
+
+    private void Commit(CopyMark asked, CopyKind kind, PassTrailer trailer)
+    {
+        var record = folder.Record with
+        {
+            Mark = asked with { Kind = kind }, Digest = trailer.Digest, Bytes = trailer.Bytes, Logs = 0, AppliedLogs = 0, PromotedTo = "",
+            LastAhead = asked.Kind == CopyKind.Ahead ? trailer.Now : folder.Record.LastAhead,
+        };
+        if (isLogged && passes > 0)
+        {
+            // A file system that copies on write needs new space also for the blocks that are overwritten.
+            space.Require(loggedBytes + (loggedInodes * BlockList.BlockBytes), loggedInodes);
+            FileOps.SyncDirectory(folder.Update);
+            FileOps.SyncDirectory(folder.Root);
+            manifest!.Sync();
+            Confirm(asked);
+            // The copy is Final only after it has been verified.
+            folder.Save(record with { Mark = asked with { Kind = CopyKind.Instant }, Logs = passes });
+            folder.ApplyLogs();
+            if (kind != CopyKind.Final)
+                return;
+        }
+
+        if (kind == CopyKind.Final && ReplicaCheck.FindDifference(folder, manifest!, cancel) is { } path)
+        {
+            folder.Save(folder.Record with { Digest = null });
+            throw new InvalidDataException($"{path} in {folder.Data} is not as it was sent");
+        }
+
+        manifest!.Sync();
+        Confirm(asked);
+        folder.Save(record);
+    }
+
+    private void Confirm(CopyMark asked)
+    {
+        cancel.ThrowIfCancellationRequested();
+        Admit(asked);
+    }
+
+    private void Save(ReplicaRecord record)
+    {
+        manifest!.Sync();
+        folder.Save(record);
+    }
+}

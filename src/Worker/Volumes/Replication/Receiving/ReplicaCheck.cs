@@ -1,0 +1,66 @@
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
+
+namespace Orchestrator.Worker.Volumes.Replication.Receiving;
+
+/// <summary>Reads a replica's data as a sender reads a volume. As the sink of that pass, it only remembers the first difference.</summary>
+internal sealed class ReplicaCheck : IChangeSink
+{
+    private readonly List<string> path = [];
+    private bool isFound;
+
+    /// <summary>Reads every block, and gives the manifest and the size of what is there.</summary>
+    internal static (TreeManifest Manifest, long Bytes) ReadAll(ReplicaFolder folder, CancellationToken cancel)
+    {
+        using var scanner = new TreeScanner(folder.Data, folder.Root, ScanMode.Verify, TimeSpan.Zero);
+        using var diff = new TreeDiff(null, folder.Manifests, new ReplicaCheck(), folder.Root);
+        return (diff.Run(scanner, cancel), diff.Bytes);
+    }
+
+    /// <summary>The first path whose name, kind, links, length or attributes are not the manifest's; null if there is none.</summary>
+    internal static string? FindDifference(ReplicaFolder folder, TreeManifest manifest, CancellationToken cancel)
+    {
+        var check = new ReplicaCheck();
+        using var scanner = new TreeScanner(folder.Data, folder.Root, ScanMode.Verify, TimeSpan.Zero);
+        using var diff = new TreeDiff(manifest, folder.Manifests, check, folder.Root);
+        using var found = diff.Run(scanner, cancel);
+        return found.Digest == manifest.Digest ? null : $"/{string.Join('/', check.path.Skip(1))}";
+    }
+
+    public void Remove(int depth, string name)
+    {
+        Record(depth, name);
+        isFound = true;
+    }
+
+    public void Begin(TreeChange change)
+    {
+        Record(change.Entry.Depth, change.Entry.Name);
+        isFound |= change.Entry.Kind != FileKind.Directory;
+    }
+
+    public void Keep(string path, long number)
+    {
+    }
+
+    public void Write(long block, ReadOnlySpan<byte> data)
+    {
+    }
+
+    public void Punch(long block, long count)
+    {
+    }
+
+    public void End()
+    {
+    }
+
+    private void Record(int depth, string name)
+    {
+        if (isFound)
+            return;
+        path.RemoveRange(depth, path.Count - depth);
+        path.Add(name);
+    }
+}

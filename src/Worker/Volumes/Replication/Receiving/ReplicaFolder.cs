@@ -1,0 +1,107 @@
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+
+namespace Orchestrator.Worker.Volumes.Replication.Receiving;
+
+/// <summary>A replica's files: <c>record</c>, <c>data</c>, <c>manifests</c>, and the redo logs and kept files in <c>update</c>.</summary>
+internal sealed class ReplicaFolder(string path)
+{
+    internal string Root => path;
+
+    internal string Data { get; } = Path.Combine(path, "data");
+
+    internal string Update { get; } = Path.Combine(path, "update");
+
+    internal ReplicaRecord Record { get; private set; } = ReplicaRecord.Create();
+
+    internal ManifestFolder Manifests => new(ManifestsPath, Record.Key);
+
+    /// <summary>Called between all steps that change the disk. Tests stop the replica there.</summary>
+    internal Action? Step { get; set; }
+
+    private string ManifestsPath { get; } = Path.Combine(path, "manifests");
+
+    private string RecordPath { get; } = Path.Combine(path, "record");
+
+    internal string LogPath(int number) => Path.Combine(Update, $"{number}.log");
+
+    /// <summary>Reads the record, and deletes all that it does not name: the rest of a finished update, or one without a commit.</summary>
+    internal void Load()
+    {
+        if (!Directory.Exists(ManifestsPath))
+        {
+            DirectoryStack.CreatePrivate(path);
+            DirectoryStack.CreatePrivate(ManifestsPath);
+            FileOps.SyncDirectory(Path.GetDirectoryName(path)!);
+        }
+
+        Record = ReplicaRecord.Read(RecordPath) ?? ReplicaRecord.Create();
+        if (!Directory.Exists(Data))
+            Record = ReplicaRecord.Create() with { PromotedTo = Record.PromotedTo };
+        // A process may have ended between the rename of a record and its sync. Nothing may rely on a record that a power cut can undo.
+        FileOps.SyncDirectory(path);
+        if (Record.AppliedLogs == Record.Logs && Directory.Exists(Update))
+            FileTree.Delete(Update);
+        if (Record.Digest is null)
+            Array.ForEach(Directory.GetFiles(ManifestsPath), File.Delete);
+        Manifests.Retain(Record.Digest);
+    }
+
+    internal void Save(ReplicaRecord record)
+    {
+        Step?.Invoke();
+        record.Write(RecordPath);
+        Record = record;
+        Step?.Invoke();
+    }
+
+    /// <summary>Applies the committed redo logs. Each is durable before the next begins, because only one pass can be repeated.</summary>
+    internal void ApplyLogs()
+    {
+        while (Record.AppliedLogs < Record.Logs)
+        {
+            var log = LogPath(Record.AppliedLogs);
+            try
+            {
+                using var file = File.Exists(log) ? KernelFile.Open(log, KernelFile.ReadOnly) : throw new InvalidDataException($"{log} is gone");
+                Apply(Record.AppliedLogs, writer => ChangeCodec.Replay(ChunkReader.FromFile(file, log), writer));
+            }
+            catch (InvalidDataException)
+            {
+                // The disk has lost a part of the log or of the data, so neither instant can be had.
+                Save(Record with { Mark = null, Digest = null, Logs = 0, AppliedLogs = 0 });
+                throw;
+            }
+
+            Save(Record with { AppliedLogs = Record.AppliedLogs + 1 });
+        }
+    }
+
+    /// <summary>Writes a pass into the data, durably.</summary>
+    internal void Apply(int number, Action<IChangeSink> pass)
+    {
+        using var writer = new TreeWriter(Data, Path.Combine(Update, $"{number}.kept")) { Step = Step };
+        try
+        {
+            pass(writer);
+            writer.EndPass();
+        }
+        catch (LinuxException e)
+        {
+            throw new LinuxException($"at /{writer.Path}: {e.Operation}", e.Errno);
+        }
+
+        writer.Sync();
+    }
+
+    /// <summary>The record goes first, so that a part of the data never counts as a copy.</summary>
+    internal void Delete()
+    {
+        Record = ReplicaRecord.Create();
+        if (!Directory.Exists(path))
+            return;
+        File.Delete(RecordPath);
+        FileOps.SyncDirectory(path);
+        FileTree.Delete(path);
+    }
+}

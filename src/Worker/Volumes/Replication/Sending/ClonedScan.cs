@@ -1,0 +1,58 @@
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
+
+namespace Orchestrator.Worker.Volumes.Replication.Sending;
+
+/// <summary>
+/// A scan that is recorded during a freeze and read after it. The files that may have changed are cloned one after another into one file
+/// without a name, so a crash leaves nothing behind.
+/// </summary>
+internal sealed class ClonedScan(SourceVolume volume) : IDisposable
+{
+    /// <summary>The largest block of xfs and btrfs.</summary>
+    private const long Alignment = 64 << 10;
+
+    private readonly SafeFileHandle entries = UnnamedFile.Create(volume.Work), clones = UnnamedFile.Create(volume.Work);
+
+    internal void Record(IEnumerable<ScannedEntry> scan)
+    {
+        var (output, end) = (ChunkWriter.ToFile(entries), 0L);
+        foreach (var found in scan)
+        {
+            found.Entry.Write(output);
+            found.Stamp.Write(output);
+            output.WriteTimespec(found.Accessed);
+            output.WriteNumber(found.Bytes);
+            output.WriteFlag(found.IsShared);
+            output.WriteFlag(found.Content is not null);
+            if (found.Content is null)
+                continue;
+            if (found.Entry.Size > long.MaxValue - Alignment - end || (found.Entry.Size > 0 && !FileBlocks.TryClone(found.Content.File, clones, end)))
+                throw volume.RefuseClones();
+            output.WriteNumber(end);
+            end += (found.Entry.Size + Alignment - 1) / Alignment * Alignment;
+        }
+
+        TreeEntry.WriteEnd(output);
+        output.Flush();
+    }
+
+    internal IEnumerable<ScannedEntry> Read()
+    {
+        var input = ChunkReader.FromFile(entries, "the list of the cloned files");
+        while (TreeEntry.Read(input) is { } entry)
+        {
+            yield return new(
+                entry, FileStamp.Read(input), input.ReadTimespec(), input.ReadNumber(), input.ReadFlag(),
+                input.ReadFlag() ? new FileContent(clones, input.ReadNumber()) : null);
+        }
+    }
+
+    public void Dispose()
+    {
+        entries.Dispose();
+        clones.Dispose();
+    }
+}

@@ -1,0 +1,165 @@
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
+
+namespace Orchestrator.Worker.Volumes.Replication.Sending;
+
+/// <summary>Sends the passes of one copy. Each is the difference from the tree that the one before has left.</summary>
+/// <param name="basis">The replica's manifest, which this object takes over.</param>
+internal sealed class PassSender(SourceVolume volume, ManifestFolder manifests, TreeManifest basis, ChunkWriter output, CancellationToken cancel)
+    : IDisposable
+{
+    private const int MaxFreezes = 3;
+
+    /// <summary>Passes before a freeze go on while they send more than this, and each sends clearly less than the one before.</summary>
+    private const long SmallPassBytes = 64 << 20;
+
+    private TreeManifest manifest = basis;
+    private bool spansDevices;
+
+    /// <summary>Gets the bytes that a pass has compared so far, outside of freezes.</summary>
+    internal Action<long>? Progress { get; init; }
+
+    internal UInt128 Digest => manifest.Digest;
+
+    /// <summary>The volume's size in the last pass.</summary>
+    internal long Bytes { get; private set; }
+
+    internal TimeSpan Frozen { get; private set; }
+
+    /// <summary>Sends the passes for a kind of copy, and returns the copy's instant.</summary>
+    /// <param name="isRecent">The replica is complete and its stamps are known, so few files are expected to need reading.</param>
+    internal DateTimeOffset Send(CopyKind kind, bool isRecent)
+    {
+        var instant = volume.Time.GetUtcNow();
+        if (kind == CopyKind.Instant)
+            instant = SendInstant(isRecent);
+        else
+            SendScan(kind == CopyKind.Final ? ScanMode.Still : ScanMode.Live);
+        EndPass(instant);
+        return instant;
+    }
+
+    public void Dispose() => manifest.Dispose();
+
+    private DateTimeOffset SendInstant(bool isRecent)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            volume.Freeze.EnsureAllowed();
+            var isShort = isRecent && attempt == 1 && volume.Freeze.WasShort;
+            CatchUp(isRecent && volume.CanClone ? ScanMode.BeforeClone : isShort ? ScanMode.BeforeFreeze : ScanMode.Live);
+            var position = output.Position;
+            try
+            {
+                return !volume.CanClone ? SendSpooled(isShort ? volume.Limits.ShortFreeze : volume.Limits.MaxFreeze)
+                    : !spansDevices && SubvolumeSnapshot.IsPossible(volume) ? SendSnapshot()
+                    : SendCloned();
+            }
+            catch (ReplicationException e) when (e.IsWorthRetrying && attempt < MaxFreezes && output.Position == position)
+            {
+                // Nothing of the pass was sent. The last attempt throws its reason.
+            }
+        }
+    }
+
+    private void CatchUp(ScanMode mode)
+    {
+        for (var before = long.MaxValue; ;)
+        {
+            var start = output.Position;
+            SendScan(mode);
+            EndPass(null);
+            var sent = output.Position - start;
+            if (sent <= SmallPassBytes || sent > before / 4 * 3)
+                return;
+            before = sent;
+        }
+    }
+
+    private void SendScan(ScanMode mode)
+    {
+        using var scanner = volume.Scanner(mode);
+        SendDiff(diff => diff.Run(scanner, cancel));
+        spansDevices = scanner.SpansDevices;
+    }
+
+    private DateTimeOffset SendSnapshot()
+    {
+        using var snapshot = new SubvolumeSnapshot(volume, manifests.Key);
+        var instant = Freeze(_ => snapshot.Take(), volume.Limits.MaxFreeze);
+        SendDiff(diff => diff.Run(snapshot.Scan(manifest, cancel), cancel));
+        return instant;
+    }
+
+    private DateTimeOffset SendCloned()
+    {
+        using var clones = new ClonedScan(volume);
+        var instant = Freeze(
+            stop =>
+            {
+                using var scanner = volume.Scanner(ScanMode.Still);
+                clones.Record(scanner.Scan(manifest, stop));
+            },
+            volume.Limits.MaxFreeze);
+        SendDiff(diff => diff.Run(clones.Read(), cancel));
+        return instant;
+    }
+
+    /// <summary>Writes the pass to the local disk during the freeze, so that neither the network nor the rate limit prolongs that.</summary>
+    private DateTimeOffset SendSpooled(TimeSpan limit)
+    {
+        using var file = UnnamedFile.Create(volume.Work);
+        var maxBytes = Math.Min(volume.Limits.MaxSpoolBytes, new SpaceGuard(volume.Work).AvailableBytes);
+        var spool = new ChunkWriter(
+            (bytes, offset) => FileBlocks.Write(file, offset + bytes.Length <= maxBytes ? bytes.Span : throw SpoolFull(maxBytes), offset));
+        using var diff = new TreeDiff(manifest, manifests, new ChangeCodec(spool), volume.Work);
+        TreeManifest? next = null;
+        try
+        {
+            var instant = Freeze(
+                stop =>
+                {
+                    using var scanner = volume.Scanner(ScanMode.Still);
+                    next = diff.Run(scanner, stop);
+                },
+                limit);
+            spool.Flush();
+            for (var input = ChunkReader.FromFile(file, "the spool of changed blocks"); input.Position < spool.Position;)
+                output.Write(input.Take(spool.Position - input.Position));
+            (manifest, next, Bytes) = (next!, manifest, diff.Bytes);
+            return instant;
+        }
+        finally
+        {
+            next?.Dispose();
+        }
+    }
+
+    private ReplicationException SpoolFull(long maxBytes) => new(
+        $"the changes of one instant need more than {SpaceGuard.Describe(maxBytes)} in {volume.Work}: "
+        + (maxBytes < volume.Limits.MaxSpoolBytes
+            ? "free some space on that disk"
+            : "the volume changes faster than it is copied. Raise the rate limit, or put the data root on xfs or btrfs"))
+    {
+        IsWorthRetrying = true,
+    };
+
+    private DateTimeOffset Freeze(Action<CancellationToken> work, TimeSpan limit) =>
+        volume.Freeze.Run(work, limit, duration => Frozen += duration, cancel);
+
+    private void SendDiff(Func<TreeDiff, TreeManifest> run)
+    {
+        using var diff = new TreeDiff(manifest, manifests, new ChangeCodec(output), volume.Work) { Progress = Progress };
+        var next = run(diff);
+        manifest.Dispose();
+        (manifest, Bytes) = (next, diff.Bytes);
+    }
+
+    private void EndPass(DateTimeOffset? instant)
+    {
+        new ChangeCodec(output).EndPass();
+        new PassTrailer(Digest, Bytes, instant, volume.Time.GetUtcNow()).Write(output);
+        output.Flush();
+    }
+}

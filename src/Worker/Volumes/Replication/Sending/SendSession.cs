@@ -1,0 +1,142 @@
+using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
+
+namespace Orchestrator.Worker.Volumes.Replication.Sending;
+
+/// <summary>The sender's side of one copy.</summary>
+internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Action<CopyProgress>? progress, CancellationTokenSource stop)
+{
+    private const long ProgressInterval = 1 << 20;
+
+    /// <summary>After a write has failed, the receiver's reason may still be on its way.</summary>
+    private static readonly TimeSpan ReasonTimeout = TimeSpan.FromSeconds(5);
+
+    private Task commit = Task.CompletedTask;
+    private ManifestFolder? manifests;
+    private long reported = -ProgressInterval, expected;
+
+    internal static CopyResult Run(
+        SourceVolume volume, (Stream Input, Stream Output) streams, CopyRequest request, Action<CopyProgress>? progress,
+        CancellationToken cancel)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var limit = request.BytesPerSecond > 0 ? new RateLimit(request.BytesPerSecond, volume.Time) : null;
+        var session = new SendSession(volume, new(streams.Input, streams.Output, limit, stop.Token), progress, stop);
+        try
+        {
+            return session.Send(request);
+        }
+        catch (Exception e)
+        {
+            var reason = session.Fail(e, cancel);
+            if (reason != e)
+                throw reason;
+            throw;
+        }
+    }
+
+    private CopyResult Send(CopyRequest request)
+    {
+        var asked = new CopyMark(request.VolumeId, request.Epoch, request.Sequence, request.Kind, volume.Time.GetUtcNow());
+        MarkCodec.Write(channel.Writer, asked);
+        channel.Writer.Flush();
+        var offer = ReplicaOffer.Read(channel.Reader);
+        manifests = volume.OpenManifests(offer.Key);
+        manifests.Retain(offer.Digest);
+        var cached = manifests.Find(offer.Digest);
+        using var passes = new PassSender(volume, manifests, cached ?? Fetch(offer.Digest), channel.Writer, stop.Token) { Progress = Report };
+        if (cached is not null)
+            channel.Writer.WriteFlag(false);
+        commit = BlockingWork.Start(AwaitCommit, CancellationToken.None);
+        expected = offer.IsComplete ? offer.Bytes : Measure(offer);
+        Report(0);
+        var instant = passes.Send(offer.Kind, isRecent: cached is not null && offer.IsComplete);
+        commit.GetAwaiter().GetResult();
+        manifests.Retain(passes.Digest);
+        progress?.Invoke(new(passes.Bytes, passes.Bytes));
+        return new(asked with { Kind = offer.Kind, Instant = instant }, channel.Writer.WrittenBytes, passes.Bytes, passes.Frozen)
+        {
+            IsRepaired = offer.IsDamaged,
+        };
+    }
+
+    private TreeManifest Fetch(UInt128 digest)
+    {
+        channel.Writer.WriteFlag(true);
+        channel.Writer.Flush();
+        using var writer = new ManifestWriter(manifests!);
+        while (channel.Reader.ReadBytes() is { Length: > 0 } bytes)
+            writer.Import(bytes);
+        var manifest = writer.Finish();
+        if (manifest.Digest == digest)
+            return manifest;
+        manifest.Dispose();
+        throw channel.Reader.Invalid("the list of the copy's files has another digest");
+    }
+
+    /// <summary>Refuses a first copy that cannot fit, before any data is sent.</summary>
+    private long Measure(ReplicaOffer offer)
+    {
+        var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, stop.Token);
+        if (bytes - offer.Bytes > offer.AvailableBytes)
+        {
+            throw new ReplicationException(
+                $"the copy needs {SpaceGuard.Describe(bytes - offer.Bytes)}, and its disk has {SpaceGuard.Describe(offer.AvailableBytes)} "
+                + "free: free some space on the receiving node, or choose another one");
+        }
+
+        if (offer.Bytes == 0 && inodes > offer.AvailableInodes)
+        {
+            throw new ReplicationException(
+                $"the copy needs {inodes} inodes, and its disk has {offer.AvailableInodes} free: "
+                + "delete some files on the receiving node, or choose another one");
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Reads during all passes, because a receiver that fails stops reading and writes its reason.</summary>
+    private void AwaitCommit()
+    {
+        try
+        {
+            if (!channel.Reader.ReadFlag())
+                throw channel.Reader.Invalid("the commit is missing");
+        }
+        catch
+        {
+            stop.Cancel();
+            throw;
+        }
+    }
+
+    /// <summary>Later passes begin at 0 again; the progress does not.</summary>
+    private void Report(long copied)
+    {
+        if (copied - reported < ProgressInterval)
+            return;
+        reported = copied;
+        progress?.Invoke(new(copied, Math.Max(copied, expected)));
+    }
+
+    /// <summary>Ends the session, and returns the exception for the caller.</summary>
+    private Exception Fail(Exception failure, CancellationToken cancel)
+    {
+        if (channel.IsBroken)
+            BlockingWork.Join(commit.WaitAsync(ReasonTimeout, TimeProvider.System, cancel));
+        var isReceivers = stop.IsCancellationRequested;
+        var reason = ReplicationException.CanExplain(failure) ? ReplicationException.Explain(failure, volume.Data) : failure;
+        // Before the cancellation, because a stream of HTTP/2 ends with a cancelled read.
+        if (!isReceivers)
+            channel.TryReport($"on the sending node: {reason.Message}");
+        stop.Cancel();
+        BlockingWork.Join(commit);
+        if (cancel.IsCancellationRequested)
+            return failure is OperationCanceledException own && own.CancellationToken == cancel ? failure : new OperationCanceledException(cancel);
+        if (isReceivers && commit.Exception?.InnerException is { } received)
+            return ReplicationException.Explain(received, volume.Data);
+        if (failure is InvalidDataException)
+            manifests?.Retain(null);
+        return reason;
+    }
+}

@@ -1,0 +1,66 @@
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
+
+namespace Orchestrator.Worker.Volumes.Replication.Sending;
+
+/// <summary>A volume's data with its work folder: all that the copies of one sender share.</summary>
+internal sealed class SourceVolume(string data, string work, WriterFreeze freeze, TimeProvider time, CopyLimits limits)
+{
+    private const string ManifestsPrefix = "manifests-";
+
+    /// <summary>The manifests of a replica that got no copy for so long are deleted.</summary>
+    private static readonly TimeSpan ManifestLifetime = TimeSpan.FromDays(8);
+
+    private readonly Lock gate = new();
+    private bool? canClone;
+
+    internal string Data => data;
+
+    internal string Work => work;
+
+    internal WriterFreeze Freeze => freeze;
+
+    internal TimeProvider Time => time;
+
+    internal CopyLimits Limits => limits;
+
+    /// <summary>The file system has reflinks, and has refused none for this volume.</summary>
+    internal bool CanClone => canClone ??= ProbeClone();
+
+    internal TreeScanner Scanner(ScanMode mode, string? root = null) => new(root ?? data, work, mode, limits.Settling);
+
+    /// <summary>Does without reflinks from now on, as for a file for which btrfs has copy-on-write turned off.</summary>
+    internal ReplicationException RefuseClones()
+    {
+        canClone = false;
+        return new($"a file in {data} cannot be cloned; the next copy reads it instead") { IsWorthRetrying = true };
+    }
+
+    /// <summary>
+    /// The cached manifests of a replica. They hold for one boot: they are never synced, and a power cut can leave a file with new data and
+    /// its former ctime.
+    /// </summary>
+    internal ManifestFolder OpenManifests(long key)
+    {
+        lock (gate)
+        {
+            DirectoryStack.CreatePrivate(work);
+            var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+            var folder = DirectoryStack.CreatePrivate(Path.Combine(work, ManifestsPrefix + boot));
+            foreach (var other in Directory.GetDirectories(work, ManifestsPrefix + "*").Where(d => !d.EndsWith(boot, StringComparison.Ordinal)))
+                FileTree.Delete(other);
+            var expired = (TimeProvider.System.GetUtcNow() - ManifestLifetime).UtcDateTime;
+            foreach (var file in Directory.GetFiles(folder).Where(file => File.GetLastWriteTimeUtc(file) is { Year: > 1970 } at && at < expired))
+                File.Delete(file);
+            return new(folder, key);
+        }
+    }
+
+    private bool ProbeClone()
+    {
+        using var from = UnnamedFile.Create(DirectoryStack.CreatePrivate(work));
+        using var to = UnnamedFile.Create(work);
+        return FileBlocks.TryClone(from, to, 0);
+    }
+}

@@ -1,0 +1,69 @@
+namespace Orchestrator.Worker.Volumes.Replication.Sending;
+
+/// <summary>Runs work while a volume's writers are frozen, one freeze at a time and for a bounded time.</summary>
+internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable>> freeze, TimeProvider time, CopyLimits limits)
+{
+    private readonly Lock gate = new();
+    private long? overrun;
+
+    /// <summary>The last freeze took less than half of <see cref="CopyLimits.ShortFreeze"/>.</summary>
+    internal bool WasShort { get; private set; } = true;
+
+    /// <summary>Throws while freezes are suspended, so that no pass is made in vain.</summary>
+    internal void EnsureAllowed()
+    {
+        lock (gate)
+        {
+            if (overrun is { } since && time.GetElapsedTime(since) < limits.FreezeBackoff)
+                throw TooLong(limits.MaxFreeze);
+        }
+    }
+
+    /// <summary>Returns the instant that the work has seen. The writers are thawed at the limit, also if the work is stuck in a read.</summary>
+    /// <param name="thawed">Gets the freeze's duration, also if the work fails.</param>
+    internal DateTimeOffset Run(Action<CancellationToken> work, TimeSpan limit, Action<TimeSpan>? thawed, CancellationToken cancel)
+    {
+        lock (gate)
+        {
+            EnsureAllowed();
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            var began = time.GetTimestamp();
+            var frozen = freeze(cancel).GetAwaiter().GetResult();
+            var working = Task.CompletedTask;
+            try
+            {
+                var instant = time.GetUtcNow();
+                working = BlockingWork.Start(() => work(stop.Token), stop.Token);
+                working.WaitAsync(limit, time, cancel).GetAwaiter().GetResult();
+                return instant;
+            }
+            catch (TimeoutException)
+            {
+                overrun = limit < limits.MaxFreeze ? null : time.GetTimestamp();
+                throw TooLong(limit);
+            }
+            finally
+            {
+                stop.Cancel();
+                try
+                {
+                    frozen.DisposeAsync().AsTask().GetAwaiter().GetResult();
+                }
+                finally
+                {
+                    var duration = time.GetElapsedTime(began);
+                    WasShort = duration < limits.ShortFreeze / 2;
+                    thawed?.Invoke(duration);
+                    BlockingWork.Join(working);
+                }
+            }
+        }
+    }
+
+    private ReplicationException TooLong(TimeSpan limit) => new(
+        $"reading the volume's changed files would freeze its containers for more than {limit.TotalSeconds:0.#} s. Put the data root on xfs "
+        + "or btrfs, where files are cloned instead of read, or divide the data into smaller volumes")
+    {
+        IsWorthRetrying = limit < limits.MaxFreeze,
+    };
+}

@@ -1,0 +1,48 @@
+using Orchestrator.Linux;
+
+namespace Orchestrator.Worker.Volumes.Replication;
+
+/// <summary>Ends a copy before it takes the last free space of a disk, which the node's databases and its journal need too.</summary>
+internal sealed class SpaceGuard(string folder)
+{
+    private const long MaxReserve = 256 << 20, CheckInterval = 16 << 20;
+
+    private long sinceCheck;
+
+    /// <summary>The free bytes above the reserve, which is 2 % of the disk and at most 256 MiB.</summary>
+    internal long AvailableBytes
+    {
+        get
+        {
+            var usage = FileSystemUsage.Read(folder);
+            return Math.Max(0, usage.AvailableBytes - Math.Min(usage.Bytes / 50, MaxReserve));
+        }
+    }
+
+    internal long AvailableInodes => FileSystemUsage.Read(folder) is { Inodes: > 0 } usage ? usage.AvailableInodes : long.MaxValue;
+
+    internal static string Describe(long bytes) => $"{Math.Ceiling(bytes / 1e5) / 10:0.#} MB";
+
+    /// <summary>Call it before each write.</summary>
+    internal void Use(long bytes)
+    {
+        sinceCheck += bytes;
+        if (sinceCheck < CheckInterval)
+            return;
+        sinceCheck = 0;
+        if (AvailableBytes < bytes)
+            throw new ReplicationException($"the disk of {folder} is nearly full: free some space there");
+    }
+
+    internal void Require(long bytes, long inodes)
+    {
+        if (AvailableBytes is var available && available < bytes)
+        {
+            throw new ReplicationException(
+                $"the disk of {folder} has {Describe(available)} free, and the update needs {Describe(bytes)}: free some space there");
+        }
+
+        if (AvailableInodes < inodes)
+            throw new ReplicationException($"the disk of {folder} has no inodes for {inodes} more files: delete some files there");
+    }
+}
