@@ -31,6 +31,8 @@ public sealed partial class LimitTableTests
         ["CanaryValidation.MaxTime"],
         ["VolumeLabelValidation.MaxCopies"],
         ["VolumeLabelValidation.MaxEvery"],
+        ["CopyLimits.DefaultMaxFreeze"],
+        ["CopyLimits.DefaultMaxSpoolBytes"],
         ["SpecLimit.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "StackHistory.MaxBytes"],

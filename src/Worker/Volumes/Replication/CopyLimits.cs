@@ -3,8 +3,12 @@ namespace Orchestrator.Worker.Volumes.Replication;
 /// <summary>The bounds of a sender.</summary>
 internal sealed record CopyLimits
 {
+    private const long DefaultMaxSpoolBytes = 2L << 30;
+
+    private static readonly TimeSpan DefaultMaxFreeze = TimeSpan.FromSeconds(10);
+
     /// <summary>The writers are thawed after this time, and the copy fails.</summary>
-    internal TimeSpan MaxFreeze { get; init; } = TimeSpan.FromSeconds(10);
+    internal TimeSpan MaxFreeze { get; init; } = DefaultMaxFreeze;
 
     /// <summary>The same for a freeze for which busy files were left. Another one follows, after a pass that reads them.</summary>
     internal TimeSpan ShortFreeze { get; init; } = TimeSpan.FromSeconds(2);
@@ -13,7 +17,7 @@ internal sealed record CopyLimits
     internal TimeSpan FreezeBackoff { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>The changes that one freeze may put on the local disk.</summary>
-    internal long MaxSpoolBytes { get; init; } = 2L << 30;
+    internal long MaxSpoolBytes { get; init; } = DefaultMaxSpoolBytes;
 
     /// <summary>
     /// A ctime proves a file unchanged only if it was this old when the file was read. A second write within one tick of the file system's

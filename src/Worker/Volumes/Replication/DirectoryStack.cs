@@ -22,7 +22,9 @@ internal sealed class DirectoryStack(string root) : IDisposable
     /// <summary>The current directory; null if it had to be opened again and has gone.</summary>
     internal SafeFileHandle? Current => levels[^1].Handle ?? Reopen();
 
-    /// <summary>Makes a private directory unless it exists. Replicas hold set-user-id programs, which no user of the host may run.</summary>
+    /// <summary>
+    /// Makes a private directory unless it exists. Replicas hold set-user-id programs, which no user of the host may run.
+    /// </summary>
     internal static string CreatePrivate(string path) =>
         Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute).FullName;
 

@@ -33,7 +33,9 @@ internal interface IChangeSink
     /// <summary>Removes an entry and everything below it.</summary>
     void Remove(int depth, string name);
 
-    /// <summary>Starts an entry. A regular file's changed blocks follow in ascending order, and then for every kind <see cref="End"/>.</summary>
+    /// <summary>
+    /// Starts an entry. A regular file's changed blocks follow in ascending order, and then for every kind <see cref="End"/>.
+    /// </summary>
     void Begin(TreeChange change);
 
     void Write(long block, ReadOnlySpan<byte> data);

@@ -5,7 +5,9 @@ using Orchestrator.Worker.Volumes.Replication.Format;
 
 namespace Orchestrator.Worker.Volumes.Replication.Reading;
 
-/// <summary>Consecutive blocks of a file: a hole, or data with a hash for each block. It is valid until the next run is asked for.</summary>
+/// <summary>
+/// Consecutive blocks of a file: a hole, or data with a hash for each block. It is valid until the next run is asked for.
+/// </summary>
 internal readonly record struct BlockRun(long First, long Count, ReadOnlyMemory<byte> Data, UInt128[]? Hashes);
 
 /// <summary>Reads and hashes files. Threads share the work on a large file, and stay ahead of the caller.</summary>

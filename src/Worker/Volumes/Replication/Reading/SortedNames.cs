@@ -4,7 +4,9 @@ using Orchestrator.Worker.Volumes.Replication.Format;
 
 namespace Orchestrator.Worker.Volumes.Replication.Reading;
 
-/// <summary>The names of a directory in ordinal order, each once. A large directory is sorted in runs on the disk, which are merged.</summary>
+/// <summary>
+/// The names of a directory in ordinal order, each once. A large directory is sorted in runs on the disk, which are merged.
+/// </summary>
 internal sealed class SortedNames(string scratch, int maxInMemory = 32_768) : IDisposable
 {
     private readonly List<string> names = [];

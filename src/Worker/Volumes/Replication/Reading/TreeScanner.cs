@@ -10,7 +10,9 @@ internal enum ScanMode
     /// <summary>The writers run.</summary>
     Live,
 
-    /// <summary>The writers run, and a freeze follows. A file that is being written is left for the freeze, which must read it anyway.</summary>
+    /// <summary>
+    /// The writers run, and a freeze follows. A file that is being written is left for the freeze, which must read it anyway.
+    /// </summary>
     BeforeFreeze,
 
     /// <summary>The same, but such a file's dirty pages are written, which a clone would have to do in the freeze.</summary>
@@ -69,7 +71,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
             cancel.ThrowIfCancellationRequested();
             SpansDevices |= walker.Status.Device != device;
             if (mode == ScanMode.Snapshot && walker.Status.Inode == FileSystems.OmittedSubvolumeInode)
-                throw new ReplicationException($"/{Path} has become a btrfs subvolume, which a snapshot omits; the next copy clones its files");
+                throw new ReplicationException($"/{Path} has become a btrfs subvolume, which a snapshot omits; copy again");
             EnsureStill(walker.Status);
             while (old.IsBefore(walker.Depth, walker.Name))
                 old.MoveNext();
@@ -170,7 +172,8 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
 
     private ScannedEntry Found(TreeEntry entry, FileStamp stamp, in InodeStatus status, FileContent? content)
     {
-        var isShared = status.Kind != FileKind.Directory && (status.Links > 1 || (content is not null && entry.Size >= MovedFiles.MinBytes));
+        var isShared = status.Kind != FileKind.Directory
+            && (status.Links > 1 || (content is not null && entry.Size >= MovedFiles.MinBytes));
         if (isShared)
             firstNames.Add(status.Identity, walker.Path);
         return new(entry, stamp, status.Accessed, status.DataBytes, isShared, content);
@@ -186,7 +189,8 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     /// <summary>A ctime in the future comes from a clock that was set back, and not from a writer.</summary>
     private void EnsureStill(in InodeStatus status)
     {
-        if (mode == ScanMode.Still && (walker.HasMissed || (status.Changed > started + TimeSpan.NanosecondsPerTick && status.Changed <= Now)))
+        if (mode == ScanMode.Still
+            && (walker.HasMissed || (status.Changed > started + TimeSpan.NanosecondsPerTick && status.Changed <= Now)))
             throw Changed();
     }
 

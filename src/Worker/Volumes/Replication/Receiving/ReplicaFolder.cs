@@ -63,7 +63,9 @@ internal sealed class ReplicaFolder(string path)
             var log = LogPath(Record.AppliedLogs);
             try
             {
-                using var file = File.Exists(log) ? KernelFile.Open(log, KernelFile.ReadOnly) : throw new InvalidDataException($"{log} is gone");
+                using var file = File.Exists(log)
+                    ? KernelFile.Open(log, KernelFile.ReadOnly)
+                    : throw new InvalidDataException($"{log} is gone");
                 Apply(Record.AppliedLogs, writer => ChangeCodec.Replay(ChunkReader.FromFile(file, log), writer));
             }
             catch (InvalidDataException)

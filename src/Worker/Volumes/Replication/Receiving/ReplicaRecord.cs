@@ -12,7 +12,9 @@ internal sealed record ReplicaRecord(long Key)
     /// <summary>The copy that the data is, once the redo logs are applied.</summary>
     internal CopyMark? Mark { get; init; }
 
-    /// <summary>The digest of the data's manifest. Null while the data is written in place: only reading it then gives a manifest.</summary>
+    /// <summary>
+    /// The digest of the data's manifest. Null while the data is written in place: only reading it then gives a manifest.
+    /// </summary>
     internal UInt128? Digest { get; init; }
 
     internal long Bytes { get; init; }

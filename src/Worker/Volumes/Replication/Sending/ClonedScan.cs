@@ -29,7 +29,8 @@ internal sealed class ClonedScan(SourceVolume volume) : IDisposable
             output.WriteFlag(found.Content is not null);
             if (found.Content is null)
                 continue;
-            if (found.Entry.Size > long.MaxValue - Alignment - end || (found.Entry.Size > 0 && !FileBlocks.TryClone(found.Content.File, clones, end)))
+            if (found.Entry.Size > long.MaxValue - Alignment - end
+                || (found.Entry.Size > 0 && !FileBlocks.TryClone(found.Content.File, clones, end)))
                 throw volume.RefuseClones();
             output.WriteNumber(end);
             end += (found.Entry.Size + Alignment - 1) / Alignment * Alignment;

@@ -23,7 +23,8 @@ internal static class ClonedSnapshot
         try
         {
             using var first = Pass(volume, tree, null, ScanMode.Live, cancel);
-            return volume.Freeze.Run(stop => Pass(volume, tree, first, ScanMode.Still, stop).Dispose(), volume.Limits.MaxFreeze, null, cancel);
+            return volume.Freeze.Run(
+                stop => Pass(volume, tree, first, ScanMode.Still, stop).Dispose(), volume.Limits.MaxFreeze, null, cancel);
         }
         catch (Exception e)
         {

@@ -6,8 +6,8 @@ namespace Orchestrator.Worker.Volumes.Replication.Sending;
 
 /// <summary>Sends the passes of one copy. Each is the difference from the tree that the one before has left.</summary>
 /// <param name="basis">The replica's manifest, which this object takes over.</param>
-internal sealed class PassSender(SourceVolume volume, ManifestFolder manifests, TreeManifest basis, ChunkWriter output, CancellationToken cancel)
-    : IDisposable
+internal sealed class PassSender(
+    SourceVolume volume, ManifestFolder manifests, TreeManifest basis, ChunkWriter output, CancellationToken cancel) : IDisposable
 {
     private const int MaxFreezes = 3;
 
@@ -106,7 +106,9 @@ internal sealed class PassSender(SourceVolume volume, ManifestFolder manifests, 
         return instant;
     }
 
-    /// <summary>Writes the pass to the local disk during the freeze, so that neither the network nor the rate limit prolongs that.</summary>
+    /// <summary>
+    /// Writes the pass to the local disk during the freeze, so that neither the network nor the rate limit prolongs that.
+    /// </summary>
     private DateTimeOffset SendSpooled(TimeSpan limit)
     {
         using var file = UnnamedFile.Create(volume.Work);

@@ -44,7 +44,10 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         manifests = volume.OpenManifests(offer.Key);
         manifests.Retain(offer.Digest);
         var cached = manifests.Find(offer.Digest);
-        using var passes = new PassSender(volume, manifests, cached ?? Fetch(offer.Digest), channel.Writer, stop.Token) { Progress = Report };
+        using var passes = new PassSender(volume, manifests, cached ?? Fetch(offer.Digest), channel.Writer, stop.Token)
+        {
+            Progress = Report,
+        };
         if (cached is not null)
             channel.Writer.WriteFlag(false);
         commit = BlockingWork.Start(AwaitCommit, CancellationToken.None);
@@ -132,7 +135,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         stop.Cancel();
         BlockingWork.Join(commit);
         if (cancel.IsCancellationRequested)
-            return failure is OperationCanceledException own && own.CancellationToken == cancel ? failure : new OperationCanceledException(cancel);
+            return new OperationCanceledException(cancel);
         if (isReceivers && commit.Exception?.InnerException is { } received)
             return ReplicationException.Explain(received, volume.Data);
         if (failure is InvalidDataException)

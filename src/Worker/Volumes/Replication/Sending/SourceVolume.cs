@@ -48,10 +48,11 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
             DirectoryStack.CreatePrivate(work);
             var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
             var folder = DirectoryStack.CreatePrivate(Path.Combine(work, ManifestsPrefix + boot));
-            foreach (var other in Directory.GetDirectories(work, ManifestsPrefix + "*").Where(d => !d.EndsWith(boot, StringComparison.Ordinal)))
+            var all = Directory.GetDirectories(work, ManifestsPrefix + "*");
+            foreach (var other in all.Where(d => !d.EndsWith(boot, StringComparison.Ordinal)))
                 FileTree.Delete(other);
             var expired = (TimeProvider.System.GetUtcNow() - ManifestLifetime).UtcDateTime;
-            foreach (var file in Directory.GetFiles(folder).Where(file => File.GetLastWriteTimeUtc(file) is { Year: > 1970 } at && at < expired))
+            foreach (var file in Directory.GetFiles(folder).Where(file => File.GetLastWriteTimeUtc(file) < expired))
                 File.Delete(file);
             return new(folder, key);
         }

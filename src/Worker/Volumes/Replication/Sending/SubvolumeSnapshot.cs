@@ -5,7 +5,9 @@ using Orchestrator.Worker.Volumes.Replication.Reading;
 
 namespace Orchestrator.Worker.Volumes.Replication.Sending;
 
-/// <summary>A btrfs snapshot of the data in the work folder. Its files have the inodes and ctimes of the data's, so stamps hold for both.</summary>
+/// <summary>
+/// A btrfs snapshot of the data in the work folder. Its files have the inodes and ctimes of the data's, so stamps hold for both.
+/// </summary>
 internal sealed class SubvolumeSnapshot : IDisposable
 {
     private readonly SourceVolume volume;

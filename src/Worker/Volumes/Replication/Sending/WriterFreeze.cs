@@ -19,7 +19,9 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the instant that the work has seen. The writers are thawed at the limit, also if the work is stuck in a read.</summary>
+    /// <summary>
+    /// Returns the instant that the work has seen. The writers are thawed at the limit, also if the work is stuck in a read.
+    /// </summary>
     /// <param name="thawed">Gets the freeze's duration, also if the work fails.</param>
     internal DateTimeOffset Run(Action<CancellationToken> work, TimeSpan limit, Action<TimeSpan>? thawed, CancellationToken cancel)
     {
@@ -61,8 +63,8 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
     }
 
     private ReplicationException TooLong(TimeSpan limit) => new(
-        $"reading the volume's changed files would freeze its containers for more than {limit.TotalSeconds:0.#} s. Put the data root on xfs "
-        + "or btrfs, where files are cloned instead of read, or divide the data into smaller volumes")
+        $"reading the volume's changed files would freeze its containers for more than {limit.TotalSeconds:0.#} s. "
+        + "Put the data root on xfs or btrfs, where files are cloned instead of read, or divide the data into smaller volumes")
     {
         IsWorthRetrying = limit < limits.MaxFreeze,
     };

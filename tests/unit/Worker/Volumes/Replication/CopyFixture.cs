@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
+
+/// <summary>A volume, its sender and a replica, which are connected by a pair of sockets for each copy.</summary>
+internal sealed class CopyFixture : IDisposable
+{
+    private ulong sequence;
+
+    /// <param name="parent">By default memory, in which the hundreds of syncs of a test cost nothing.</param>
+    internal CopyFixture(string parent = "/dev/shm", CopyLimits? limits = null, TimeProvider? time = null)
+    {
+        Root = Directory.CreateDirectory(Path.Combine(parent, $"orch-test-{Guid.NewGuid():N}")).FullName;
+        Data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
+        Sender = new(
+            Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System,
+            limits ?? new() { MaxFreeze = TimeSpan.FromHours(1), ShortFreeze = TimeSpan.FromHours(1) });
+        Replica = Replica.Open(Path.Combine(Root, "replica"));
+    }
+
+    internal string Root { get; }
+
+    internal string Data { get; }
+
+    internal VolumeSender Sender { get; }
+
+    internal Replica Replica { get; set; }
+
+    internal string Copy => Replica.Folder.Data;
+
+    internal Action? OnFreeze { get; set; }
+
+    internal Action? OnThaw { get; set; }
+
+    internal Func<CopyMark, bool> Admits { get; set; } = _ => true;
+
+    internal Action<CopyProgress>? Progress { get; set; }
+
+    /// <summary>The offset of a byte of the sender's stream in which a bit is flipped.</summary>
+    internal long? FlipAt { get; set; }
+
+    /// <summary>The offset at which the sender's stream ends.</summary>
+    internal long? CutAt { get; set; }
+
+    /// <summary>A tree as find and GNU tar see it: names, kinds, owners, modes, times, links, attributes, holes and content.</summary>
+    internal static string Describe(string tree) => Bash(tree, """
+        find . -printf '%p %y %m %U %G %T@ %l\n' | LC_ALL=C sort | cat -v
+        tar -c --sort=name --format=posix --numeric-owner --xattrs --xattrs-include='*' --sparse --sparse-version=0.0 \
+            --warning=no-file-ignored --pax-option=delete=atime,delete=ctime,exthdr.name=x . | cksum
+        """);
+
+    internal static string Bash(string folder, string script)
+    {
+        using var process = Process.Start(new ProcessStartInfo("bash", ["-eo", "pipefail", "-c", script])
+        {
+            WorkingDirectory = folder, RedirectStandardOutput = true,
+        })!;
+        var output = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"exit code {process.ExitCode}: {script}");
+    }
+
+    internal void Change(string script) => Bash(Data, script);
+
+    internal void AssertEqual() => Assert.Equal(Describe(Data), Describe(Copy));
+
+    internal void Reopen() => Replica = Replica.Open(Replica.Folder.Root);
+
+    internal Task<CopyResult> SendAsync(CopyKind kind) => SendAsync(new CopyRequest("v", 1, ++sequence, kind), CancellationToken.None);
+
+    internal async Task<CopyResult> SendAsync(CopyRequest request, CancellationToken cancel)
+    {
+        var address = new UnixDomainSocketEndPoint($"\0orch-test-{Guid.NewGuid():N}");
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var near = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(address);
+        listener.Listen();
+        await near.ConnectAsync(address, CancellationToken.None);
+        var receiving = ReceiveAsync(await listener.AcceptAsync(CancellationToken.None));
+        try
+        {
+            await using var stream = new FaultyStream(near, FlipAt, CutAt);
+            return await Sender.SendAsync(stream, request, Progress, cancel);
+        }
+        finally
+        {
+            await receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (receiving.Exception?.InnerException is { } fault and not (ReplicationException or OperationCanceledException))
+                Assert.Fail(fault.ToString());
+        }
+    }
+
+    public void Dispose() => FileTree.Delete(Root);
+
+    private async Task ReceiveAsync(Socket socket)
+    {
+        await using var stream = new NetworkStream(socket, ownsSocket: true);
+        await Replica.ReceiveAsync(stream, Admits, CancellationToken.None);
+    }
+
+    private Task<IAsyncDisposable> FreezeAsync(CancellationToken cancel)
+    {
+        OnFreeze?.Invoke();
+        return Task.FromResult<IAsyncDisposable>(new Thaw(OnThaw));
+    }
+
+    private sealed class Thaw(Action? thawed) : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync()
+        {
+            thawed?.Invoke();
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    private sealed class FaultyStream(Socket socket, long? flipAt, long? cutAt) : NetworkStream(socket, ownsSocket: true)
+    {
+        private long written;
+
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            var bytes = buffer.ToArray();
+            if (flipAt - written is { } at and >= 0 && at < bytes.Length)
+                bytes[at] ^= (byte)(1 << (int)(at % 8));
+            var count = (int)Math.Min(bytes.Length, cutAt - written ?? long.MaxValue);
+            written += count;
+            await base.WriteAsync(bytes.AsMemory(0, count), cancellationToken);
+            if (count < bytes.Length)
+                Socket.Shutdown(SocketShutdown.Both);
+        }
+    }
+}
