@@ -37,6 +37,8 @@ internal static class ManagerMetrics
             services.Select(s => (s.Name, (double)s.Status.DesiredTasks)));
         to.Gauges("orch_service_tasks_running", "The tasks of a service that run", "service",
             services.Select(s => (s.Name, (double)s.Status.RunningTasks)));
+        to.Gauges("orch_service_tasks_not_ready", "The tasks of a service whose readiness check fails", "service",
+            services.Select(s => (s.Name, (double)s.Status.NotReadyTasks)));
         to.Counters("orch_service_task_failures_total", "The tasks of a service that failed or were rejected, since this manager started",
             "service", services.Select(s => (s.Name, (double)failures.CountFor(s.Id))));
     }

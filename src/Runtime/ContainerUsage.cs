@@ -34,6 +34,9 @@ public sealed record MemoryCounters(
     long Usage, [property: JsonPropertyName("most")] long Peak, long? Limit, long Failures, ImmutableDictionary<string, long> Stat)
 {
     public ImmutableDictionary<string, long> Stat { get; init => field = value ?? []; } = Stat ?? [];
+
+    /// <summary>The number of processes that the kernel has killed for memory. A shim of an older release reports none.</summary>
+    public long OomKills { get; init; }
 }
 
 /// <summary>The counters of the pids controller.</summary>

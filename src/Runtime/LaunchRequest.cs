@@ -114,6 +114,9 @@ public sealed record ContainerExit
     /// <summary>Whether the kernel killed a process of the container because its memory limit was reached.</summary>
     public bool OomKilled { get; init; }
 
+    /// <summary>The number of those processes. A shim of an older release reports none.</summary>
+    public long OomKills { get; init; }
+
     public required DateTimeOffset ExitedAt { get; init; }
 
     /// <summary>

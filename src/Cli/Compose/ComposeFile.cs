@@ -53,6 +53,7 @@ internal sealed record ComposeService
     public LogDriver? Logging { get; init; }
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
     public CanaryConfig? Canary { get; init; }
+    public bool StableAddresses { get; init; }
 }
 
 /// <summary>One entry of <c>depends_on</c>: the other service by its key in the file.</summary>

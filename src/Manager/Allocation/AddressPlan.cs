@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Allocation;
@@ -10,7 +11,10 @@ namespace Orchestrator.Manager.Allocation;
 /// Gives every new task one address on each of its networks. A task without a network is on the ingress network if its service publishes
 /// ports.
 /// </summary>
-/// <remarks>An address is free again when its task has been deleted or has ended on its node, never before.</remarks>
+/// <remarks>
+/// An address is free again when its task has been deleted or has ended on its node, never before. Only tasks of one slot can share one
+/// (<see cref="SlotAddressPlan"/>).
+/// </remarks>
 internal static class AddressPlan
 {
     /// <param name="waiting">Live new tasks, in any order. They get their addresses in the order of their ids.</param>
@@ -62,7 +66,7 @@ internal static class AddressPlan
 
             if (!state.Networks.TryGetValue(id, out var network))
                 return ([], $"network {config.Target} not found");
-            var (address, problem) = pools.Next(network);
+            var (address, problem) = SlotAddressPlan.Choose(state, task, config, network, pools) ?? pools.Next(network);
             if (address is null)
                 return ([], problem);
             attachments.Add(new() { NetworkId = id, Addresses = [address], Aliases = config.Aliases });
@@ -70,7 +74,7 @@ internal static class AddressPlan
 
         // Only a task that got all its addresses takes any.
         foreach (var attachment in attachments.Where(a => a.Addresses.Count > 0))
-            pools.For(state.Networks[attachment.NetworkId]).Take();
+            pools.For(state.Networks[attachment.NetworkId]).Take(Ipv4Subnet.ParseHostAddress(attachment.Addresses[0])!.Value);
         return (attachments, null);
     }
 }

@@ -15,6 +15,7 @@ internal sealed class AddressPool
     private readonly List<Ipv4Subnet> subnets = [];
     private readonly NumberSet ofTasks;
     private readonly NumberSet ofServices;
+    private readonly NumberSet ofSlots;
 
     /// <summary>The other addresses that are not free: reserved ones, those of manually attached containers, and this plan's.</summary>
     private readonly HashSet<uint> taken;
@@ -29,6 +30,7 @@ internal sealed class AddressPool
     {
         ofTasks = state.Tasks.IndexFor(network).Held;
         ofServices = state.ServiceIndex.Endpoints.VirtualAddresses.GetValueOrDefault(network) ?? NumberSet.Empty;
+        ofSlots = state.ServiceIndex.Endpoints.Reserved.GetValueOrDefault(network) ?? NumberSet.Empty;
         taken =
         [
             .. state.Attachments.Values.Where(a => a.Container.NetworkId == network)
@@ -80,16 +82,24 @@ internal sealed class AddressPool
     }
 
     /// <summary>Marks the address that <see cref="Peek"/> returned as taken.</summary>
-    internal void Take() => taken.Add(ahead[0].First);
+    internal void Take() => Take(ahead[0].First);
 
     /// <summary>Takes a certain address. False if it is taken already.</summary>
-    internal bool TryTake(uint address) => !ofTasks.Contains(address) && !ofServices.Contains(address) && taken.Add(address);
+    internal bool TryTake(uint address) =>
+        !ofTasks.Contains(address) && !ofServices.Contains(address) && !ofSlots.Contains(address) && taken.Add(address);
+
+    /// <summary>Marks an address as given out by this plan.</summary>
+    internal void Take(uint address) => taken.Add(address);
+
+    /// <summary>Whether nothing has the address but reservations and this number of tasks.</summary>
+    internal bool IsHeldOnlyBy(uint address, int tasks) => !ofServices.Contains(address) && !taken.Contains(address)
+        && tasks == (ofTasks.Contains(address) ? 1 + ofTasks.Repeats.GetValueOrDefault(address) : 0);
 
     private uint? FindFree(Ipv4Range range)
     {
         for (long at = range.First; at <= range.Last;)
         {
-            var next = ofServices.NextFree(ofTasks.NextFree(at));
+            var next = ofSlots.NextFree(ofServices.NextFree(ofTasks.NextFree(at)));
             if (next == at && !taken.Contains((uint)at))
                 return (uint)at;
             at = Math.Max(next, at + 1);

@@ -53,22 +53,7 @@ internal static class AttachmentPlan
 
     private static AttachedAddress Refused(string problem) => new() { Problem = problem };
 
-    private static string Holder(ClusterState state, Network network, uint address)
-    {
-        if (state.Attachments.Values.FirstOrDefault(
-            a => a.Container.NetworkId == network.Id && IsIt(a.Given.Address)) is { } attachment)
-            return attachment.Describe(state.Nodes);
-        var service = state.Services.Values.FirstOrDefault(s => s.Endpoint.VirtualIps.Any(v => v.NetworkId == network.Id && IsIt(v.Addr)));
-        if (service is not null)
-            return $"service {service.Spec.Name}";
-        if (!state.Tasks.IndexFor(network.Id).Held.Contains(address))
-            return "the network itself";
-
-        // No index leads from an address to its task: only this message needs that, and a container is refused once.
-        var task = state.Tasks.ByService.Where(s => s.Value.ByNetwork.ContainsKey(network.Id)).SelectMany(s => state.Tasks.OfService(s.Key))
-            .First(t => !t.IsGone && t.NetworksAttachments.Any(a => a.NetworkId == network.Id && a.Addresses.Any(IsIt)));
-        return $"task {task.Name ?? task.Id.Value}";
-
-        bool IsIt(string text) => Ipv4Subnet.ParseHostAddress(text) == address;
-    }
+    /// <summary>An address that has no holder in the state was given to another container by this plan.</summary>
+    private static string Holder(ClusterState state, Network network, uint address) =>
+        AddressHolders.Find(state, network, address).FirstOrDefault()?.Name ?? "another container";
 }

@@ -79,7 +79,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     private async Task CreateAsync(ApiRequest request)
     {
         _ = access.Manager; // a missing manager is reported before any problem of the body
-        var spec = await request.BodyAsync<ServiceSpec>();
+        var spec = ReadinessLabels.CopyToTemplate(await request.BodyAsync<ServiceSpec>());
         if (spec.Name.Length == 0)
             spec = spec with { Name = FreeName(access.State) };
         var id = new ServiceId(ClusterAccess.NewId());
@@ -110,7 +110,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
             var other => throw new ApiException(
                 400, $"query parameter 'registryAuthFrom' must be 'spec' or 'previous-spec', not '{other}'"),
         };
-        var spec = await request.BodyAsync<ServiceSpec>();
+        var spec = ReadinessLabels.CopyToTemplate(await request.BodyAsync<ServiceSpec>(), service.Spec);
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var warnings = Warnings(spec);
         var credentials = Credentials(request, spec, warnings)

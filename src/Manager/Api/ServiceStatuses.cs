@@ -29,11 +29,13 @@ internal sealed class ServiceStatuses(ClusterState state)
 
         foreach (var task in Lost(service.Id).Where(t => t.JobIteration == iteration))
             (running, live) = (running - (task.Status.State == TaskState.Running ? 1 : 0), live - (task.IsLive ? 1 : 0));
+        var notReady = NotReady(service.Id);
         var mode = service.Spec.Mode;
         var replicas = mode.Replicated?.Replicas ?? 1;
         return new()
         {
-            RunningTasks = (ulong)running,
+            RunningTasks = (ulong)(running - notReady.Count(t => t.Status.State == TaskState.Running)),
+            NotReadyTasks = (ulong)notReady.Count(t => t.IsLive),
             DesiredTasks = mode switch
             {
                 { Global: not null } => (ulong)(live - Leaving(service.Id)),
@@ -43,6 +45,17 @@ internal sealed class ServiceStatuses(ClusterState state)
             },
             CompletedTasks = (ulong)(mode.IsJob ? complete : doneSlots),
         };
+    }
+
+    /// <summary>A task that is not ready has an error, so only slots with errors are read.</summary>
+    private List<ServiceTask> NotReady(ServiceId service)
+    {
+        var index = state.Tasks.IndexFor(service);
+        return !index.Templates.Any(static t => t.Template.ContainerSpec?.Orch?.Readiness is not null) ? [] :
+        [
+            .. index.SlotsWithErrors.Keys.SelectMany(slot => state.Tasks.InSlot(service, slot))
+                .Where(t => t is { Status.NotReady: true, OccupiesNode: true } && !state.NodeIndex.Down.ContainsKey(t.NodeId)),
+        ];
     }
 
     /// <summary>During an update a node has two live tasks of a global service, and only one of them is desired.</summary>

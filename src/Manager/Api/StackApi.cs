@@ -7,6 +7,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -125,7 +126,8 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         await access.FreshAsync(request.Stop);
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(access.State, n)));
         List<Node> nodes = [.. access.State.NodeIndex.Outdated.Values];
-        spec = spec with { Services = [.. spec.Services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
+        var services = spec.Services.Select(s => ReadinessLabels.CopyToTemplate(s));
+        spec = spec with { Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
         var deploy = new DeployStack(
             name,
             spec,
@@ -137,6 +139,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
             Registries = Credentials(request, spec),
         };
+        deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
         return await new TagResolver(access.State, pin, warnings) { Skipped = request.Queries("unresolved") }
             .ResolveAsync(deploy, request.Stop);
     }

@@ -153,9 +153,13 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     private TaskAssignment Assignment(ClusterState state, ServiceTask task) => new()
     {
         // A node that already knows that the task has to stop ignores this.
-        Task = dispatch.Specs.Pin(IsStopHeld(task) ? task with { DesiredState = TaskState.Running } : task),
+        Task = dispatch.Specs.Pin(IsStopHeld(task) && !SharedAddresses.IsTaken(state, task)
+            ? task with { DesiredState = TaskState.Running }
+            : task),
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
-        StopGracePeriod = task.IsLive ? null : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
+        StopGracePeriod = task.IsLive ? null
+            : SharedAddresses.IsTaken(state, task) ? TimeSpan.Zero // its node was lost, and another task runs with its address
+            : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         HoldsVolumes = VolumeHolders.Includes(state, task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };

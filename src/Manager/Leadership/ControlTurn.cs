@@ -68,6 +68,7 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
         }
 
         PlanTasks("allocating addresses", queue.Unaddressed, Resource.Addresses, AddressPlan.Plan);
+        PlanServices("recording stable addresses", Resource.Addresses, SlotAddressPlan.Plan, SlotAddressPlan.IsSettled);
         PlanServices("allocating virtual addresses", Resource.Addresses, VirtualAddressPlan.Plan, VirtualAddressPlan.IsSettled);
     }
 

@@ -58,6 +58,9 @@ internal static class KeyPlan
             keys.Add(Capacity);
         if (SlotVolumes.AreMountedBy(task))
             VolumeKeyPlan.AddTask(keys, task);
+        if (task.Spec.Networks.Count > 0 && (KeptAddresses.HasFixed(task.Spec)
+            || (state.Services.TryGetValue(task.ServiceId, out var service) && KeptAddresses.AreUsedBy(service.Spec))))
+            keys.Add(Addresses); // the slot's next task may wait for this one's address
         if (before is not { NetworksAttachments.Count: > 0 })
             return;
         if (!before.IsGone && after is not { IsGone: false, NetworksAttachments.Count: > 0 })
@@ -125,6 +128,7 @@ internal static class KeyPlan
         || !ReferenceEquals(before.FormerPorts, after.FormerPorts)
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
+        || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryLabels.Effective(before.Spec) != CanaryLabels.Effective(after.Spec);
 
     /// <summary>The part of the status that slots read. A completed update is the same for them as none.</summary>

@@ -82,6 +82,8 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             queue.AddAt(wake, new SlotKey(work.Id, slot.Id));
         if (decision.WaitsForNodes || progress.DependsOnNodes)
             queue.AddAfter(Resource.Nodes, new SlotKey(work.Id, slot.Id));
+        if (decision.WaitsForMembers)
+            work.AddLater(slot.Id);
         if (decision.WaitsForTaskLimit)
             queue.AddAfter(Resource.TaskLimit, new SlotRangeKey(work.Id));
 
@@ -108,6 +110,7 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             return SlotDecision.ToCommands(scaling, now);
         if (CanaryPlan.EndsAt(context) is { } canaryEnds && canaryEnds > now)
             queue.AddAt(canaryEnds, new ServiceKey(work.Id));
+        queue.AddAt(SetRepairPlan.NextAt(context, work.Update), new ServiceKey(work.Id));
         var commands = UpdatePlan.Plan(context, work.Update, maxTasks);
         return commands.Count > 0 || work.Update.Blocked.Count == 0 ? commands : Evict(context, work, maxTasks);
     }

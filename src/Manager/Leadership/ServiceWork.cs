@@ -15,6 +15,8 @@ internal sealed class ServiceWork(ServiceId id)
     /// </summary>
     private (SlotId First, int Last)? range;
 
+    private List<SlotId>? later;
+
     internal ServiceId Id => id;
 
     /// <summary>The service as a whole has to be planned, after its slots.</summary>
@@ -34,6 +36,16 @@ internal sealed class ServiceWork(ServiceId id)
     internal (ObjectVersion Spec, Queue<SlotId> Slots)? Excess { get; set; }
 
     internal void Add(SlotId slot) => slots.Add(slot);
+
+    /// <summary>Plans the slot again with the next key of the service, because it waits for other slots.</summary>
+    internal void AddLater(SlotId slot) => (later ??= []).Add(slot);
+
+    internal void AddWaiting()
+    {
+        if (later is not null)
+            slots.UnionWith(later);
+        later = null;
+    }
 
     internal void Add(SlotRangeKey key) => range = range is { } known
         ? (key.First <= known.First.Number ? new(key.First) : known.First, Math.Max(key.Last, known.Last))

@@ -27,12 +27,19 @@ internal static class TurnLimits
     /// it.
     /// </summary>
     internal static IEnumerable<Command> Trim(IReadOnlyList<Command> commands) =>
-        TakeWeight(commands, c => c is SetServicePorts ports ? ports.Ports.Count : 0).Select(command => command switch
+        TakeWeight(commands, Weigh).Select(command => command switch
         {
             ExplainTasks explain => explain with { Tasks = [.. TakeWeight(explain.Tasks, t => 1 + (t.Error.Length / BytesPerTask))] },
             AttachTasks attach => attach with { Tasks = [.. TakeWeight(attach.Tasks, t => 1 + (Bytes(t) / BytesPerTask))] },
             _ => command,
         });
+
+    private static int Weigh(Command command) => command switch
+    {
+        SetServicePorts ports => ports.Ports.Count,
+        SetSlotAddresses slots => slots.Addresses.Count,
+        _ => 0,
+    };
 
     private static int Bytes(TaskAttachments task) => task.Attachments.Sum(a => 100 + a.Aliases.Sum(alias => alias.Length));
 

@@ -124,6 +124,7 @@ internal sealed class WorkQueue
         if (!work.IsQueued)
             queue.Enqueue(work);
         work.IsDirty = work.IsQueued = true;
+        work.AddWaiting();
         return work;
     }
 

@@ -113,6 +113,9 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         var link = new TaskReplacement { TaskId = task.Id, Until = Now + StartTimeout };
         switch (cause)
         {
+            case ReplacementCause.NodeSilent when slot.KeepsAddresses(task):
+                // The lost task is given up for good before this one starts with its address.
+                return slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() };
             case ReplacementCause.NodeSilent:
                 // A task that was not started yet may have waited for an older one to end.
                 var desired = task.DesiredState == TaskState.Ready ? TaskState.Ready : Context.FirstDesiredState;

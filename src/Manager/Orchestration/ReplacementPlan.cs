@@ -35,6 +35,7 @@ internal static class ReplacementPlan
                     {
                         Change = stopAt <= now ? [new(task.Id, TaskState.Shutdown)] : [],
                         Create = createAt <= now ? replacement.CreateTask() : null,
+                        Disruption = stopAt <= now && QuorumPlan.CanWait(slot, task, cause) ? (task, cause) : null,
                     };
                 }
 

@@ -37,6 +37,9 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     internal Rollout Rollout => field ??= Rollout.From(IsRollingBack ? service.Spec.RollbackConfig : service.Spec.UpdateConfig);
 
+    /// <summary>Null unless the service is a set of members.</summary>
+    internal MemberSet? Members => field ??= MemberSet.Create(this);
+
     internal DateTimeOffset UpdateBegan => service.UpdateStatus?.StartedAt ?? now;
 
     /// <summary>Null if the update was never resumed.</summary>

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -50,17 +51,21 @@ internal sealed class Slot
 
     /// <summary>
     /// Whether the task must have ended before the next one of its slot starts: the service says <c>stop-first</c>, or it states no order
-    /// and the task can write to storage that outlives it. The writer of an owned volume is exclusive in either order.
+    /// and the task can write to storage that outlives it. The writer of an owned volume is exclusive in either order, and so is a task
+    /// whose address the next one gets.
     /// </summary>
-    internal bool IsExclusive(ServiceTask task) => WritesOwnedVolume(task.Spec) || Service.Spec.UpdateConfig?.Order switch
-    {
-        "stop-first" => true,
-        "start-first" => false,
-        _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
-    };
+    internal bool IsExclusive(ServiceTask task) =>
+        WritesOwnedVolume(task.Spec) || KeepsAddresses(task) || Service.Spec.UpdateConfig?.Order switch
+        {
+            "stop-first" => true,
+            "start-first" => false,
+            _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
+        };
 
     /// <summary>Whether a task with this template is the one writer of an owned volume.</summary>
     internal bool WritesOwnedVolume(TaskSpec template) => OwnedVolumes(template).Any(mounted => mounted.NeedsOneWriter);
+
+    internal bool KeepsAddresses(ServiceTask task) => KeptAddresses.AreUsedBy(Service.Spec) || KeptAddresses.HasFixed(task.Spec);
 
     /// <param name="after">The task whose version the new one gets, if the slot keeps its version. Null: the spec's version.</param>
     internal NewTask CreateTask(TaskState desired, ServiceTask? after = null)
@@ -83,12 +88,12 @@ internal sealed class Slot
 
     /// <summary>
     /// The old task may stop for the new one, which serves or is prepared. It also may if the new one waits for an address on the networks
-    /// of the old one: a task without an address cannot be prepared.
+    /// of the old one: a task without an address cannot be prepared. An address that the slot keeps is not freed by a stop.
     /// </summary>
     internal bool MayTakeOver(ServiceTask next, ServiceTask old) => (next.IsServing && !Context.IsLost(next))
         || (Context.IsPrepared(next) && !EvictedBy(next).Any(t => t.IsLive))
         || (next is { AwaitsHandover: true, Status: { State: TaskState.New, Err: not null } } && old.NetworksAttachments.Count > 0
-            && next.Spec.Networks.All(wanted => old.Spec.Networks.Any(held => held.Target == wanted.Target)));
+            && !KeepsAddresses(next) && next.Spec.Networks.All(wanted => old.Spec.Networks.Any(held => held.Target == wanted.Target)));
 
     /// <summary>The task failed as often as its restart policy allows, or may fail only once: nothing comes after it.</summary>
     internal bool IsGivenUp(ServiceTask task) =>

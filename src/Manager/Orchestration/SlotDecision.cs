@@ -18,6 +18,12 @@ internal sealed record SlotDecision
     /// <summary>No other node is eligible for a lost task: the slot has to be planned again when any node changes.</summary>
     internal bool WaitsForNodes { get; init; }
 
+    /// <summary>The task that the step stops for an update, a drain or its constraints. <see cref="QuorumPlan"/> may defer it.</summary>
+    internal (ServiceTask Task, ReplacementCause Cause)? Disruption { get; init; }
+
+    /// <summary>A stop is put off until other members serve: the slot has to be planned again when any slot of its service is.</summary>
+    internal bool WaitsForMembers { get; init; }
+
     /// <summary>The slot stays empty because the cluster has reached its <see cref="TaskLimit"/>.</summary>
     internal bool WaitsForTaskLimit { get; init; }
 
@@ -55,6 +61,7 @@ internal sealed record SlotDecision
         {
             WakeAt = Decision.Earlier(WakeAt, next.WakeAt),
             WaitsForNodes = WaitsForNodes || next.WaitsForNodes,
+            WaitsForMembers = WaitsForMembers || next.WaitsForMembers,
             WaitsForTaskLimit = WaitsForTaskLimit || next.WaitsForTaskLimit,
             WaitsForVolumes = WaitsForVolumes || next.WaitsForVolumes,
         };

@@ -17,7 +17,7 @@ internal static class SlotPlan
     private const int UnlimitedSlots = 100;
 
     internal static SlotDecision Plan(Slot slot) => Empty(slot)
-        .OrElse(ReplacementPlan.Plan, slot)
+        .OrElse(QuorumPlan.Plan, slot)
         .OrElse(StartPlan.Plan, slot)
         .OrElse(Fill, slot)
         .OrElse(ReapPlan.Plan, slot);

@@ -171,7 +171,7 @@ internal readonly record struct SlotProgress
         var served = slot.Tasks.Where(t => HasServed(context, t)).ToList();
         if (task.Status.State >= TaskState.Assigned)
         {
-            if (task is not { Status.State: TaskState.Running, DesiredState: TaskState.Running })
+            if (task is not { Status: { State: TaskState.Running, NotReady: false }, DesiredState: TaskState.Running })
                 return (UpdateStage.Moving, null);
             return Later(context, (RunsSince(context, task) ?? task.UpdatedAt) + context.Rollout.Delay) is { } delayEnds
                 ? (UpdateStage.Moving, delayEnds)

@@ -38,6 +38,10 @@ internal static class StartPlan
             {
                 continue;
             }
+            else if (SharedAddresses.IsTaken(context.State, task))
+            {
+                continue;
+            }
             else if (ExclusiveUntil(slot) is { } lost && lost > context.Now)
             {
                 wake = Decision.Earlier(wake, lost);

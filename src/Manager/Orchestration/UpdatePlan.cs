@@ -30,8 +30,11 @@ internal static class UpdatePlan
 
         var held = DependencyWait(context, progress);
         var last = held is not null ? UpdateRank.NotStarted : progress.OnProbation > 0 ? UpdateRank.NotServing : UpdateRank.OnPausedNode;
-        var replaced = Choose(context, progress, last).Take(maxSlots).Select(id => ReplacementPlan.BeginUpdate(new(context, id)));
-        var reason = CanaryPlan.IsRunning(context, progress) ? CanaryPlan.Explain(context, progress) : held ?? NodeWait(context, progress);
+        var replaced = Choose(context, progress, last).Union(SetRepairPlan.Choose(context, progress)).Take(maxSlots)
+            .Select(id => ReplacementPlan.BeginUpdate(new(context, id)));
+        var reason = CanaryPlan.IsRunning(context, progress)
+            ? CanaryPlan.Explain(context, progress)
+            : held ?? NodeWait(context, progress) ?? QuorumPlan.Explain(context);
         return [.. ReportWaiting(context, reason), .. SlotDecision.ToCommands([.. replaced], context.Now)];
     }
 

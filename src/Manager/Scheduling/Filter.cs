@@ -24,7 +24,7 @@ internal sealed record Filter(
     internal static ImmutableArray<Filter> All { get; } =
     [
         new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks"),
-        new(KnowsFeatures, (_, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs"),
+        new(KnowsFeatures, (task, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs: {Lacked(task, n)}"),
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task)}"),
         new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}"),
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
@@ -66,8 +66,13 @@ internal sealed record Filter(
     /// </summary>
     private static IEnumerable<NodeTest> KnowsFeatures(ServiceTask task, CandidateSet set) => set.State.NodeIndex.Outdated.Count == 0
         ? []
-        : ServiceCapabilities.UsedBy(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } })
-            .Select(capability => Supports(capability, set));
+        : Capabilities(task).Select(capability => Supports(capability, set));
+
+    private static IEnumerable<ClusterCapability> Capabilities(ServiceTask task) =>
+        ServiceCapabilities.UsedBy(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } });
+
+    private static string Lacked(ServiceTask task, IReadOnlyList<Node> nodes) =>
+        string.Join(", ", Capabilities(task).Where(needed => !nodes.All(needed.IsSupportedBy)).Select(needed => needed.Name));
 
     private static IEnumerable<NodeTest> HasResources(ServiceTask task, CandidateSet set)
     {

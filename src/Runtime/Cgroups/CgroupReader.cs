@@ -24,16 +24,23 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
                 CgroupStatParser.Number(Legacy("memory", "memory.max_usage_in_bytes")) ?? 0,
                 CgroupStatParser.Number(Legacy("memory", "memory.limit_in_bytes")) is { } limit && limit < NoLimit ? limit : null,
                 CgroupStatParser.Number(Legacy("memory", "memory.failcnt")) ?? 0,
-                CgroupStatParser.Pairs(Legacy("memory", "memory.stat")));
+                CgroupStatParser.Pairs(Legacy("memory", "memory.stat")))
+            {
+                OomKills = CgroupStatParser.Pairs(Legacy("memory", "memory.oom_control")).GetValueOrDefault("oom_kill"),
+            };
         }
         if (CgroupStatParser.Number(Unified("memory.current")) is not { } current)
             return null;
+        var events = CgroupStatParser.Pairs(Unified("memory.events"));
         return new MemoryCounters(
             current,
             CgroupStatParser.Number(Unified("memory.peak")) ?? 0, // since 5.19
             CgroupStatParser.Number(Unified("memory.max")),
-            CgroupStatParser.Pairs(Unified("memory.events")).GetValueOrDefault("oom"),
-            CgroupStatParser.Pairs(Unified("memory.stat")));
+            events.GetValueOrDefault("oom"),
+            CgroupStatParser.Pairs(Unified("memory.stat")))
+        {
+            OomKills = events.GetValueOrDefault("oom_kill"),
+        };
     }
 
     public PidsCounters? Processes() =>

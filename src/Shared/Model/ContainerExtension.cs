@@ -30,6 +30,9 @@ public sealed record ContainerExtension
     public long? MemorySwappiness { get; init; }
     public bool OomKillDisable { get; init; }
 
+    /// <summary>While this check fails, the task gets no traffic and runs on. Containers outside of services have none.</summary>
+    public HealthConfig? Readiness { get; init; }
+
     [JsonIgnore]
     public bool IsEmpty => Devices.Count + DeviceCgroupRules.Count == 0
         && this with { Devices = None.Devices, DeviceCgroupRules = None.DeviceCgroupRules } == None;

@@ -15,7 +15,10 @@ public sealed record ServiceExtension
     /// <summary>Labels can say the same: read it through <see cref="Rules.CanaryLabels.Effective"/>.</summary>
     public CanaryConfig? Canary { get; init; }
 
-    [JsonIgnore] public bool IsEmpty => this is { DependsOn.Count: 0, Canary: null };
+    /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Rules.KeptAddresses"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StableAddresses { get; init; }
+
+    [JsonIgnore] public bool IsEmpty => this is { DependsOn.Count: 0, Canary: null, StableAddresses: false };
 }
 
 /// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>

@@ -36,6 +36,22 @@ public sealed record Service
     /// Docker's API.
     /// </summary>
     public IReadOnlyList<FormerPort>? FormerPorts { get; init; }
+
+    /// <summary>The addresses that its slots keep, by slot. Null instead of an empty list. Not in Docker's API.</summary>
+    public IReadOnlyList<SlotAddress>? SlotAddresses { get; init; }
+}
+
+/// <summary>The address that every task of one slot gets on one network.</summary>
+public sealed record SlotAddress
+{
+    public int Slot { get; init; }
+
+    /// <summary>The slot of a global service; null for a replica.</summary>
+    [JsonPropertyName("NodeID")] public NodeId? NodeId { get; init; }
+    [JsonPropertyName("NetworkID")] public NetworkId NetworkId { get; init; }
+
+    /// <summary>In CIDR form.</summary>
+    public string Addr { get => field ?? ""; init; } = "";
 }
 
 /// <summary>A port of the routing mesh with the target that it had before a change of the service's spec.</summary>
@@ -117,6 +133,9 @@ public sealed record ServiceStatus
     public ulong RunningTasks { get; init; }
     public ulong DesiredTasks { get; init; }
     public ulong CompletedTasks { get; init; }
+
+    /// <summary>The tasks whose readiness check does not pass. They do not count as running. Not in Docker's API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ulong NotReadyTasks { get; init; }
 }
 
 /// <summary>Response of <c>POST /services/create</c>.</summary>

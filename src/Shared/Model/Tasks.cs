@@ -140,6 +140,12 @@ public sealed record ServiceTaskStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsHooks { get; init; }
     /// <summary>Whether the task has no health check, and is starting only because its program has not opened its ports yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool AwaitsListener { get; init; }
+    /// <summary>
+    /// Whether the task's readiness check fails; <see cref="Err"/> has its output. A task is starting until the check has passed once.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NotReady { get; init; }
+    /// <summary>The number of the task's processes that the kernel has killed for memory. The task may have gone on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int OomKills { get; init; }
     /// <summary>Whether the task was rejected because its host uses the addresses of one of its networks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
     /// <summary>

@@ -17,16 +17,17 @@ internal sealed class ContainerExitHandler(EventLoop loop, LoopWork work, ExitFe
     internal void End(Container container, ChildStatus? status)
     {
         // The kernel reports the status only once, so no failure may prevent it from being reported here.
-        var outOfMemory = false;
+        var oomKills = 0L;
         Finish(container);
-        work.Try($"reading the memory events of container {container.Id}", () => outOfMemory = container.Cgroup.OomKills() > 0);
+        work.Try($"reading the memory events of container {container.Id}", () => oomKills = container.Cgroup.OomKills());
         var exit = new ContainerExit
         {
             Id = container.Id,
             Pid = container.Pid,
             ExitCode = status?.ExitCode ?? UnknownExit,
             Signal = status is { Signal: > 0 } by ? by.Signal : null,
-            OomKilled = outOfMemory,
+            OomKilled = oomKills > 0,
+            OomKills = oomKills,
             ExitedAt = time.GetUtcNow(),
             Unknown = status is null,
         };

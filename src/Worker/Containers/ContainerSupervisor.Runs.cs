@@ -175,6 +175,7 @@ internal sealed partial class ContainerSupervisor
         if (recorded.State.Status == ContainerStatus.Running)
         {
             outOfMemoryPublished = true;
+            oomKills.OnEvent();
             services.Events.Publish(recorded.Container, "oom");
         }
 
@@ -198,6 +199,7 @@ internal sealed partial class ContainerSupervisor
             if (sandbox is not null && !sandbox.Endpoints.Select(e => e.NetworkId).SequenceEqual(state.Endpoints.Select(e => e.NetworkId)))
                 await connections.FollowAsync(sandbox);
             health.Resume();
+            oomKills.Resume();
             return;
         }
 
@@ -267,6 +269,7 @@ internal sealed partial class ContainerSupervisor
             return;
         await timer.DropAsync();
         await health.EndAsync();
+        await oomKills.EndAsync();
         var config = recorded.Container.HostConfig;
         var goes = removal is not null || (config.AutoRemove && !isRestarting);
         var ran = exit.ExitedAt - (before.StartedAt ?? exit.ExitedAt);

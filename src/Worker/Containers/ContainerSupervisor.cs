@@ -33,6 +33,7 @@ internal sealed partial class ContainerSupervisor
     private readonly PayloadFiles payloadFiles;
     private readonly RunResources run;
     private readonly HealthMonitor health;
+    private readonly OomKillRecorder oomKills;
     private readonly ContainerProcesses processes;
     private readonly StdioClients clients;
     private readonly RootAccess roots;
@@ -54,6 +55,7 @@ internal sealed partial class ContainerSupervisor
         var launch = new ContainerLauncher(services, recorded, memory, payloadFiles, host.Find);
         run = new RunResources(services, recorded, launch, memory, host.Forwarding);
         health = new HealthMonitor(services, recorded, inbox, launch.ProcessAsync);
+        oomKills = new OomKillRecorder(services, recorded, inbox);
         processes = new ContainerProcesses(services, recorded, health, CheckAsync);
         clients = new StdioClients(services, recorded);
         roots = new RootAccess(services, recorded);
@@ -68,6 +70,7 @@ internal sealed partial class ContainerSupervisor
     {
         await inbox.RunAsync();
         await health.EndAsync();
+        await oomKills.EndAsync();
         await timer.DropAsync();
         await recorded.CloseAsync();
         await run.Settled;

@@ -108,7 +108,18 @@ public sealed record StoredState
     public int Pid { get; init; }
     public int ExitCode { get; init; }
     public string Error { get => field ?? ""; init; } = "";
+
+    /// <summary>The kernel has killed a process of this run for memory. The container may have gone on.</summary>
     public bool OomKilled { get; init; }
+
+    /// <summary>The number of those processes.</summary>
+    public long OomKills { get; init; }
+
+    /// <summary>The time of the last of those kills; null if it is not known.</summary>
+    public DateTimeOffset? LastOomKillAt { get; init; }
+
+    /// <summary>One of those kills has ended the run.</summary>
+    public bool EndedByOomKill { get; init; }
 
     /// <summary>The exit was not seen, and the exit code 255 is only assumed.</summary>
     public bool ExitUnknown { get; init; }

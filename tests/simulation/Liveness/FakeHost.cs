@@ -133,6 +133,9 @@ internal sealed class FakeHost : ITaskExecutor
         await Task.Delay(Timeout.InfiniteTimeSpan, time, stop);
     }
 
+    public Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop) =>
+        Task.FromResult(running.ContainsKey(task.Task.Id) ? new ProbeResult(null) : null);
+
     public Task<ImmutableHashSet<ContainerPort>> ReadLocalOnlyPortsAsync(TaskAssignment task, CancellationToken stop) =>
         Task.FromResult(ImmutableHashSet<ContainerPort>.Empty);
 

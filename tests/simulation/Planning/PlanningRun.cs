@@ -3,6 +3,7 @@ using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
@@ -98,6 +99,22 @@ internal sealed class PlanningRun
         now += TimeSpan.FromMilliseconds(1);
     }
 
+    /// <summary>Only tasks of one slot share an address, and only one of them is meant to run.</summary>
+    private void AssertAddressesAreExclusive()
+    {
+        var holders =
+            from task in state.Tasks.Scan()
+            where !task.IsGone
+            from attachment in task.NetworksAttachments
+            from address in attachment.Addresses
+            group task by (attachment.NetworkId, address);
+        foreach (var tasks in holders)
+        {
+            Assert.Single(tasks.DistinctBy(t => (t.ServiceId, SlotId.For(t))));
+            Assert.InRange(tasks.Count(t => t.DesiredState == TaskState.Running && !t.Status.State.IsTerminal()), 0, 1);
+        }
+    }
+
     private void Check()
     {
         var isSame = !state.Differs(last.State, StateParts.Members | StateParts.Work);
@@ -110,7 +127,7 @@ internal sealed class PlanningRun
 
         // The promises of a loop at rest, stated without the plans.
         DeployRules.NoNodeIsOverbooked(state);
-        Assert.All(state.Tasks.ByNetwork.Values, network => Assert.Empty(network.Held.Repeats));
+        AssertAddressesAreExclusive();
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);

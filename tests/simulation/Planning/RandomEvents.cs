@@ -69,7 +69,7 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
     private ServiceTaskStatus Failure(ServiceTask task) => task.Status.State == TaskState.Running
         ? specs.Pick<ServiceTaskStatus>(
             new() { State = TaskState.Failed, Err = "exit 1" }, new() { State = TaskState.Complete },
-                new() { State = TaskState.Running, Err = "unhealthy" })
+                new() { State = TaskState.Running, Err = "unhealthy", NotReady = task.Spec.ContainerSpec?.Orch?.Readiness is not null })
         : new() { State = TaskState.Rejected, Err = "no such image" };
 
     private Command ForService(ClusterState state, DateTimeOffset at)

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 
@@ -24,13 +25,15 @@ internal sealed class RandomSpecs(SeededRandom random)
         return spec;
     }
 
-    internal ServiceSpec Change(ServiceSpec spec) => random.Below(14) switch
+    internal ServiceSpec Change(ServiceSpec spec) => random.Below(16) switch
     {
         0 or 1 => Scale(spec),
         2 => spec with { UpdateConfig = Rollout(), RollbackConfig = random.Chance(50) ? Rollout() : null },
         3 => spec with { EndpointSpec = new() { Mode = random.Chance(20) ? "dnsrr" : null, Ports = random.Chance(75) ? [Port()] : [] } },
         4 => spec with { Orch = (spec.Orch ?? new()) with { DependsOn = random.Chance(85) ? [Dependency()] : [] } },
         6 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { Canary = random.Chance(80) ? Canary() : null } },
+        14 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { StableAddresses = random.Chance(80) } },
+        15 when !spec.Mode.IsJob => spec with { TaskTemplate = AsMember(spec.TaskTemplate) },
         5 => spec with { Labels = new Dictionary<string, string> { ["n"] = $"{random.Below(9)}" } },
         _ => spec with { TaskTemplate = Change(spec.TaskTemplate) },
     };
@@ -64,6 +67,20 @@ internal sealed class RandomSpecs(SeededRandom random)
                 task.ContainerSpec! with { Mounts = random.Chance(70) ? [new() { Type = "volume", Source = "v", Target = "/v" }] : [] },
         },
         _ => task with { ContainerSpec = task.ContainerSpec! with { Image = $"web:{random.Below(4)}" } },
+    };
+
+    /// <summary>Admission is not asked here, so several slots and services can want one fixed address.</summary>
+    private TaskSpec AsMember(TaskSpec task) => random.Below(3) switch
+    {
+        0 => task with { ContainerSpec = task.ContainerSpec! with { Hostname = "m-{{.Task.Slot}}" } },
+        1 => task with { ContainerSpec = task.ContainerSpec! with { Orch = new() { Readiness = new() { Test = ["CMD", "ready"] } } } },
+        _ => task with
+        {
+            Networks =
+            [
+                new() { Target = "net-1", DriverOpts = new Dictionary<string, string> { [KeptAddresses.FixedOption] = "192.168.0.4" } },
+            ],
+        },
     };
 
     private ServiceSpec Scale(ServiceSpec spec) => spec.Mode.IsGlobal ? spec : spec with

@@ -28,6 +28,7 @@ public sealed partial class LimitTableTests
         ["PayloadValidation.MaxSecretBytes"],
         ["PayloadValidation.MaxConfigBytes"],
         ["ServiceSpecValidation.MaxTasks"],
+        ["KeptAddresses.MaxReplicas"],
         ["CanaryValidation.MaxTime"],
         ["VolumeLabelValidation.MaxCopies"],
         ["VolumeLabelValidation.MaxEvery"],

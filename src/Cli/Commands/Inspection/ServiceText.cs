@@ -81,7 +81,10 @@ internal sealed class ServiceText
             Line("Ports:");
         foreach (var port in service.Endpoint.Ports)
             Line($" PublishedPort = {port.PublishedPort}\n  Protocol = {port.Protocol}\n  TargetPort = {port.TargetPort}\n  PublishMode = {port.PublishMode}{(string.IsNullOrEmpty(port.HostIp) ? "" : "\n  HostIp = " + port.HostIp)}");
-        Health(spec.TaskTemplate.ContainerSpec?.Healthcheck);
+        if (spec.Orch?.StableAddresses == true)
+            Line("Addresses:\tstable");
+        Health(" Healthcheck:", spec.TaskTemplate.ContainerSpec?.Healthcheck);
+        Health(" Readiness:", spec.TaskTemplate.ContainerSpec?.Orch?.Readiness);
     }
 
     private static string Mode(ServiceMode mode) => mode switch
@@ -138,11 +141,11 @@ internal sealed class ServiceText
         Block("Secrets:", container.Secrets.Select(s => $" Target:\t{s.File?.Name}\n  Source:\t{s.SecretName}"));
     }
 
-    private void Health(HealthConfig? health)
+    private void Health(string title, HealthConfig? health)
     {
         if (health is not { Test.Count: > 0 })
             return;
-        Line(" Healthcheck:");
+        Line(title);
         Line($"  Interval = {Humanized.Span(health.Interval)}");
         Line($"  Retries = {health.Retries}");
         Line($"  StartPeriod =\t{Humanized.Span(health.StartPeriod)}");

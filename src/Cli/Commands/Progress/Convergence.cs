@@ -84,7 +84,8 @@ internal static class Convergence
         {
             var live = slot.Where(t => !t.Status.State.IsTerminal() && t.DesiredState <= (job ? TaskState.Complete : TaskState.Running))
                 .ToList();
-            if (live.Any(t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running or TaskState.Complete }))
+            if (live.Any(t => t is { Status.State: TaskState.Running, DesiredState: TaskState.Running or TaskState.Complete }
+                && !t.Status.NotReady))
                 running++;
             else if (live.Count == 0 && slot.Any(t => t.Status.State == TaskState.Complete)
                 && (job || policy.Condition != RestartCondition.Any))
@@ -95,7 +96,7 @@ internal static class Convergence
                 return new(name, ConvergenceState.Failed, $"{running}/{desired} running, failed: {WithoutSubject(failure)}",
                     $"{name}.{slot.Key}: {failure}", false);
             blocked ??= live.Find(t => t.Status.State == TaskState.Pending && !string.IsNullOrEmpty(t.Status.Err));
-            waiting ??= live.Where(t => t.Status.State != TaskState.Running).Select(State).FirstOrDefault()
+            waiting ??= live.Where(t => t.Status.State != TaskState.Running || t.Status.NotReady).Select(State).FirstOrDefault()
                 ?? slot.Where(t => !before.Contains(t.Id) && Ended(t) && !(job && t.Status.State == TaskState.Complete))
                     .OrderByDescending(t => t.Status.Timestamp).Select(State).FirstOrDefault();
         }
@@ -161,7 +162,7 @@ internal static class Convergence
         : task.Status.Message ?? "the task failed";
 
     private static string State(ServiceTask task) => task.Status.Err is { Length: > 0 } error
-        ? $"{task.Status.State.ToString().ToLowerInvariant()}: {WithoutSubject(error)}"
+        ? task.Status.NotReady ? error : $"{task.Status.State.ToString().ToLowerInvariant()}: {WithoutSubject(error)}"
         : task.Status.State.ToString().ToLowerInvariant();
 
     /// <summary>Swarm's errors begin with <c>task: </c>, which reads badly after another label.</summary>

@@ -32,9 +32,9 @@ internal static class OutagePlan
             : $"Go back: orch service rollback {name}, or with all services: orch stack rollback {ShellQuoting.Quote(stack)}";
     }
 
-    /// <summary>A task that listens on a wrong port; else the newest one that failed during the wait.</summary>
+    /// <summary>A task that listens on a wrong port or is not ready; else the newest one that failed during the wait.</summary>
     internal static ServiceTask? FindCulprit(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> endedBefore) =>
-        tasks.FirstOrDefault(t => t.Status.PortMismatch is { IsWrongPort: true })
+        tasks.FirstOrDefault(t => t.Status is { PortMismatch.IsWrongPort: true } or { NotReady: true })
         ?? tasks.Where(t => Convergence.Ended(t) && !endedBefore.Contains(t.Id))
             .MaxBy(t => (t.Status.State != TaskState.Complete, t.Version.Index));
 

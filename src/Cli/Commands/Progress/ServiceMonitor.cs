@@ -16,7 +16,11 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
     /// <summary>The time that a task may wait for a suitable node before the service counts as failed.</summary>
     private static readonly TimeSpan PlacementGrace = TimeSpan.FromSeconds(10);
 
+    /// <summary>The time that a readiness check may fail after its start period. Members of a set wait for each other at first.</summary>
+    internal static readonly TimeSpan ReadinessGrace = TimeSpan.FromMinutes(1);
+
     private readonly Dictionary<TaskId, TimeSpan> runningSince = [];
+    private readonly Dictionary<TaskId, TimeSpan> notReadySince = [];
     private readonly Dictionary<ServiceId, TimeSpan> blockedSince = [];
     private readonly Dictionary<ServiceId, TimeSpan> wrongPortSince = [];
 
@@ -58,12 +62,36 @@ internal sealed class ServiceMonitor(WaitBaseline baseline)
             Track(blockedSince, service.Id, progress.Blocked ? now : null);
             allRun &= progress.Outcome == ConvergenceState.Running;
             var isOnTrial = !service.Spec.Mode.IsJob && progress.Outcome != ConvergenceState.Failed;
-            seen.Add(Volumes.Annotate(service.Id, isOnTrial ? Verify(service, own, progress, now) : progress, now));
+            if (isOnTrial)
+                progress = FindNeverReady(own, progress, now) ?? Verify(service, own, progress, now);
+            seen.Add(Volumes.Annotate(service.Id, progress, now));
         }
 
         steadySince = allRun ? steadySince ?? now : null;
         IsDone = now - steadySince >= StablePeriod && seen.TrueForAll(s => s.Outcome == ConvergenceState.Running);
         return seen;
+    }
+
+    /// <summary>The time counts from a task's first failure, so a check that flaps cannot prolong the wait for ever.</summary>
+    private ServiceProgress? FindNeverReady(List<ServiceTask> tasks, ServiceProgress progress, TimeSpan now)
+    {
+        foreach (var task in tasks.Where(t => t is { Status.NotReady: true, DesiredState: TaskState.Running }))
+        {
+            notReadySince.TryAdd(task.Id, now);
+            var waited = now - notReadySince[task.Id];
+            if (progress.Outcome != ConvergenceState.Waiting
+                || waited - ReadinessGrace < (task.Spec.ContainerSpec?.Orch?.Readiness?.StartPeriod ?? TimeSpan.Zero))
+                continue;
+            var time = HumanDuration.Format(waited).ToLowerInvariant();
+            return progress with
+            {
+                Outcome = ConvergenceState.Failed,
+                Text = $"failed: {task.Status.Err}",
+                Reason = $"{progress.Name}.{TaskSlotKey.From(task)}: {task.Status.Err} (for {time}; it runs on and gets no traffic)",
+            };
+        }
+
+        return null;
     }
 
     private ServiceProgress Verify(Service service, List<ServiceTask> tasks, ServiceProgress progress, TimeSpan now)

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -73,11 +74,14 @@ internal static class NetworkFlag
                 case "alias":
                     aliases.Add(value);
                     break;
+                case "ip":
+                    options[KeptAddresses.FixedOption] = value;
+                    break;
                 case "driver-opt" when value.IndexOf('=') is > 0 and var at:
                     options[value[..at]] = value[(at + 1)..];
                     break;
                 default:
-                    throw new CommandException($"invalid field '{field}' in --network '{text}': use name, alias and driver-opt");
+                    throw new CommandException($"invalid field '{field}' in --network '{text}': use name, alias, ip and driver-opt");
             }
         }
         return name is { Length: > 0 }

@@ -34,6 +34,7 @@ internal sealed class ServiceFlags(string add)
     private readonly RolloutFlags rollback = new("rollback", "pause", "continue");
     private readonly CanaryFlags canary = new();
     private readonly HealthFlags health = new();
+    private readonly MemberFlags members = new();
     private readonly HostFlags hostOptions = new(add);
     private readonly Option<string?> user = Flags.Text("--user", "Username or UID (format: <name|uid>[:<group|gid>])", "string", "-u");
     private readonly Option<string?> workdir = Flags.Text("--workdir", "Working directory inside the container", "string", "-w");
@@ -97,7 +98,7 @@ internal sealed class ServiceFlags(string add)
         replicas, maxConcurrent, maxPerNode, endpointMode, limitCpu, limitMemory, limitPids, reserveCpu, reserveMemory,
         restartCondition, restartDelay,
         restartMax, restartWindow, .. update.All, .. rollback.All, .. canary.All, .. health.All, .. hostOptions.All, user, workdir,
-        hostname, stopSignal, stopGrace,
+        hostname, stopSignal, stopGrace, .. members.All,
         entrypoint, logDriver, oomScore, logOpt, publish, env, label, containerLabel, constraint, preference, network, mount, host, dns,
         dnsSearch, dnsOption, group, sysctl, ulimit, userns, securityOpt, capAdd, capDrop, readOnly, init, tty,
     ];
@@ -134,7 +135,7 @@ internal sealed class ServiceFlags(string add)
             Init = call.Has(init) ? call.Get(init) : container.Init,
             Tty = call.Has(tty) ? call.Get(tty) : container.Tty,
         };
-        return spec with
+        return members.Apply(call, spec with
         {
             Labels = FlagValues.Pairs(spec.Labels, call.Get(label)),
             Mode = Replicas(call, spec.Mode),
@@ -155,7 +156,7 @@ internal sealed class ServiceFlags(string add)
             RollbackConfig = rollback.Apply(call, spec.RollbackConfig),
             Orch = canary.Apply(call, spec.Orch),
             EndpointSpec = Endpoint(call, spec.EndpointSpec),
-        };
+        });
     }
 
     private Privileges? Security(Invocation call, Privileges? old)

@@ -35,7 +35,8 @@ internal static class ServiceQueries
             tasks.Select(t => t.ServiceId).Distinct().Where(services.ContainsKey).Select(id => services[id]),
             call.Client.OwnedVolumesAsync, stop);
         return (rows, rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
-            .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled))
+            .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled)
+                .Concat(QuorumWaitPlan.Explain(services[own.Key], own, nodes)))
             .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes))
             .Concat(volumes.Where(v => VolumeText.Progress(v) is not null).Select(v => $"Volume {v.Volume.Name}: {VolumeText.Progress(v)}"))
             .Concat(VolumeText.Warnings(volumes)));

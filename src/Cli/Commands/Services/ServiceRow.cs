@@ -37,6 +37,8 @@ internal static class ServiceRow
         }
 
         var done = status?.CompletedTasks is > 0 and var d ? $" ({d} completed)" : "";
-        return $"{status?.RunningTasks ?? 0}/{status?.DesiredTasks ?? service.Spec.Mode.Replicated?.Replicas ?? 1}{done}{maxPerNode}";
+        var notReady = status?.NotReadyTasks is > 0 and var n ? $" ({n} not ready)" : "";
+        var desired = status?.DesiredTasks ?? service.Spec.Mode.Replicated?.Replicas ?? 1;
+        return $"{status?.RunningTasks ?? 0}/{desired}{notReady}{done}{maxPerNode}";
     }
 }

@@ -48,9 +48,11 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         ["ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports",
             .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : []]);
 
-    /// <summary>The task's error; else the reason why no published port leads to its program; else null.</summary>
+    /// <summary>The task's error; else the reason why no published port leads to its program; else its lost processes.</summary>
     internal static string? Fault(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
         : status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch } ? mismatch.Describe()
+        : status is { State: TaskState.Starting or TaskState.Running, OomKills: > 0 and var kills }
+            ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task runs on"
         : null;
 
     private static string NextAttempt(ServiceTask task, DateTimeOffset now) => task.Status switch

@@ -159,6 +159,8 @@ internal static class ClusterFailurePlan
         var status = newest.Status;
         if (status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch })
             return Found(status, mismatch.Describe()) with { Times = 0, Ended = null };
+        if (status is { State: TaskState.Running, NotReady: true, Err: { } notReady })
+            return Found(status, notReady) with { Times = 0, Ended = null };
         if (status.State == TaskState.Running)
         {
             failures = failures.FindAll(t => now - t.Status.Timestamp < CrashLoopWindow);

@@ -77,7 +77,7 @@ internal static class TopTablesPlan
             Severity = isFormer && state.IsTerminal() ? Severity.Faint
                 : state is TaskState.Failed or TaskState.Rejected ? Severity.Bad
                 : state.IsTerminal() ? Severity.Faint
-                : state == TaskState.Running ? Severity.Good
+                : state == TaskState.Running && !task.Status.NotReady ? Severity.Good
                 : Severity.Busy,
             Changed = task.Status.Timestamp,
         };

@@ -28,7 +28,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("configs", YamlMap.List(container.Configs.Select(c => Reference(file.Config(c.ConfigName), c.File, "/"))))
             .Add("secrets", YamlMap.List(container.Secrets.Select(s => Reference(file.Secret(s.SecretName), s.File, ""))))
             .Add("depends_on", DependsOn())
-            .Add("healthcheck", Health())
+            .Add("healthcheck", Health(container.Healthcheck))
             .Add("user", container.User).Add("group_add", container.Groups).Add("working_dir", container.Dir)
                 .Add("hostname", container.Hostname)
             .Add("init", container.Init is { } init ? new ScalarNode(default, init ? "true" : "false", ScalarForm.Plain) : null)
@@ -55,7 +55,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("logging", new YamlMap().Add("driver", task.LogDriver?.Name).Add("options", task.LogDriver?.Options))
             .Add("labels", RecoveredFile.Own(container.Labels))
             .Add("deploy", Deploy())
-            .Add("x-orch", new YamlMap().Add("canary", Canary()));
+            .Add("x-orch", new YamlMap().Add("canary", Canary()).Add("readiness", Health(own.Readiness))
+                .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
 
     private YamlMap Canary() =>
@@ -140,7 +141,10 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         return attached is [{ Key: "default", Aliases.Count: 0, DriverOpts.Count: 0 }] ? null
             : attached.TrueForAll(a => a.Aliases.Count + a.DriverOpts.Count == 0) ? YamlMap.List(attached.Select(a => YamlMap.Text(a.Key)))
             : attached.Aggregate(new YamlMap(),
-                (map, a) => map.Add(a.Key, new YamlMap().Add("aliases", a.Aliases).Add("driver_opts", a.DriverOpts).Node)).Node;
+                (map, a) => map.Add(a.Key, new YamlMap().Add("aliases", a.Aliases)
+                    .Add("ipv4_address", a.DriverOpts.GetValueOrDefault(KeptAddresses.FixedOption))
+                    .Add("driver_opts", a.DriverOpts.Where(o => o.Key != KeptAddresses.FixedOption).ToDictionary(StringComparer.Ordinal))
+                    .Node)).Node;
     }
 
     private ComposeNode Mount(Mount mount)
@@ -191,7 +195,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         })
         .Add("restart", d.Restart).Add("required", d.Optional ? new ScalarNode(default, "false", ScalarForm.Plain) : null).Node));
 
-    private YamlMap Health() => container.Healthcheck is not { } check ? new() : new YamlMap()
+    private static YamlMap Health(HealthConfig? check) => check is null ? new() : new YamlMap()
         .Add("test", check.Test).AddSet("interval", check.Interval).AddSet("timeout", check.Timeout).Add("retries", check.Retries)
         .AddSet("start_period", check.StartPeriod).AddSet("start_interval", check.StartInterval);
 

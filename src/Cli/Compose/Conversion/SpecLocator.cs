@@ -42,6 +42,8 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("TaskTemplate.ContainerSpec.Orch.CpuShares", ["cpu_shares"]),
         ("TaskTemplate.ContainerSpec.Orch.MemorySwappiness", ["mem_swappiness"]),
         ("TaskTemplate.ContainerSpec.Orch.MemorySwap", ["memswap_limit"]),
+        ("TaskTemplate.ContainerSpec.Orch.Readiness.Test", ["x-orch.readiness.test"]),
+        ("TaskTemplate.ContainerSpec.Orch.Readiness", ["x-orch.readiness"]),
         ("TaskTemplate.LogDriver", ["logging"]),
         ("TaskTemplate.Resources.Limits.NanoCPUs", ["deploy.resources.limits.cpus", "cpus"]),
         ("TaskTemplate.Resources.Limits.MemoryBytes", ["deploy.resources.limits.memory", "mem_limit"]),
@@ -62,6 +64,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("EndpointSpec.Ports", ["ports"]),
         ("Orch.DependsOn", ["depends_on"]),
         ("Orch.Canary", ["x-orch.canary"]),
+        ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),
     ];
 

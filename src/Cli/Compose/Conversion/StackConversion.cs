@@ -117,9 +117,10 @@ internal static class StackConversion
             Mode = service.Mode,
             UpdateConfig = service.UpdateConfig,
             RollbackConfig = service.RollbackConfig,
-            Orch = service is { DependsOn.Count: 0, Canary: null } ? null : new ServiceExtension
+            Orch = service is { DependsOn.Count: 0, Canary: null, StableAddresses: false } ? null : new ServiceExtension
             {
                 Canary = service.Canary,
+                StableAddresses = service.StableAddresses,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency
                 {
                     Service = $"{stack}_{d.Service}",

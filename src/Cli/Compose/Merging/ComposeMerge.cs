@@ -53,7 +53,8 @@ internal static class ComposeMerge
         var key = path[^1];
         if (over is ScalarNode { IsEmpty: true } && under is not ScalarNode)
             return under;
-        if (InService(path) && key is "command" or "entrypoint" && path.Length == 3 || key == "test" && path[^2] == "healthcheck")
+        if (InService(path) && key is "command" or "entrypoint" && path.Length == 3
+            || key == "test" && path[^2] is "healthcheck" or "readiness")
             return over;
         (under, over) = (Canonical(under, path), Canonical(over, path));
         return (under, over) switch

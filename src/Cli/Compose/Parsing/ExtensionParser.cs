@@ -1,4 +1,6 @@
+using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
@@ -16,9 +18,18 @@ internal static class ExtensionParser
         if (body.Map(Key) is not { } map)
             return service;
         service = service with { Canary = map.Map("canary") is { } canary ? Canary(canary) : null };
+        service = WithMemberSettings(map, service);
         map.Close();
         return service;
     }
+
+    private static ComposeService WithMemberSettings(MapReader map, ComposeService service) => service with
+    {
+        StableAddresses = map.OneOf("addresses", KeptAddresses.Stable, KeptAddresses.Dynamic) == KeptAddresses.Stable,
+        Container = HealthCheckParser.ReadReadiness(map) is { } readiness
+            ? service.Container with { Orch = (service.Container.Orch ?? new()) with { Readiness = readiness } }
+            : service.Container,
+    };
 
     private static CanaryConfig Canary(MapReader map)
     {

@@ -11,11 +11,10 @@ internal static class IgnoredKeys
     ];
 
     /// <summary>
-    /// Keys of a service's attachment to a network for which Swarm has no field. The cluster gives each replica its own address, and a
-    /// container's default route goes through the network whose name sorts first.
+    /// Keys of a service's attachment to a network for which Swarm has no field. A container's default route goes through the network
+    /// whose name sorts first.
     /// </summary>
-    internal static readonly string[] AttachmentKeys = ["gw_priority", "ipv4_address", "ipv6_address", "link_local_ips", "mac_address",
-        "priority"];
+    internal static readonly string[] AttachmentKeys = ["gw_priority", "ipv6_address", "link_local_ips", "mac_address", "priority"];
 
     internal static readonly KeyValuePair<string, string>[] Deprecated =
     [

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -15,6 +16,9 @@ internal sealed class EndpointMap
     private readonly HashSet<ServiceBackends> editedServices = [];
     private readonly HashSet<ServiceBackends> redefined = [];
     private readonly List<NodeEntry> moved = [];
+
+    /// <summary>By service: the tasks that no table lists, because another task of their slot has their address.</summary>
+    private readonly Dictionary<ServiceId, HashSet<TaskId>> hidden = [];
     private readonly PoolUpdater pools;
     private int maxBits;
 
@@ -76,16 +80,14 @@ internal sealed class EndpointMap
     /// <param name="task">Null if the task was deleted.</param>
     internal void SetTask(ClusterState state, ServiceId service, TaskId id, ServiceTask? task)
     {
-        var placed = PlacedTask.From(state, task, Nodes, FindEndpoints(service)?.Tasks.Find(id.Value));
-        if (!services.ContainsKey(service))
-        {
-            if (placed is null)
-                return;
-            Edit(service);
-            SetService(service, state.Services.GetValueOrDefault(service));
-        }
-
-        Edit(service).SetTask(id, placed);
+        hidden.Remove(service, out var concerned);
+        foreach (var other in task is null ? [] : SharedAddresses.Others(state, task))
+            (concerned ??= []).Add(other.Id);
+        Place(state, service, id, task);
+        if (concerned is null)
+            return;
+        foreach (var other in concerned.Where(other => other != id).Order())
+            Place(state, service, other, state.Tasks.Find(other));
     }
 
     /// <summary>Counts a task or container of the node on a network.</summary>
@@ -160,6 +162,27 @@ internal sealed class EndpointMap
         moved.Clear();
         editedServices.Clear();
         editedNetworks.Clear();
+    }
+
+    private void Place(ClusterState state, ServiceId service, TaskId id, ServiceTask? task)
+    {
+        var placed = PlacedTask.From(state, task, Nodes, FindEndpoints(service)?.Tasks.Find(id.Value));
+        if (placed is not null && SharedAddresses.IsHidden(state, task!))
+        {
+            hidden.TryAdd(service, []);
+            hidden[service].Add(id);
+            placed = null;
+        }
+
+        if (!services.ContainsKey(service))
+        {
+            if (placed is null)
+                return;
+            Edit(service);
+            SetService(service, state.Services.GetValueOrDefault(service));
+        }
+
+        Edit(service).SetTask(id, placed);
     }
 
     private void PublishNetwork(NetworkEndpoints network)

@@ -11,7 +11,7 @@ internal enum TaskPhases
     /// <summary>It is only prepared, has to stop, or has failed. It has no names.</summary>
     None = 0,
 
-    /// <summary>It is about to start, or waits for its hooks or its health check.</summary>
+    /// <summary>It is about to start, or waits for its hooks, its health check or its readiness check.</summary>
     Starting = 1,
 
     /// <summary>As <see cref="Starting"/>, and its hostname is a name of its service. Its peers can only reach it by that name.</summary>
@@ -86,9 +86,10 @@ internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IRead
         return task.Status switch
         {
             { State: TaskState.Starting, AwaitsListener: true } => TaskPhases.AwaitsListener,
-            { State: TaskState.Starting } when task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName)
-                .Contains(hostname, StringComparer.OrdinalIgnoreCase) => TaskPhases.StartingAsService,
-            { State: TaskState.Starting } or { State: < TaskState.Starting, Err: null } => TaskPhases.Starting,
+            { State: TaskState.Starting } or { State: TaskState.Running, NotReady: true } =>
+                task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName)
+                    .Contains(hostname, StringComparer.OrdinalIgnoreCase) ? TaskPhases.StartingAsService : TaskPhases.Starting,
+            { State: < TaskState.Starting, Err: null } => TaskPhases.Starting,
             _ => TaskPhases.None,
         };
     }

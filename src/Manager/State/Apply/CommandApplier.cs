@@ -112,6 +112,7 @@ internal static class CommandApplier
             case RollBackService back: ServiceSteps.RollBack(draft, back); break;
             case SetServicePorts set: ServiceSteps.SetPorts(draft, set); break;
             case SetVirtualAddresses set: ServiceSteps.SetAddresses(draft, set); break;
+            case SetSlotAddresses set: ServiceSteps.SetAddresses(draft, set); break;
             case DeleteServices delete: ServiceSteps.Delete(draft, delete); break;
             case CreateNetwork create: NetworkSteps.Create(draft, create.Id, create.Spec); break;
             case RemoveNetwork remove: NetworkSteps.Remove(draft, remove); break;

@@ -144,6 +144,12 @@ internal static class ServiceSteps
             draft.Record(service with { Endpoint = service.Endpoint with { VirtualIps = command.Addresses } });
     }
 
+    internal static void SetAddresses(Draft draft, SetSlotAddresses command)
+    {
+        if (draft.Services.TryGetValue(command.Id, out var service) && !service.PendingDelete)
+            draft.Record(service with { SlotAddresses = command.Addresses.Count == 0 ? null : command.Addresses });
+    }
+
     internal static void Delete(Draft draft, DeleteServices command)
     {
         foreach (var id in command.Ids)

@@ -162,6 +162,8 @@ internal static class TaskSteps
             Listens = !hasNetworkStatus ? [] : reported.Listens.Count > 0 ? reported.Listens : stored.Listens,
             RangeTaken = reported.RangeTaken && hasNetworkStatus,
             AwaitsListener = reported.AwaitsListener && draft.Has(ClusterCapabilities.ListenerStatus),
+            NotReady = reported.NotReady && draft.Has(ClusterCapabilities.ReadinessChecks),
+            OomKills = draft.Has(ClusterCapabilities.OomKills) ? Math.Max(reported.OomKills, stored.OomKills) : 0,
             PortMismatch = draft.Has(ClusterCapabilities.PortMismatches) ? reported.PortMismatch : null,
             RanFor = draft.Has(ClusterCapabilities.SingleClockDurations) ? RanFor(stored, reported) : default,
         };

@@ -53,6 +53,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RollBackService), "service-rollback")]
 [JsonDerivedType(typeof(SetServicePorts), "service-ports")]
 [JsonDerivedType(typeof(SetVirtualAddresses), "service-addresses")]
+[JsonDerivedType(typeof(SetSlotAddresses), "service-slot-addresses")]
 [JsonDerivedType(typeof(DeleteServices), "services-delete")]
 [JsonDerivedType(typeof(AllocateNetwork), "network-allocate")]
 [JsonDerivedType(typeof(DeleteNetworks), "networks-delete")]

@@ -115,6 +115,12 @@ internal sealed record SetVirtualAddresses(ServiceId Id, IReadOnlyList<VirtualIp
     public IReadOnlyList<VirtualIp> Addresses { get; init => field = value ?? []; } = Addresses ?? [];
 }
 
+/// <summary>Records all addresses that the slots of a service keep.</summary>
+internal sealed record SetSlotAddresses(ServiceId Id, IReadOnlyList<SlotAddress> Addresses) : Command
+{
+    public IReadOnlyList<SlotAddress> Addresses { get; init => field = value ?? []; } = Addresses ?? [];
+}
+
 /// <summary>Deletes removed services that have no task left.</summary>
 internal sealed record DeleteServices(IReadOnlyList<ServiceId> Ids) : Command
 {

@@ -21,9 +21,13 @@ internal static class Preflight
         {
             InitSwarm init => SwarmValidation.Check(init.Swarm),
             UpdateSwarm update => [.. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec)],
-            CreateService create => SingleService(state, create.Spec, null),
+            CreateService create =>
+                [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
             UpdateService { Rollback: false } update =>
-                SingleService(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
+            [
+                .. SingleService(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
+                .. FixedAddressAdmission.Check(state, update, update.Id, update.Spec),
+            ],
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Tables;
 
@@ -14,6 +15,9 @@ internal sealed record ServiceEndpoints
     /// <summary>Includes those of services that are being removed.</summary>
     internal BTreeMap<NetworkId, NumberSet> VirtualAddresses { get; private init; } = BTreeMap<NetworkId, NumberSet>.Empty;
 
+    /// <summary>The stable and the fixed addresses of slots, also while no task has them, unless their service is being removed.</summary>
+    internal BTreeMap<NetworkId, NumberSet> Reserved { get; private init; } = BTreeMap<NetworkId, NumberSet>.Empty;
+
     /// <summary>By protocol: the ports of the dynamic range that services have or ask for, unless they are being removed.</summary>
     internal BTreeMap<string, NumberSet> DynamicPorts { get; private init; } = BTreeMap<string, NumberSet>.Empty;
 
@@ -24,13 +28,22 @@ internal sealed record ServiceEndpoints
     {
         var (id, before, after) = change;
         if (ReferenceEquals(before?.Endpoint, after?.Endpoint) && ReferenceEquals(before?.Spec.EndpointSpec, after?.Spec.EndpointSpec)
-            && before?.PendingDelete == after?.PendingDelete)
+            && before?.PendingDelete == after?.PendingDelete && ReferenceEquals(before?.SlotAddresses, after?.SlotAddresses)
+            && ReferenceEquals(before?.Spec.TaskTemplate, after?.Spec.TaskTemplate))
             return this;
         var awaiting = after is { PendingDelete: false } && !HasAllPorts(after)
             ? AwaitingPorts.SetItem(id, true)
             : AwaitingPorts.Remove(id);
         return Count(before, -1).Count(after, 1) with { AwaitingPorts = awaiting };
     }
+
+    /// <summary>The service's part of <see cref="Reserved"/>.</summary>
+    internal static IEnumerable<(NetworkId Network, uint Address)> ReservedBy(Service service) => service.PendingDelete ? [] :
+        from entry in (service.SlotAddresses ?? []).Select(a => (Network: a.NetworkId, Text: (string?)a.Addr))
+            .Concat(service.Spec.TaskTemplate.Networks.Select(n => (Network: new NetworkId(n.Target), Text: KeptAddresses.Fixed(n))))
+        let address = Ipv4Subnet.ParseHostAddress(entry.Text)
+        where address is not null
+        select (entry.Network, address.Value);
 
     private static bool HasAllPorts(Service service)
     {
@@ -66,6 +79,7 @@ internal sealed record ServiceEndpoints
                 ports = Count(ports, port.Protocol, (uint)port.PublishedPort, sign);
         }
 
-        return this with { VirtualAddresses = addresses, DynamicPorts = ports };
+        var reserved = ReservedBy(service).Aggregate(Reserved, (sets, entry) => Count(sets, entry.Network, entry.Address, sign));
+        return this with { VirtualAddresses = addresses, DynamicPorts = ports, Reserved = reserved };
     }
 }

@@ -248,6 +248,25 @@ public static class ClusterCapabilities
                 && TaskTemplates.TextsOf(container).Any(found => !TaskPlaceholders.AreAllPlain(found.Text)),
         });
 
+    /// <summary>Older workers may stay in the cluster: the scheduler gives them no task that has the check.</summary>
+    public static ClusterCapability ReadinessChecks { get; } = Add(new("a readiness check", Release11, Managers)
+    {
+        IsUsedBy = spec => Extension(spec).Readiness is not null,
+        StoredMembers = ["Orch.Readiness", "Status.NotReady", "ServiceStatus.NotReadyTasks"],
+    });
+
+    /// <summary>The leader gives a slot's next task the same addresses. Workers of every release can run such tasks.</summary>
+    public static ClusterCapability SlotAddresses { get; } = Add(new("an address that stays with a slot", Release11, Managers)
+    {
+        IsUsedBy = KeptAddresses.AreStable,
+        StoredMembers = ["Orch.StableAddresses", "Service.SlotAddresses", "(kind=service-slot-addresses)"],
+    });
+
+    public static ClusterCapability OomKills { get; } = Add(new("a task's processes that were killed for memory", Release11, Managers)
+    {
+        StoredMembers = ["Status.OomKills"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

@@ -31,6 +31,8 @@ public static class ServiceSpecValidation
         Rollout(found, spec.UpdateConfig, "UpdateConfig");
         Rollout(found, spec.RollbackConfig, "RollbackConfig");
         CanaryValidation.Check(found, spec);
+        ReadinessValidation.Check(found, spec);
+        StableAddressValidation.Check(found, spec);
         Endpoint(found, spec);
         found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",
             $"the label {DeregistrationDelay.Label} must be a duration of at most {DeregistrationDelay.Max.Minutes}m, such as 20s");
@@ -107,7 +109,9 @@ public static class ServiceSpecValidation
         foreach (var network in task.Networks)
         {
             found.When(network.Target.Length == 0, "TaskTemplate.Networks", "a network attachment needs the network's name or id");
-            found.Unsupported(network.DriverOpts.Count > 0, "TaskTemplate.Networks.DriverOpts", "driver options of an attachment");
+            found.Unsupported(
+                network.DriverOpts.Keys.Any(option => option != KeptAddresses.FixedOption), "TaskTemplate.Networks.DriverOpts",
+                "driver options of an attachment");
             found.Add(ResolverValidation.Check("TaskTemplate.Networks.Aliases", network.Aliases));
         }
     }

@@ -219,7 +219,8 @@ internal sealed class ContainerTaskExecutor(
             return new TaskExit
             {
                 Container = Status(ended)!,
-                OutOfMemory = ended.State.OomKilled,
+                OutOfMemory = ended.State.EndedByOomKill,
+                OomKills = int.CreateSaturating(ended.State.OomKills),
                 Unknown = ended.State.ExitUnknown ? ended.State.Error : null,
             };
         }
@@ -236,7 +237,25 @@ internal sealed class ContainerTaskExecutor(
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
-            yield return Health(container.State.Health);
+            yield return Health(container.State.Health) with { OomKills = int.CreateSaturating(container.State.OomKills) };
+    }
+
+    public async Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop)
+    {
+        if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not { IsRunning: true } found)
+            return null;
+        if (found.State.Paused)
+            return new("the container is paused");
+        if (HealthCheck.From(found.Container.Config with { Healthcheck = check }) is not { } asked)
+            return new("the readiness check has no command");
+        try
+        {
+            return new(HealthPlan.FailureOutput(await containers.Execs.ProbeAsync(found.Id, asked, stop), "the readiness check"));
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+        {
+            return new(e.Message); // a check that cannot run has failed: the container may have removed its own user
+        }
     }
 
     public async Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) =>

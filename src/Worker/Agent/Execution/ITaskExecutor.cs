@@ -61,6 +61,9 @@ internal interface ITaskExecutor
     /// <summary>Yields the container's health now and at each change; ends when the container is gone.</summary>
     IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, CancellationToken stop);
 
+    /// <summary>Runs a readiness check in the task's container once; null when the container does not run.</summary>
+    Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop);
+
     /// <summary>
     /// The ports on which the task's program can be reached from outside its container; null when the container does not run.
     /// </summary>
@@ -109,7 +112,12 @@ internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, Da
 internal sealed record TaskExit
 {
     public required TaskContainerStatus Container { get; init; }
+
+    /// <summary>A kill for memory has ended the container.</summary>
     public bool OutOfMemory { get; init; }
+
+    /// <summary>The number of its processes that were killed for memory, also long before.</summary>
+    public int OomKills { get; init; }
 
     /// <summary>The reason why the exit code is not known, for example because the container was removed; null when it is known.</summary>
     public string? Unknown { get; init; }
@@ -130,7 +138,14 @@ internal enum HealthState
 internal sealed record TaskHealth(HealthState State, string? FailureOutput)
 {
     internal static TaskHealth Unchecked { get; } = new(HealthState.Unchecked, null);
+
+    /// <summary>The number of its processes that the kernel has killed for memory.</summary>
+    internal int OomKills { get; init; }
 }
+
+/// <summary>The result of one run of a readiness check.</summary>
+/// <param name="FailureOutput">Null if it passed.</param>
+internal sealed record ProbeResult(string? FailureOutput);
 
 /// <summary>A task cannot go on; the message is the error that <c>service ps</c> shows.</summary>
 internal sealed class TaskFailedException(string message, Exception? inner = null) : Exception(message, inner)

@@ -21,6 +21,7 @@ internal static class TaskOutcome
                 : failed ? $"task: non-zero exit ({code})"
                 : null,
             ContainerStatus = exit.Container,
+            OomKills = exit.OomKills,
         };
     }
 

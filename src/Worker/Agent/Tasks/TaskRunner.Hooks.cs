@@ -49,7 +49,7 @@ internal sealed partial class TaskRunner
             failure = $"post_start hooks: {e.Message}";
         }
 
-        await inbox.SendAsync(new Message { Hooks = new HooksResult(failure) }, stop);
+        await inbox.SendAsync(new() { Hooks = new HooksResult(failure) }, stop);
     }
 
     private async Task<bool> HasEndedAsync(CancellationToken stop)
@@ -119,7 +119,4 @@ internal sealed partial class TaskRunner
             }
         }
     }
-
-    /// <param name="Failure">Null when all hooks succeeded.</param>
-    private sealed record HooksResult(string? Failure);
 }

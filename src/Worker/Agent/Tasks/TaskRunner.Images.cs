@@ -44,7 +44,7 @@ internal sealed partial class TaskRunner
         }
 
         async ValueTask NotifyAsync(ImageWait? wait) =>
-            await inbox.SendAsync(new Message { Image = new(wait) }, ends.Token);
+            await inbox.SendAsync(new() { Image = new(wait) }, ends.Token);
     }
 
     private async Task PrepareAsync(CancellationToken stop)
@@ -67,7 +67,4 @@ internal sealed partial class TaskRunner
 
     /// <summary>A separate method, so that its await resumes in the loop's context, which the simulation needs.</summary>
     private async Task NextMessageAsync(CancellationToken stop) => await inbox.Reader.WaitToReadAsync(stop);
-
-    /// <param name="Wait">Null: the download is in progress.</param>
-    private sealed record PullStatus(ImageWait? Wait);
 }

@@ -18,7 +18,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     /// <summary>
     /// Large: one step may take as long as a pull or a grace period, and a full inbox would hold up the node's other tasks.
     /// </summary>
-    private readonly Mailbox<Message> inbox = new(4096, OverflowPolicy.Wait);
+    private readonly Mailbox<TaskMessage> inbox = new(4096, OverflowPolicy.Wait);
     private TaskAssignment assignment = first;
     private ServiceTaskStatus status = first.Task.Status;
     private TaskState desired = first.Task.DesiredState;
@@ -26,6 +26,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private Task? watch;
     private TaskExit? pendingExit;
     private TaskHealth health = TaskHealth.Unchecked;
+    private ReadinessVerdict readiness = ReadinessVerdict.From(first.Task);
     private ReadinessProbe? listening;
     private string? listenWait;
     private IReadOnlyList<string> listens = first.Task.Status.Listens;
@@ -43,10 +44,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
 
     /// <param name="drainFirst">The task got new connections until a moment ago.</param>
     internal ValueTask<bool> AssignAsync(TaskAssignment task, bool drainFirst, CancellationToken stop) =>
-        inbox.SendAsync(new Message { Assigned = task, DrainFirst = drainFirst }, stop);
+        inbox.SendAsync(new() { Assigned = task, DrainFirst = drainFirst }, stop);
 
     /// <summary>Removes the task's container, because the manager has forgotten the task.</summary>
-    internal ValueTask<bool> RemoveAsync(CancellationToken stop) => inbox.SendAsync(new Message { Removed = true }, stop);
+    internal ValueTask<bool> RemoveAsync(CancellationToken stop) => inbox.SendAsync(new() { Removed = true }, stop);
 
     /// <summary>
     /// Runs until the task is removed from this node, or until cancelled; the container keeps running after a cancellation.
@@ -67,10 +68,12 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 pendingExit = null;
                 var work = TaskStep.Next(
                     desired, status.State,
-                    new ObservedContainer(started, watch is not null, health.State, hookState, Listens: listening is null));
+                    new ObservedContainer(started, watch is not null, health.State, hookState, listening is null, readiness.IsReady));
                 if (work == TaskAction.None)
                 {
                     await ReportNotReadyAsync(stop);
+                    if (health.OomKills > status.OomKills && !status.State.IsTerminal())
+                        await ReportAsync(status with { OomKills = health.OomKills }, stop);
                     if (status.State == TaskState.Running && (!listens.SequenceEqual(status.Listens) || mismatch != status.PortMismatch))
                         await ReportAsync(status with { Listens = listens, PortMismatch = mismatch }, stop);
                     if (status.State == TaskState.Running)
@@ -133,7 +136,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                     status = status with { PortStatus = start.ChosenPorts };
                     health = await HealthAsync(stop);
                     hookState = TaskHookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
-                    listening = health.State == HealthState.Unchecked
+                    listening = health.State == HealthState.Unchecked && readiness.IsReady // else its readiness check decides
                         ? await ReadinessProbe.BeginAsync(services, assignment, start.At, stop)
                         : null;
                     if (listening is null || hookState != HookState.Done)
@@ -148,7 +151,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 }, stop);
                 break;
             case TaskAction.Watch:
-                watch = Task.WhenAll(WatchAsync(stop), WatchHealthAsync(stop), WatchListeningAsync(stop));
+                watch = Task.WhenAll(WatchAsync(stop), WatchHealthAsync(stop), WatchListeningAsync(stop), ReadinessCheckMonitor.WatchAsync(
+                    services, assignment, readiness, now => inbox.SendAsync(new() { Readiness = now }, stop).AsTask(), stop));
                 break;
             case TaskAction.BeginHooks:
                 BeginHooks(stop);
@@ -181,7 +185,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private ValueTask<bool> ReportStartAsync(TaskContainerStatus? container, CancellationToken stop)
     {
         var runs = hookState == HookState.Done && health.State is HealthState.Unchecked or HealthState.Healthy && listening is null
-            && ReadinessPlan.ChangedTargets(assignment.Task, services.Endpoints()).IsEmpty;
+            && readiness.IsReady && ReadinessPlan.ChangedTargets(assignment.Task, services.Endpoints()).IsEmpty;
         var next = runs
             ? Status(TaskState.Running, "started")
             : Status(TaskState.Starting, hookState == HookState.Done ? "starting" : "running post_start hooks");
@@ -236,6 +240,13 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private async Task ReportNotReadyAsync(CancellationToken stop)
     {
         var now = services.Time.GetUtcNow();
+        if (status.State is TaskState.Starting or TaskState.Running && (readiness.Reason is not null || status.NotReady))
+        {
+            if (status.Err != readiness.Reason)
+                await ReportAsync(status.State, status.Message ?? "", stop);
+            return;
+        }
+
         if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait) is not { } waitReason
             || status.Err == waitReason
             || (status.Err is not null && now - notReadyReportedAt < NotReadyReportInterval))
@@ -257,8 +268,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         {
             await foreach (var now in services.Executor.WatchHealthAsync(assignment, stop))
             {
-                if (now.State != HealthState.Unchecked)
-                    await inbox.SendAsync(new Message { Health = now }, stop);
+                if (now != TaskHealth.Unchecked)
+                    await inbox.SendAsync(new() { Health = now }, stop);
             }
         }, stop);
     }
@@ -274,7 +285,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         Task PassOnAsync(string operation, IAsyncEnumerable<ReadinessUpdate> source) => services.Work.UntilDoneAsync(operation, async () =>
         {
             await foreach (var update in source)
-                await inbox.SendAsync(new Message { Listening = update }, stop);
+                await inbox.SendAsync(new() { Listening = update }, stop);
         }, stop);
     }
 
@@ -300,7 +311,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private Task WatchPortsAsync(CancellationToken stop) => services.Work.UntilDoneAsync(
         $"comparing the ports of task {Id}",
         () => PortMonitor.WatchAsync(
-            services, assignment, mismatch, now => inbox.SendAsync(new Message { Scanned = true, Mismatch = now }, stop).AsTask(), stop),
+            services, assignment, mismatch, now => inbox.SendAsync(new() { Scanned = true, Mismatch = now }, stop).AsTask(), stop),
         stop);
 
     private async Task WatchAsync(CancellationToken stop)
@@ -308,7 +319,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         await services.Work.UntilDoneAsync($"waiting for the end of task {Id}", async () =>
         {
             var exit = await services.Executor.WaitAsync(assignment, stop);
-            await inbox.SendAsync(new Message { Exit = exit }, stop);
+            await inbox.SendAsync(new() { Exit = exit }, stop);
         }, stop);
     }
 
@@ -329,6 +340,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 desired = TaskState.Remove;
             if (message.Health is { } now)
                 health = now;
+            readiness = message.Readiness ?? readiness;
             if (message.Exit is { } exit)
                 pendingExit = exit;
             if (message.Listening is { } update)
@@ -350,6 +362,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         State = state,
         Message = message,
         ContainerStatus = status.ContainerStatus,
+        Err = state is TaskState.Starting or TaskState.Running ? readiness.Reason : null,
+        NotReady = state is TaskState.Starting or TaskState.Running && readiness.Reason is not null,
+        OomKills = Math.Max(status.OomKills, health.OomKills),
         RunsHooks = state == TaskState.Starting && hookState != HookState.Done,
         AwaitsListener = state == TaskState.Starting && hookState == HookState.Done && listening is not null,
         Listens = listens,
@@ -377,18 +392,4 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     }
 
     private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = status, DesiredState = desired } };
-
-    private sealed record Message
-    {
-        public TaskAssignment? Assigned { get; init; }
-        public bool DrainFirst { get; init; }
-        public bool Removed { get; init; }
-        public TaskExit? Exit { get; init; }
-        public TaskHealth? Health { get; init; }
-        public HooksResult? Hooks { get; init; }
-        public bool Scanned { get; init; }
-        public PortMismatch? Mismatch { get; init; }
-        public PullStatus? Image { get; init; }
-        public ReadinessUpdate? Listening { get; init; }
-    }
 }

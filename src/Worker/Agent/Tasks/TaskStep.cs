@@ -51,8 +51,9 @@ internal enum TaskAction
 /// <param name="Watched">The runner watches for the container's end and changes of its health.</param>
 /// <param name="Hooks">The progress of its <c>post_start</c> hooks.</param>
 /// <param name="Listens">Its program listens, so clients are not refused.</param>
+/// <param name="Ready">Its readiness check passes, or it has none.</param>
 internal readonly record struct ObservedContainer(
-    bool Started, bool Watched, HealthState Health, HookState Hooks = HookState.Done, bool Listens = true);
+    bool Started, bool Watched, HealthState Health, HookState Hooks = HookState.Done, bool Listens = true, bool Ready = true);
 
 /// <summary>Decides a task's next step from its desired and its observed state.</summary>
 internal static class TaskStep
@@ -80,6 +81,7 @@ internal static class TaskStep
                 HookState.Failed => TaskAction.Fail,
                 _ => TaskAction.None,
             },
+            TaskState.Starting when !seen.Ready => TaskAction.None,
             TaskState.Starting when seen.Health == HealthState.Healthy || seen is { Health: HealthState.Unchecked, Listens: true } =>
                 TaskAction.Run,
             TaskState.Starting or TaskState.Running => TaskAction.None,

@@ -4,6 +4,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers.Execs;
@@ -137,6 +138,14 @@ internal sealed class ExecService : IAsyncDisposable
         {
             exec.Release();
         }
+    }
+
+    /// <summary>Runs a check once, as a health check runs: it is not listed among the execs and makes no events.</summary>
+    /// <exception cref="ContainerNotFoundException">There is no such container.</exception>
+    internal async Task<HealthProbe> ProbeAsync(string container, HealthCheck check, CancellationToken stop)
+    {
+        var launch = await LaunchAsync(new Exec("", container, new() { Cmd = check.Command }), [], detached: false, stop);
+        return await new ProbeRunner(services.Runtime, services.Time).RunAsync(container, launch.Process, check.Timeout, stop);
     }
 
     /// <exception cref="ContainerConflictException">The program has ended, or nobody starts it.</exception>

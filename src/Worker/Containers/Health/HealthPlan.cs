@@ -46,18 +46,22 @@ internal static class HealthPlan
     };
 
     /// <summary>The output of the newest probe in one line; null when the probe succeeded.</summary>
-    internal static string? FailureOutput(ContainerHealth health)
+    internal static string? FailureOutput(ContainerHealth health) =>
+        health.Log.Count == 0 ? null : FailureOutput(health.Log[^1], "the health check");
+
+    /// <param name="check">The subject of the sentences that stand for an output.</param>
+    internal static string? FailureOutput(HealthProbe probe, string check)
     {
-        if (health.Log.Count == 0 || health.Log[^1] is not { ExitCode: not 0 } probe)
+        if (probe.ExitCode == 0)
             return null;
         var printed = string.Join(' ', probe.Output.Split(['\n', '\r', '\t', ' '], StringSplitOptions.RemoveEmptyEntries));
         if (printed.StartsWith("OCI runtime exec failed", StringComparison.Ordinal)
             && (printed.Contains("not found in $PATH", StringComparison.Ordinal) || printed.Contains("\": stat ", StringComparison.Ordinal))
             && printed.Split('"') is [var before, var program, ..] && before.EndsWith("exec: ", StringComparison.Ordinal))
-            printed = $"the health check needs {program}, which the image lacks";
+            printed = $"{check} needs {program}, which the image lacks";
         if (printed.Length > MaxFailureOutputLength)
             printed = printed[..MaxFailureOutputLength] + "…";
-        return printed.Length > 0 ? printed : $"the health check exited with {probe.ExitCode} and printed nothing";
+        return printed.Length > 0 ? printed : $"{check} exited with {probe.ExitCode} and printed nothing";
     }
 
     private const int MaxFailureOutputLength = 500;

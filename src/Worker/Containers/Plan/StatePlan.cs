@@ -7,6 +7,12 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>Computes a container's state after a start or an exit.</summary>
 internal static class StatePlan
 {
+    /// <summary>The exit code after SIGKILL, also of a shell or an init whose child got it.</summary>
+    private const int Killed = 137;
+
+    /// <summary>The time that a process may take to end after the kernel has killed it for memory.</summary>
+    private static readonly TimeSpan OomExitTime = TimeSpan.FromSeconds(5);
+
     /// <param name="restarts">How often the container was restarted since a user last started it.</param>
     /// <param name="health">Null when it has no health check.</param>
     internal static StoredState Started(StoredState before, StartedRun run, int restarts, ContainerHealth? health) => before with
@@ -17,6 +23,9 @@ internal static class StatePlan
         ExitCode = 0,
         Error = "",
         OomKilled = false,
+        OomKills = 0,
+        LastOomKillAt = null,
+        EndedByOomKill = false,
         ExitUnknown = false,
         StoppedByUser = false,
         StartedAt = run.Process.StartedAt,
@@ -49,9 +58,14 @@ internal static class StatePlan
         Paused = false,
         Pid = 0,
         ExitCode = exit.ExitCode,
-        OomKilled = exit.OomKilled,
+        OomKilled = exit.OomKilled || before.OomKilled,
+        OomKills = Math.Max(before.OomKills, OomKills(exit)),
+        EndedByOomKill = exit.ExitCode == Killed
+            && (OomKills(exit) > before.OomKills || exit.ExitedAt - before.LastOomKillAt < OomExitTime),
         ExitUnknown = exit.Unknown,
         Error = exit.Unknown ? "the exit code is unknown, because nothing saw the container end" : "",
         FinishedAt = exit.ExitedAt,
     };
+
+    private static long OomKills(ContainerExit exit) => Math.Max(exit.OomKills, exit.OomKilled ? 1 : 0);
 }

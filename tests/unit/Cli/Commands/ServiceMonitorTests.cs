@@ -152,6 +152,22 @@ public sealed class ServiceMonitorTests
         Assert.True(monitor.IsDone);
     }
 
+    [Theory]
+    [InlineData(TaskState.Starting, 0, 60)]
+    [InlineData(TaskState.Running, 120, 180)]
+    public void A_task_that_is_not_ready_a_minute_after_its_start_period_fails_the_deploy(TaskState state, int startPeriod, int limit)
+    {
+        var check = new HealthConfig { StartPeriod = TimeSpan.FromSeconds(startPeriod) };
+        var task = Running("a") with
+        {
+            Spec = new() { ContainerSpec = new() { Orch = new() { Readiness = check } } },
+            Status = new() { State = state, NotReady = true, Err = "not ready: no quorum" },
+        };
+        Assert.Equal("0/1 running, not ready: no quorum", At(0, task).Text);
+        Assert.Equal(ConvergenceState.Waiting, At(limit - 1, task).Outcome);
+        Assert.StartsWith("web.1: not ready: no quorum (for ", At(limit, task).Reason, StringComparison.Ordinal);
+    }
+
     private ServiceProgress At(double seconds, params ServiceTask[] tasks) =>
         monitor.Evaluate([service], tasks, TimeSpan.FromSeconds(seconds)).Single();
 

@@ -49,6 +49,19 @@ public sealed class ServiceUpdateCommandTests
     };
 
     [Fact]
+    public async Task Flags_set_a_readiness_check_and_addresses_and_keep_the_other_extensions()
+    {
+        var spec = await UpdateAsync(
+            "--readiness-cmd", "pg_isready", "--readiness-interval", "2s", "--readiness-retries", "1", "--addresses", "stable",
+            "--network-add", "name=front,ip=10.0.0.9");
+        var own = spec.TaskTemplate.ContainerSpec!.Orch!;
+        Assert.Equal(["CMD-SHELL", "pg_isready"], own.Readiness!.Test);
+        Assert.Equal((TimeSpan.FromSeconds(2), 1, true), (own.Readiness.Interval, own.Readiness.Retries, own.Privileged));
+        Assert.Equal((true, 1), (spec.Orch!.StableAddresses, spec.Orch.DependsOn.Count));
+        Assert.Equal("10.0.0.9", spec.TaskTemplate.Networks[^1].DriverOpts["orch.ipv4-address"]);
+    }
+
+    [Fact]
     public async Task Everything_that_is_removed_is_gone()
     {
         var spec = await UpdateAsync(

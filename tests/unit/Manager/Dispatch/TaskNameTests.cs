@@ -59,6 +59,23 @@ public sealed class TaskNameTests
     }
 
     [Fact]
+    public void A_task_that_is_no_longer_ready_loses_its_traffic_and_keeps_its_hostname_also_under_a_new_leader()
+    {
+        Create(2, "member-{{.Task.Slot}}");
+        scene.Obey();
+        Report(0, Running with { NotReady = true, Err = "not ready: no quorum" });
+        Assert.Equal([Addresses(1), Addresses(1), Addresses(1)], [Backends, Published, Resolve("tasks.db")!]);
+        Assert.Equal(Addresses(0), Resolve("member-1"));
+        var underNewLeader = new DispatchScene(scene)[3].Next()!.Endpoints!;
+        Assert.Equal(Addresses(1), underNewLeader.Ports.Single().Backends);
+        Assert.Equal(Addresses(0), underNewLeader.Names.Single(n => n.Name == "member-1").Addresses);
+        Report(1, Running with { NotReady = true, Err = "not ready: no quorum" });
+        Assert.Empty(Backends.Concat(Published));
+        Report(0, Running);
+        Assert.Equal([Addresses(0), Addresses(0)], [Backends, Published]);
+    }
+
+    [Fact]
     public void A_task_without_a_hostname_has_the_beginning_of_its_container_s_id()
     {
         Create(1);

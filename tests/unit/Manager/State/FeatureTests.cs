@@ -69,7 +69,8 @@ public sealed class FeatureTests
                 new PortConfig { TargetPort = 80, PublishedPort = 80, HostIp = "127.0.0.1" }) with { Mode = new() { Global = new() } });
         Run("0.1.0");
         scene.Settle();
-        Assert.Equal("no suitable node (an older release on 1 node, which lacks a feature that the service needs)",
+        Assert.Equal(
+            "no suitable node (an older release on 1 node, which lacks a feature that the service needs: a privileged service)",
             scene.Tasks.Single(t => t.Status.State == TaskState.Pending).Status.Err);
         int Ports(string node) => new DispatchScene(scene)[new NodeId(node)].Next()!.Endpoints!.Ports.Count;
         Assert.Equal((1, 0), (Ports("node-1"), Ports("node-2")));

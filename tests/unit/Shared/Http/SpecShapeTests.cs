@@ -8,12 +8,14 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 public sealed class SpecShapeTests
 {
     [Theory]
-    [InlineData("Service", typeof(Service), "PreviousSpec SpecVersion PendingDelete VolumeLocations UpdatesPaused FormerPorts")]
+    [InlineData("Service", typeof(Service),
+        "PreviousSpec SpecVersion PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),
         "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief Handover Penalties")]
-    [InlineData("TaskStatus", typeof(ServiceTaskStatus), "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor")]
+    [InlineData("TaskStatus", typeof(ServiceTaskStatus),
+        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey HeapLimitBytes")]

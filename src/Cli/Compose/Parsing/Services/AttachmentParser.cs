@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
@@ -56,7 +57,14 @@ internal static class AttachmentParser
         }
 
         map.Refuse("interface_name", "does not work yet");
-        var attachment = new ComposeAttachment(network.Key, network.At, map.Texts("aliases"), map.Labels("driver_opts"));
+        var options = map.Labels("driver_opts");
+
+        // Older releases ignored the key whatever its value, so the manager only warns of an address that the service cannot have.
+        if (map.Take("ipv4_address") is ScalarNode { IsNull: false, Text.Length: > 0 } address)
+            options[KeptAddresses.FixedOption] = address.Text;
+        else if (map.Take("ipv4_address") is not null)
+            body.Problems.Ignore("ipv4_address");
+        var attachment = new ComposeAttachment(network.Key, network.At, map.Texts("aliases"), options);
         map.Close();
         return attachment;
     }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
-/// <summary>Parses the key <c>healthcheck</c>.</summary>
+/// <summary>Parses the key <c>healthcheck</c>, and <c>x-orch.readiness</c>, which has the same keys.</summary>
 internal static class HealthCheckParser
 {
     internal static HealthConfig? Read(MapReader body)
@@ -12,18 +12,8 @@ internal static class HealthCheckParser
         if (body.Map("healthcheck") is not { } map)
             return null;
         var disable = map.Flag("disable") ?? false;
-        var test = Test(map);
-        var check = new HealthConfig
-        {
-            Test = test,
-            Interval = map.Duration("interval") ?? TimeSpan.Zero,
-            Timeout = map.Duration("timeout") ?? TimeSpan.Zero,
-            StartPeriod = map.Duration("start_period") ?? TimeSpan.Zero,
-            StartInterval = map.Duration("start_interval") ?? TimeSpan.Zero,
-            Retries = (int)Math.Min(map.Count("retries") ?? 0, int.MaxValue),
-        };
-        map.Close();
-        if (disable && test.Count > 0)
+        var check = Settings(map);
+        if (disable && check.Test.Count > 0)
             map.Problems.Add(map.LocationOf("disable")!.Value, $"{map.Subject}: test and disable can't be set at the same time");
         if (disable)
             return new HealthConfig { Test = ["NONE"] };
@@ -31,6 +21,31 @@ internal static class HealthCheckParser
             return null;
         foreach (var problem in HealthValidation.Check(check, ""))
             map.Problems.Add(map.At, $"{map.Subject}: {problem.Message}");
+        return check;
+    }
+
+    /// <summary>Null if it is disabled, as an override file may do. The checks of the service's spec report its other mistakes.</summary>
+    internal static HealthConfig? ReadReadiness(MapReader extension)
+    {
+        if (extension.Map("readiness") is not { } map)
+            return null;
+        var disable = map.Flag("disable") ?? false;
+        var check = Settings(map);
+        return disable || check.Test is ["NONE", ..] || map.IsRefused("test") ? null : check;
+    }
+
+    private static HealthConfig Settings(MapReader map)
+    {
+        var check = new HealthConfig
+        {
+            Test = Test(map),
+            Interval = map.Duration("interval") ?? TimeSpan.Zero,
+            Timeout = map.Duration("timeout") ?? TimeSpan.Zero,
+            StartPeriod = map.Duration("start_period") ?? TimeSpan.Zero,
+            StartInterval = map.Duration("start_interval") ?? TimeSpan.Zero,
+            Retries = (int)Math.Min(map.Count("retries") ?? 0, int.MaxValue),
+        };
+        map.Close();
         return check;
     }
 

@@ -36,6 +36,20 @@ public sealed class StatePlanTests
         Assert.Equal(Now, again.FinishedAt);
     }
 
+    [Theory]
+    [InlineData(137, 2, 600, true)] // a kill that was not recorded yet
+    [InlineData(137, 1, 1, true)] // the main process took a second to end
+    [InlineData(137, 1, 600, false)]
+    [InlineData(3, 1, 1, false)]
+    [InlineData(0, 2, 600, false)]
+    public void Only_a_kill_just_before_an_exit_by_SIGKILL_is_blamed_for_it(int code, long kills, int secondsAfterFirstKill, bool isBlamed)
+    {
+        var before = new StoredState { OomKilled = true, OomKills = 1, LastOomKillAt = Now.AddSeconds(-secondsAfterFirstKill) };
+        var exit = new ContainerExit { Id = "c1", Pid = 42, ExitCode = code, ExitedAt = Now, OomKilled = true, OomKills = kills };
+        var ended = StatePlan.Ended(before, exit, restarts: false);
+        Assert.Equal((isBlamed, true, kills), (ended.EndedByOomKill, ended.OomKilled, ended.OomKills));
+    }
+
     [Fact]
     public void An_exit_that_nothing_saw_says_so()
     {

@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Allocation;
+
+/// <summary>
+/// Gives a slot's next task the addresses that the slot keeps. A stable address is the one that the slot's task has when the setting
+/// begins. The service records it, so it stays reserved while no task has it, until the slot is removed or has left the network.
+/// </summary>
+internal static class SlotAddressPlan
+{
+    /// <summary>Records the stable addresses of new slots, and releases the others.</summary>
+    /// <param name="services">Services that are not being removed, in any order.</param>
+    internal static Decision Plan(ClusterState state, IReadOnlyList<Service> services, DateTimeOffset now) => new(
+    [
+        .. services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id)
+            .Select(s => new SetSlotAddresses(s.Id, Wanted(state, s)) { At = now }),
+    ]);
+
+    internal static bool IsSettled(ClusterState state, Service service) =>
+        Wanted(state, service).SequenceEqual(service.SlotAddresses ?? []);
+
+    /// <summary>The address that the slot keeps on the network, or why the task cannot have it yet. Null: any free one will do.</summary>
+    internal static (string? Address, string? Problem)? Choose(
+        ClusterState state, ServiceTask task, NetworkAttachmentConfig attachment, Network network, AddressPools pools)
+    {
+        var named = KeptAddresses.Fixed(attachment);
+        if ((named ?? FindStable(state, task, network.Id)) is not { } text)
+            return null;
+        var pool = pools.For(network);
+        if (Ipv4Subnet.ParseHostAddress(text) is not { } address
+            || pool.Subnets.Where(s => s.Contains(address)).ToList() is not [var subnet, ..])
+            return named is null ? null : (null, $"address {text} is outside the subnet of network {network.Name}");
+        var own = state.Tasks.InSlot(task.ServiceId, SlotId.For(task))
+            .RemoveAll(t => t.IsGone || !SharedAddresses.Has(t, network.Id, address));
+        var inTheWay = own.FirstOrDefault(other => WouldRunBeside(state, task, other));
+
+        // The task was created to start beside the old one before the addresses became stable. Each would wait for the other.
+        if (named is null && inTheWay is { IsLive: true })
+            return null;
+        if (inTheWay is null && pool.IsHeldOnlyBy(address, own.Length))
+            return (string.Create(CultureInfo.InvariantCulture, $"{Ipv4Subnet.Format(address)}/{subnet.PrefixLength}"), null);
+        var holder = AddressHolders.Find(state, network, address)
+            .FirstOrDefault(h => h.Task is { } other ? other.Id == inTheWay?.Id || !own.Contains(other) : h.Service is null);
+        return (null, $"address {Ipv4Subnet.Format(address)} of network {network.Name} is in use by {holder?.Name ?? "another task"}");
+    }
+
+    /// <summary>A prepared task is started later, by the rules of its slot. A task on a node that is down is not waited for.</summary>
+    private static bool WouldRunBeside(ClusterState state, ServiceTask task, ServiceTask other) => other.IsLive
+        ? SharedAddresses.IsMeantToRun(other) && !task.AwaitsHandover
+        : task.DesiredState == TaskState.Running && state.Nodes.GetValueOrDefault(other.NodeId) is { Status.State: not NodeState.Down };
+
+    private static string? FindStable(ClusterState state, ServiceTask task, NetworkId network)
+    {
+        if (!state.Services.TryGetValue(task.ServiceId, out var service) || !KeptAddresses.AreStable(service.Spec))
+            return null;
+        var slot = SlotId.For(task);
+        return service.SlotAddresses?.FirstOrDefault(a => SlotOf(a) == slot && a.NetworkId == network)?.Addr
+            ?? FindPresent(state.Tasks.InSlot(service.Id, slot), network);
+    }
+
+    /// <summary>The address of the task that stands for the slot: its newest live one, or else one that is still stopping.</summary>
+    private static string? FindPresent(ImmutableArray<ServiceTask> slot, NetworkId network) =>
+        slot.Where(t => !t.IsGone && t.DesiredState < TaskState.Remove).OrderBy(t => t.IsLive)
+            .SelectMany(t => t.NetworksAttachments.Where(a => a.NetworkId == network)).SelectMany(a => a.Addresses).LastOrDefault();
+
+    private static List<SlotAddress> Wanted(ClusterState state, Service service)
+    {
+        if (!KeptAddresses.AreStable(service.Spec))
+            return [];
+
+        // During an update the service may still have tasks on a network that its spec has left.
+        var (index, attachments) = (state.Tasks.IndexFor(service.Id), service.Spec.TaskTemplate.Networks);
+        var networks = attachments.Select(n => new NetworkId(n.Target)).Union(index.ByNetwork.Keys)
+            .Except(attachments.Where(n => KeptAddresses.Fixed(n) is not null).Select(n => new NetworkId(n.Target))).Order()
+            .Select(id => state.Networks.GetValueOrDefault(id)).OfType<Network>().Where(n => !n.Ingress).ToList();
+        var recorded = (service.SlotAddresses ?? []).ToLookup(a => (SlotOf(a), a.NetworkId), a => a.Addr);
+        return
+        [
+            .. from slot in index.Slots
+               where ServiceTasks.IsHeld(slot.Value) && (slot.Key.Number > 0 || state.Nodes.ContainsKey(slot.Key.Node))
+               from network in networks
+               let address = recorded[(slot.Key, network.Id)].FirstOrDefault(text => IsOn(network, text))
+                   ?? FindPresent(slot.Value, network.Id)
+               where address is not null
+               select new SlotAddress
+               {
+                   Slot = slot.Key.Number, NodeId = slot.Key.Number > 0 ? null : slot.Key.Node, NetworkId = network.Id, Addr = address,
+               },
+        ];
+    }
+
+    /// <summary>A network without containers can move to another range.</summary>
+    private static bool IsOn(Network network, string address) =>
+        network.Ipam.Config.Any(config => Ipv4Subnet.Parse(config.Subnet) == Ipv4Subnet.FromHostAddress(address));
+
+    private static SlotId SlotOf(SlotAddress address) => new(address.Slot, address.NodeId ?? default);
+}

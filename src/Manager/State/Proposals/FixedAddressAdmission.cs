@@ -1,0 +1,107 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Proposals;
+
+/// <summary>
+/// Decides whether a service can have the fixed addresses that it names. It reads the state after the command, which has the networks of
+/// a new stack. If Apply refuses the command, that refusal comes first.
+/// </summary>
+internal static class FixedAddressAdmission
+{
+    /// <summary>For a command that creates or updates this service.</summary>
+    internal static IReadOnlyList<Problem> Check(ClusterState state, Command command, ServiceId id, ServiceSpec spec)
+    {
+        if (!(KeptAddresses.HasFixed(spec.TaskTemplate) || spec.Networks.Any(n => KeptAddresses.Fixed(n) is not null))
+            || CommandApplier.DryRun(state, command) is not { Outcome.Refusal: null, State: var after })
+            return [];
+        return [.. FindProblems(state, after, after.Services[id], []).Select(
+            found => new Problem("TaskTemplate.Networks", $"{found.Subject} cannot be used: {found.Reason}"))];
+    }
+
+    /// <summary>
+    /// Removes the addresses that the stack's services cannot have, and adds a warning for each. Older releases deployed such files.
+    /// </summary>
+    internal static DeployStack RemoveUnusable(ClusterState state, DeployStack deploy, List<string> warnings)
+    {
+        if (!deploy.Spec.Services.Any(s => KeptAddresses.HasFixed(s.TaskTemplate))
+            || CommandApplier.DryRun(state, deploy) is not { Outcome.Refusal: null, State: var after })
+            return deploy;
+        var (services, removed) = (deploy.Spec.Services.ToArray(), new HashSet<(ServiceId, NetworkId)>());
+
+        // Of two services that ask for one address, the first one gets it.
+        for (var i = services.Length - 1; i >= 0; i--)
+        {
+            var service = after.ServiceIndex.Named(services[i].Name)!;
+            foreach (var (network, subject, reason) in FindProblems(state, after, service, removed))
+            {
+                warnings.Add($"{service.Spec.Name}: {subject} is ignored: {reason}");
+                removed.Add((service.Id, network.Id));
+                services[i] = Without(services[i], network);
+            }
+        }
+
+        return deploy with { Spec = deploy.Spec with { Services = services } };
+    }
+
+    /// <param name="removed">The requests that were given up, which hold no address.</param>
+    private static IEnumerable<(Network Network, string Subject, string Reason)> FindProblems(
+        ClusterState before, ClusterState after, Service service, HashSet<(ServiceId, NetworkId)> removed)
+    {
+        var stored = before.Services.GetValueOrDefault(service.Id)?.Spec.TaskTemplate.Networks ?? [];
+        foreach (var attachment in service.Spec.TaskTemplate.Networks)
+        {
+            if (KeptAddresses.Fixed(attachment) is not { } text)
+                continue;
+            var network = after.Networks.GetValueOrDefault(new(attachment.Target)) ?? PredefinedNetworks.Find(attachment.Target)!;
+            var isNew = !stored.Any(n => n.Target == attachment.Target && KeptAddresses.Fixed(n) == text);
+            if ((OfService(before, service.Spec) ?? (isNew ? OfAddress(after, service.Id, network, text, removed) : null)) is { } reason)
+                yield return (network, $"ipv4_address {text} on network {network.Name}", reason);
+        }
+    }
+
+    private static string? OfService(ClusterState state, ServiceSpec spec) => spec switch
+    {
+        { Mode.Replicated: null } => "it needs a replicated service with one replica",
+        { Mode.Replicated.Replicas: > 1 and var replicas } =>
+            $"{replicas} replicas cannot share one address. With \"x-orch: {{addresses: stable}}\" each keeps one of its own",
+        _ when KeptAddresses.FindStartFirst(spec) is not null => "the order start-first would run two tasks with one address",
+        _ => ClusterCapabilities.SlotAddresses.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..] ? outdated.Message : null,
+    };
+
+    private static string? OfAddress(
+        ClusterState state, ServiceId service, Network network, string text, HashSet<(ServiceId, NetworkId)> removed)
+    {
+        if (Ipv4Subnet.ParseAddress(text) is not { } address)
+            return "it is not an IPv4 address";
+        if (!state.Networks.ContainsKey(network.Id))
+            return "each host gives out the addresses of that network itself";
+        var subnets = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>().ToList();
+        if (!subnets.Exists(subnet => subnet.Contains(address)))
+        {
+            return subnets.Count == 0
+                ? "the network states no subnet"
+                : $"it is outside the network's subnet {string.Join(" and ", subnets)}";
+        }
+
+        return AddressHolders.Find(state, network, address).FirstOrDefault(h => !h.IsLeaving && h.Service != service
+            && !(h is { Task: null, Service: { } other } && removed.Contains((other, network.Id)))) is { } holder
+            ? $"it is in use by {holder.Name}"
+            : null;
+    }
+
+    private static ServiceSpec Without(ServiceSpec spec, Network network) => spec with
+    {
+        TaskTemplate = spec.TaskTemplate with
+        {
+            Networks = [.. spec.TaskTemplate.Networks.Select(n => n.Target != network.Name && n.Target != network.Id.Value ? n : n with
+            {
+                DriverOpts = n.DriverOpts.Where(o => o.Key != KeptAddresses.FixedOption).ToDictionary(StringComparer.Ordinal),
+            })],
+        },
+    };
+}
