@@ -60,12 +60,14 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     {
         var (wanted, name) = (await request.StrictBodyAsync<VolumeRestoreRequest>(), request.Argument("name"));
         var snapshot = wanted.Snapshot is { Length: > 0 } given ? given : "latest";
-        var problems = (wanted.From is { } from ? BackupPolicyValidation.Check(from) : []).Select(p => p with { Where = $"From.{p.Where}" }).ToList();
+        var problems = (wanted.From is { } from ? BackupPolicyValidation.Check(from) : [])
+            .Select(p => p with { Where = $"From.{p.Where}" }).ToList();
         if (snapshot != "latest" && (snapshot.Length > 64 || !snapshot.All(char.IsAsciiHexDigitLower)))
             problems.Add(new("Snapshot", "expected \"latest\", or an id from \"orch volume snapshots\""));
         if (name.Length is < 2 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
             || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-'))
-            problems.Add(new("name", "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit"));
+            problems.Add(new("name",
+                "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit"));
         Require(problems);
         var node = wanted.Node is { Length: > 0 } reference ? ClusterLookup.Node(access.State, reference).Id : default(NodeId?);
         await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, node, wanted.From) { At = access.Now });

@@ -31,7 +31,8 @@ internal static class VolumeAssignments
         // Secrets seldom change, so this pass over the volumes needs no index.
         var secrets = after.Secrets.ChangesSince(before.Secrets).Select(change => (change.After ?? change.Before)!.Spec.Name).ToHashSet();
         var withSecrets = secrets.Count == 0 ? [] : after.Volumes.Values
-            .Where(volume => volume.Policy.Backup is { } backup && (secrets.Contains(backup.Password) || secrets.Contains(backup.Env ?? "")));
+            .Where(volume =>
+                volume.Policy.Backup is { } backup && (secrets.Contains(backup.Password) || secrets.Contains(backup.Env ?? "")));
         return edited.Concat(readdressed).Concat(withSecrets.Select(volume => volume.Primary));
     }
 

@@ -33,7 +33,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
     {
         try
         {
-            if (Select(cluster.Current, report.NodeId, report.Volumes) is [_, ..] due && await writer.WriteAsync(due, stop) is [var faulty, ..])
+            if (Select(cluster.Current, report.NodeId, report.Volumes) is [_, ..] due
+                && await writer.WriteAsync(due, stop) is [var faulty, ..])
                 throw new RpcException(RpcStatus.Internal, $"the state of volume {faulty.Report.Name} could not be applied");
         }
         catch (ClusterUnavailableException failure)

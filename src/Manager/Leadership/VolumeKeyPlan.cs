@@ -14,7 +14,8 @@ internal static class VolumeKeyPlan
     internal static bool ConcernsEverything(ClusterState before, ClusterState after) =>
         !ReferenceEquals(before.Nodes, after.Nodes) && VolumeClaims.AreAvailable(before) != VolumeClaims.AreAvailable(after);
 
-    internal static void AddTask(List<WorkKey> keys, ServiceTask task) => keys.AddRange(new VolumeUserKey(new(task.ServiceId, task.Slot)), Volumes);
+    internal static void AddTask(List<WorkKey> keys, ServiceTask task) =>
+        keys.AddRange(new VolumeUserKey(new(task.ServiceId, task.Slot)), Volumes);
 
     internal static void Add(List<WorkKey> keys, ClusterState before, ClusterState after)
     {
@@ -60,7 +61,8 @@ internal static class VolumeKeyPlan
     {
         keys.AddRange(after.VolumeIndex.UsedBy(id).Select(name => new VolumeKey(name)));
         var (old, service) = (before.Services.GetValueOrDefault(id), after.Services.GetValueOrDefault(id));
-        var mounted = SlotVolumes.Keys(old).Concat(SlotVolumes.Keys(service)).Select(use => use.Key).Distinct(StringComparer.Ordinal).ToList();
+        var mounted = SlotVolumes.Keys(old).Concat(SlotVolumes.Keys(service)).Select(use => use.Key).Distinct(StringComparer.Ordinal)
+            .ToList();
         if (mounted.Count == 0)
             return;
         keys.AddRange(Volumes, new ResourceKey(Resource.Capacity));

@@ -23,7 +23,7 @@ internal sealed class VolumeStage(WorkQueue queue, DateTimeOffset now, IdSource 
         }
         else if (state.Volumes.TryGetValue(((VolumeKey)key).Name, out var volume))
         {
-            decision = VolumePlan.Plan(new(state, volume), now);
+            decision = VolumeGroupPlan.Plan(new(state, volume), now);
         }
 
         if (decision.Edits.Count > 0)

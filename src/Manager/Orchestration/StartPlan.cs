@@ -28,7 +28,7 @@ internal static class StartPlan
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
                     return new() { Explain = new(task.Id, reason) };
             }
-            else if (MountPlan.Plan(slot, task) is { } wait)
+            else if (MountWaitPlan.Plan(slot, task) is { } wait)
             {
                 if (wait.Reason is { } why && task.Status.State == TaskState.Ready && task.Status.Err != why)
                     return new() { Explain = new(task.Id, why) };

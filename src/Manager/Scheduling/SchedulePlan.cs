@@ -36,7 +36,7 @@ internal static class SchedulePlan
         var mountsVolumes = Array.Exists(tasks, static task => task.Spec.ContainerSpec is { Mounts.Count: > 0 });
         var commands = new List<Command>();
         if (placed.Count > 0)
-            commands.Add(new PlaceTasks(mountsVolumes ? FirstOfSharers(state, placed) : placed) { At = now });
+            commands.Add(new PlaceTasks(mountsVolumes ? FirstOfSharers(state, tasks, placed) : placed) { At = now });
         if (explained.Count > 0)
             commands.Add(new ExplainTasks(explained) { At = now });
         return new(commands, wake);
@@ -46,12 +46,13 @@ internal static class SchedulePlan
     /// Of the tasks that share a volume without a record, only the oldest that can be placed is placed. The record that is made for it
     /// wakes the others and pins them.
     /// </summary>
-    private static List<TaskPlacement> FirstOfSharers(ClusterState state, List<TaskPlacement> placed)
+    internal static List<TaskPlacement> FirstOfSharers(ClusterState state, IEnumerable<ServiceTask> tasks, List<TaskPlacement> placed)
     {
+        var byId = tasks.ToDictionary(task => task.Id);
         var claimed = new HashSet<string>(StringComparer.Ordinal);
         return placed.FindAll(placement =>
         {
-            var names = VolumeTies.Unrecorded(state, state.Tasks[placement.Id]).Select(mounted => mounted.Name).ToList();
+            var names = VolumeTies.Unrecorded(state, byId[placement.Id]).Select(mounted => mounted.Name).ToList();
             var isFirst = !claimed.Overlaps(names);
             claimed.UnionWith(names);
             return isFirst;

@@ -25,7 +25,8 @@ internal static class VolumeAffinity
         if (task.Slot == 0 || task.Spec.ContainerSpec is not { Mounts.Count: > 0 } || !LocalVolumes.Names(task.Spec).Any()
             || !state.Services.TryGetValue(task.ServiceId, out var service))
             return null;
-        var owned = SlotVolumes.For(task).Where(mounted => VolumeClaims.Decide(state, task, mounted) is VolumeClaim.Used or VolumeClaim.Join)
+        var owned = SlotVolumes.For(task)
+            .Where(mounted => VolumeClaims.Decide(state, task, mounted) is VolumeClaim.Used or VolumeClaim.Join)
             .Select(mounted => state.Volumes[mounted.Name]).ToList();
         if (owned.FindAll(volume => volume.IsCarried(state)) is [_, ..] carried)
             return Require(state, task, carried);
@@ -33,7 +34,8 @@ internal static class VolumeAffinity
         if (owned is [var first, ..])
         {
             // If the users have to leave the primary, they follow the first one that has left.
-            return first.Tasks(state).Where(t => t.IsLive && t.OccupiesNode && !slot.Contains(t)).Select(t => t.NodeId).Prepend(first.Primary)
+            return first.Tasks(state).Where(t => t.IsLive && t.OccupiesNode && !slot.Contains(t)).Select(t => t.NodeId)
+                .Prepend(first.Primary)
                 .Select(node => Prefer(state, task, slot, (node, first.Name), now)).FirstOrDefault(pin => pin is not null);
         }
 

@@ -24,7 +24,8 @@ internal static class ClaimPlan
                     VolumeClaim.Join => Join(volume!, user),
                     VolumeClaim.Adopt =>
                         VolumeEdits.BeginEpoch(state, Join(volume!, user), task.NodeId, new() { Kind = VolumeOriginKind.Existing }),
-                    VolumeClaim.Leave => VolumeEdits.LeaveInPlace(volume! with { Users = [.. volume.Users.Where(u => u != user)] }, task.NodeId),
+                    VolumeClaim.Leave =>
+                        VolumeEdits.LeaveInPlace(volume! with { Users = [.. volume.Users.Where(u => u != user)] }, task.NodeId),
                     _ => throw new UnreachableException(),
                 };
                 if (edited is not null)
@@ -40,7 +41,7 @@ internal static class ClaimPlan
     /// <summary>The record names the node that has the slot's data. Only a slot that has never run gets the node of its new task.</summary>
     private static OwnedVolume? Create(ClusterState state, ServiceTask task, SlotVolume mounted, IdSource ids) =>
         (VolumeClaims.FindFormerNode(state, task, mounted) ?? (task.OccupiesNode ? task.NodeId : null)) is { } node
-            ? SettingsPlan.WithSettings(state, new()
+            ? VolumeRecordPlan.WithSettings(state, new()
             {
                 Name = mounted.Name, Id = ids.Next(), Epoch = 1, Primary = node, Origin = new() { Kind = VolumeOriginKind.Existing },
                 Users = [new(task.ServiceId, task.Slot)],

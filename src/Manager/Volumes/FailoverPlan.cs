@@ -17,7 +17,8 @@ internal static class FailoverPlan
         var state = group.State;
         var noted = VolumeDecision.Edit(group.Volumes.Where(volume => FindLoss(state, volume, now) != volume.Loss)
             .Select(volume => volume with { Loss = FindLoss(state, volume, now) }));
-        var lost = group.Volumes.Where(v => v.Follows(state) && v.Reset is null && (v.PrimaryIfUp(state) is null || v.HasLostData)).ToList();
+        var lost = group.Volumes.Where(v => v.Follows(state) && v.Reset is null && (v.PrimaryIfUp(state) is null || v.HasLostData))
+            .ToList();
         if (noted.Edits.Count > 0 || lost.Count == 0 || group.Live.Count == 0)
             return noted;
 

@@ -15,7 +15,8 @@ internal static class MovePlan
         {
             // A task that is prepared on the target must not outlive the move: in Swarm's way it would start there, without the data.
             return VolumeDecision.Edit(cancelled
-                .Where(v => !v.Tasks(state).Any(t => t.IsLive && t.OccupiesNode && t.NodeId == v.Move!.Target)).Select(VolumeEdits.EndMove));
+                .Where(v => !v.Tasks(state).Any(t => t.IsLive && t.OccupiesNode && t.NodeId == v.Move!.Target))
+                .Select(VolumeEdits.EndMove));
         }
 
         if (moving.Count == 0)
@@ -30,7 +31,8 @@ internal static class MovePlan
     {
         var state = group.State;
         var following = group.Volumes.Where(volume => volume.Follows(state)).ToList();
-        if (following.Count == 0 || group.Templates.Count == 0 || following.Exists(v => v.Reset is not null || v.PrimaryIfUp(state) is null))
+        if (following.Count == 0 || group.Templates.Count == 0
+            || following.Exists(v => v.Reset is not null || v.PrimaryIfUp(state) is null))
             return VolumeDecision.Nothing;
         var choice = new NodeChoice(group);
 
@@ -40,7 +42,8 @@ internal static class MovePlan
         var hasUnplaced = group.Wanted.Any(task => task.Status is { State: TaskState.Pending, Err: not null });
         if (primaries is [var only] && (hasUnplaced ? choice.CanKeep(only) : choice.AllowsStay(only)))
             return VolumeDecision.WaitFor(hasUnplaced ? VolumeWaits.Capacity : VolumeWaits.None);
-        var target = primaries.Select(node => (NodeId?)node).FirstOrDefault(node => choice.CanTake(node!.Value)) ?? choice.FindTarget(primaries);
+        var target = primaries.Select(node => (NodeId?)node).FirstOrDefault(node => choice.CanTake(node!.Value))
+            ?? choice.FindTarget(primaries);
         var leaving = following.FindAll(volume => volume.Primary != target);
         return target is null || !leaving.TrueForAll(volume => CanSend(group, volume))
             ? VolumeDecision.WaitFor(VolumeWaits.Capacity)
@@ -63,7 +66,8 @@ internal static class MovePlan
     private static VolumeDecision Finish(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move) =>
         moving.TrueForAll(volume => volume is { Move.IsFinal: true, Progress.IsComplete: true })
         && group.State.Nodes.GetValueOrDefault(move.Target) is { Status.State: NodeState.Ready }
-            ? VolumeDecision.Edit(moving.Select(v => VolumeEdits.BeginEpoch(group.State, v, move.Target, new() { Kind = VolumeOriginKind.Move })))
+            ? VolumeDecision.Edit(moving.Select(v =>
+                VolumeEdits.BeginEpoch(group.State, v, move.Target, new() { Kind = VolumeOriginKind.Move })))
             : VolumeDecision.Nothing;
 
     private static VolumeDecision Advance(VolumeGroup group, List<OwnedVolume> moving)
@@ -84,8 +88,12 @@ internal static class MovePlan
             : VolumeDecision.Edit(moving.Where(v => !v.Move!.IsFinal).Select(v => v with { Move = v.Move! with { IsFinal = true } }));
     }
 
-    /// <summary>The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.</summary>
+    /// <summary>
+    /// The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.
+    /// </summary>
     private static bool IsPrepared(VolumeGroup group, ServiceTask task) =>
-        !VolumeTies.MustFollow(group.State, task) || !task.MayRun || task.JobIteration is not null || !VolumeTies.IsReplaced(group.State, task)
-        || VolumeTies.Successors(group.State, task).Any(next => next.Status is { State: >= TaskState.Ready } or { State: TaskState.New, Err: not null });
+        !VolumeTies.MustFollow(group.State, task) || !task.MayRun || task.JobIteration is not null
+            || !VolumeTies.IsReplaced(group.State, task)
+        || VolumeTies.Successors(group.State, task)
+            .Any(next => next.Status is { State: >= TaskState.Ready } or { State: TaskState.New, Err: not null });
 }

@@ -47,7 +47,8 @@ internal static class MoveTargetPlan
             return VolumeDecision.WaitFor(VolumeWaits.Capacity, due);
         if (!move.IsRequested && FindOther(choice, move, primaries) is { } other)
         {
-            var next = new VolumeMove { Number = 0, Target = other, FailedTargets = [.. move.FailedTargets.Where(n => n != other), move.Target] };
+            var next = new VolumeMove { Number = 0, Target = other,
+                FailedTargets = [.. move.FailedTargets.Where(n => n != other), move.Target] };
             return VolumeDecision.Edit(moving.Select(volume => VolumeEdits.BeginMove(volume, next)));
         }
 
@@ -57,14 +58,15 @@ internal static class MoveTargetPlan
             : VolumeDecision.WaitFor(VolumeWaits.Capacity, due > now ? due : null);
     }
 
-    /// <summary>When all have failed, they are tried in turn: the operator may repair any of them.</summary>
+    /// <summary>Failed targets come last, and are tried in turn: the operator may repair any of them.</summary>
     private static NodeId? FindOther(NodeChoice choice, VolumeMove move, List<NodeId> primaries) =>
         choice.FindTarget([.. primaries, .. move.FailedTargets, move.Target])
         ?? move.FailedTargets.Except(primaries).Where(choice.CanTake).Select(node => (NodeId?)node).FirstOrDefault();
 
     /// <summary>A replacement could not be prepared on the target, and none has been since.</summary>
     private static bool IsRejected(VolumeGroup group, VolumeMove move) => move.StalledUntil is null && group.Live.Any(old => old.MayRun
-        && group.State.Tasks.InSlot(old.ServiceId, new(old.Slot)).LastOrDefault(t => t.NodeId == move.Target && t.Status.State >= TaskState.Ready)
+        && group.State.Tasks.InSlot(old.ServiceId, new(old.Slot))
+            .LastOrDefault(t => t.NodeId == move.Target && t.Status.State >= TaskState.Ready)
             is { Status.State: TaskState.Rejected } rejected && rejected.CreatedAt >= old.CreatedAt);
 
     private static VolumeDecision Change(List<OwnedVolume> moving, Func<VolumeMove, VolumeMove> change) =>

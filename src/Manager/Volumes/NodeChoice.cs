@@ -61,7 +61,8 @@ internal sealed class NodeChoice(VolumeGroup group)
 
         // A node that has yet to retire a replica could delete the new one, and one with the volume left in place may use it.
         return State.Nodes.Values
-            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node) && group.IsAllowedOn(node)
+            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node)
+                && group.IsAllowedOn(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
             .OrderByDescending(node => group.Volumes.Count(other => other.Standbys.Contains(node.Id)))
             .ThenBy(node => Candidates.Find(node.Id)!.IsImpaired)
@@ -71,7 +72,8 @@ internal sealed class NodeChoice(VolumeGroup group)
             .FirstOrDefault()?.Id;
     }
 
-    private string Zone(Node? node) => string.Join('\0', SpreadAttributes.Select(key => node is null ? null : NodeAttributes.GetValue(node, key)));
+    private string Zone(Node? node) =>
+        string.Join('\0', SpreadAttributes.Select(key => node is null ? null : NodeAttributes.GetValue(node, key)));
 
     private int TasksOfServices(NodeId node) => Services.Sum(service => State.Tasks.IndexFor(service).LiveByNode.GetValueOrDefault(node));
 
@@ -80,7 +82,9 @@ internal sealed class NodeChoice(VolumeGroup group)
 
     private bool IsOfServices(OwnedVolume volume) => volume.Users.Any(user => Services.Contains(user.ServiceId));
 
-    /// <summary>Whether the wanted tasks pass the scheduler's filters in place of the live tasks that their slots have on the node.</summary>
+    /// <summary>
+    /// Whether the wanted tasks pass the scheduler's filters in place of the live tasks that their slots have on the node.
+    /// </summary>
     private bool HasCapacity(NodeId id)
     {
         var node = Candidates.Find(id)!;

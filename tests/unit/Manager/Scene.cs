@@ -2,6 +2,7 @@ using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -45,12 +46,14 @@ internal sealed class Scene
 
     /// <summary>
     /// Runs the control plane until it proposes nothing more, and returns the number of rounds. Then it compares with the full pass, so
-    /// every scene also tests the key function.
+    /// every scene also tests the key function. Primaries put their volumes in place at once.
     /// </summary>
     internal int Settle(int rules = 0)
     {
         for (var rounds = 0; rounds < 20; rounds++)
         {
+            foreach (var volume in State.Volumes.Values.Where(v => !v.IsActive && v.PrimaryIfUp(State) is not null))
+                Report(volume, volume.Status with { ActiveEpoch = volume.Epoch });
             var decision = Plan();
             if (decision.Commands.Count == 0)
             {
@@ -123,8 +126,6 @@ internal sealed class Scene
     /// <summary>The nodes, or this one, obey: what is to run runs, what is to stop has stopped, a handover is prepared.</summary>
     internal void Obey(NodeId? node = null)
     {
-        foreach (var volume in State.Volumes.Values.Where(v => !v.IsActive && (node is null || v.Primary == node)))
-            Report(volume, volume.Status with { ActiveEpoch = volume.Epoch });
         foreach (var task in Tasks.Where(
             t => t.Status.State is >= TaskState.Assigned and <= TaskState.Running && (node is null || t.NodeId == node)))
         {

@@ -9,7 +9,9 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>A client's request for a volume, for the audit trail.</summary>
 internal sealed record VolumeAction(string Action, string Name);
 
-/// <summary>Applies operators' requests for owned volumes. They only record the request: the leader's plans stop tasks and begin epochs.</summary>
+/// <summary>
+/// Applies operators' requests for owned volumes. They only record the request: the leader's plans stop tasks and begin epochs.
+/// </summary>
 internal static class VolumeRequestSteps
 {
     internal static void Move(Draft draft, MoveVolume command)
@@ -73,7 +75,8 @@ internal static class VolumeRequestSteps
     internal static void Restore(Draft draft, RestoreVolume command)
     {
         var volume = draft.State.Volumes.GetValueOrDefault(command.Name);
-        var from = command.From ?? (volume?.Options is { } options ? VolumeLabels.Parse(options.Labels).Backup : null) ?? volume?.Policy.Backup;
+        var from = command.From ?? (volume?.Options is { } options ? VolumeLabels.Parse(options.Labels).Backup : null)
+            ?? volume?.Policy.Backup;
         var node = command.Node ?? (volume is null ? draft.Nodes.Values.FirstOrDefault(NodeFit.TakesVolumes)?.Id : null);
         var problem = from is null ? "it has no backup setting, so the request must name the repository and its password's secret"
             : VolumeReasons.FindMissingSecret(draft.State, from)
@@ -92,7 +95,8 @@ internal static class VolumeRequestSteps
         var origin = new VolumeOrigin { Kind = VolumeOriginKind.Restore, Snapshot = command.Snapshot };
         from = from! with { Schedule = null };
         VolumeSteps.Put(draft, volume is null
-            ? new() { Name = command.Name, Id = command.Id, Epoch = 1, Primary = node!.Value, Origin = origin, Policy = new() { Backup = from } }
+            ? new() { Name = command.Name, Id = command.Id, Epoch = 1, Primary = node!.Value, Origin = origin,
+                Policy = new() { Backup = from } }
             : VolumeEdits.EndMove(volume) with { Reset = new() { Origin = origin, Node = node, From = from } });
         draft.RecordChange(new VolumeAction("restore", command.Name));
     }
@@ -108,7 +112,8 @@ internal static class VolumeRequestSteps
         volume.Name != command.Name || volume.Primary != command.Node ? volume
         : VolumeEdits.FindReplaced(volume) is not { } former ? volume with { Reset = null }
         : VolumeEdits.BeginEpoch(
-            state, volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => copy.Node != former.Node || copy.KeptAs is not null)] },
+            state, volume with { FormerCopies =
+                [.. volume.FormerCopies.Where(copy => copy.Node != former.Node || copy.KeptAs is not null)] },
             volume.Primary, new() { Kind = VolumeOriginKind.Existing });
 
     private static OwnedVolume? Find(Draft draft, VolumeCommand command)
@@ -132,7 +137,8 @@ internal static class VolumeRequestSteps
     {
         var name = VolumeReasons.Hostname(draft.State, volume.Primary);
         return volume.PrimaryIfUp(draft.State) is null ? $"node {name}, which has the data of {volume.Name}, is down or was removed"
-            : volume.IsOnOlderNode(draft.State) ? $"node {name}, which has the data of {volume.Name}, runs a release before 0.11.0: upgrade it first"
+            : volume.IsOnOlderNode(draft.State)
+                ? $"node {name}, which has the data of {volume.Name}, runs a release before 0.11.0: upgrade it first"
             : volume.Reset is not null || !volume.IsActive ? $"the data of {volume.Name} is not in place on node {name}"
             : null;
     }

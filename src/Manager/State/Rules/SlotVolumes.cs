@@ -15,7 +15,9 @@ internal sealed record SlotVolume(string Name, Mount Mount)
     internal bool NeedsOneWriter => !Mount.ReadOnly && Mount.VolumeOptions?.Labels.GetValueOrDefault(VolumeLabels.Data) != "local";
 }
 
-/// <summary>Finds the volumes of a template that can belong to slots: orch stores their data, and each task of a slot gets the same.</summary>
+/// <summary>
+/// Finds the volumes of a template that can belong to slots: orch stores their data, and each task of a slot gets the same.
+/// </summary>
 /// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
 internal static class SlotVolumes
 {
@@ -36,14 +38,18 @@ internal static class SlotVolumes
 
     /// <summary>Equal for the mounts of services that share a volume, or one for each slot.</summary>
     internal static string Key(ServiceId service, Mount mount) =>
-        IsTemplate(mount.Source!) && mount.Source!.Contains(".Service", StringComparison.Ordinal) ? $"{service}/{mount.Source}" : mount.Source!;
+        IsTemplate(mount.Source!) && mount.Source!.Contains(".Service", StringComparison.Ordinal)
+            ? $"{service}/{mount.Source}" : mount.Source!;
 
-    /// <summary>The keys of the service's volumes. It claims one that a slot writes alone, or to which it gives copies or backups.</summary>
+    /// <summary>
+    /// The keys of the service's volumes. It claims one that a slot writes alone, or to which it gives copies or backups.
+    /// </summary>
     internal static IEnumerable<(string Key, bool IsClaim)> Keys(Service? service) =>
         service is not { PendingDelete: false, Spec: { Mode.IsGlobal: false, TaskTemplate.ContainerSpec.Mounts: { Count: > 0 } mounts } }
             ? []
             : mounts.Where(IsOwnable).GroupBy(mount => Key(service.Id, mount), StringComparer.Ordinal)
-                .Select(same => (same.Key, same.Any(mount => (IsSingle(service) || IsPerSlot(mount)) && (!mount.ReadOnly || HasPolicy(mount)))));
+                .Select(same =>
+                    (same.Key, same.Any(mount => (IsSingle(service) || IsPerSlot(mount)) && (!mount.ReadOnly || HasPolicy(mount)))));
 
     internal static bool IsSingle(Service service) => ServiceIndex.SlotsOf(service.Spec.Mode) <= 1;
 

@@ -24,7 +24,9 @@ internal static class VolumeConditions
         /// <summary>The primary has no data of the epoch, and cannot get any by itself.</summary>
         internal bool HasLostData => volume.Status is { ActiveEpoch: 0, Error: not null } && volume.Origin.Kind != VolumeOriginKind.Restore;
 
-        /// <summary>A move or another origin of the data has been requested, or the new primary has not put that data in place yet.</summary>
+        /// <summary>
+        /// A move or another origin of the data has been requested, or the new primary has not put that data in place yet.
+        /// </summary>
         internal bool IsChanging =>
             volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
 
@@ -43,7 +45,8 @@ internal static class VolumeConditions
             state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node && !ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
 
         /// <summary>Whether a task may start with it on the node.</summary>
-        internal bool IsMountableOn(ClusterState state, NodeId node) => volume.Primary == node && volume.Home == node && volume.Reset is null
+        internal bool IsMountableOn(ClusterState state, NodeId node) =>
+            volume.Primary == node && volume.Home == node && volume.Reset is null
             && (volume.IsActive || (volume.Origin.Kind == VolumeOriginKind.Existing && volume.IsOnOlderNode(state)));
 
         /// <summary>The node's standby copy; null if it has no complete one.</summary>

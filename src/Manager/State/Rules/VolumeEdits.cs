@@ -42,7 +42,8 @@ internal static class VolumeEdits
 
     /// <summary>The primary's former data, while a restore has not replaced it yet.</summary>
     internal static FormerCopy? FindReplaced(OwnedVolume volume) => volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false }
-        ? volume.FormerCopies.FirstOrDefault(copy => copy.Node == volume.Primary && copy.Epoch == volume.Status.ActiveEpoch && copy.KeptAs is null)
+        ? volume.FormerCopies.FirstOrDefault(copy =>
+            copy.Node == volume.Primary && copy.Epoch == volume.Status.ActiveEpoch && copy.KeptAs is null)
         : null;
 
     /// <summary>Begins the next epoch on a node, which may be the primary.</summary>
@@ -56,11 +57,13 @@ internal static class VolumeEdits
             VolumeOriginKind.Failover => Retire(KeepNewerCopies(next, volume.CopyOn(primary)!), volume.Primary, FormerCopyKind.Diverged),
             _ => Retire(EndHistory(state, next, primary), volume.Primary, FormerCopyKind.Diverged),
         };
-        next = WithoutStandby(origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? KeepReplica(next, primary) : next, primary);
+        next = WithoutStandby(origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? KeepReplica(next, primary) : next,
+            primary);
         return next with
         {
             Epoch = volume.Epoch + 1, Primary = primary, Origin = origin, Reset = null, Loss = null,
-            FormerCopies = [.. next.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node) && !(c.Node == primary && next.IsLeftInPlace(c)))],
+            FormerCopies =
+                [.. next.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node) && !(c.Node == primary && next.IsLeftInPlace(c)))],
             Status = new()
             {
                 ActiveEpoch = volume.Status.ActiveEpoch, Standbys = next.Status.Standbys, Backup = volume.Status.Backup,
@@ -86,7 +89,9 @@ internal static class VolumeEdits
             (edited, node) => DropStandby(edited, node, volume.CopyOn(node) is null ? FormerCopyKind.Replica : FormerCopyKind.Diverged));
     }
 
-    /// <summary>A standby that could not be promoted, or the source of the last move, may have writes that the promoted copy lacks.</summary>
+    /// <summary>
+    /// A standby that could not be promoted, or the source of the last move, may have writes that the promoted copy lacks.
+    /// </summary>
     private static OwnedVolume KeepNewerCopies(OwnedVolume volume, StandbyStatus promoted) => volume.Status.Standbys
         .Where(other => (other.Epoch, other.Sequence).CompareTo((promoted.Epoch, promoted.Sequence)) > 0)
         .Aggregate(KeepSources(volume, promoted.Epoch), (edited, newer) => DropStandby(edited, newer.Node, FormerCopyKind.Diverged));

@@ -3,7 +3,9 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Rules;
 
-/// <summary>The volumes that have to be on one node, because a chain of users connects them. Most groups have one volume and one user.</summary>
+/// <summary>
+/// The volumes that have to be on one node, because a chain of users connects them. Most groups have one volume and one user.
+/// </summary>
 internal sealed class VolumeGroup
 {
     internal VolumeGroup(ClusterState state, OwnedVolume first)
@@ -36,7 +38,8 @@ internal sealed class VolumeGroup
     ];
 
     /// <summary>The newest live task of each user: those that the group's node has to take.</summary>
-    internal IReadOnlyList<ServiceTask> Wanted => field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(slot => slot.Last())];
+    internal IReadOnlyList<ServiceTask> Wanted =>
+        field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(slot => slot.Last())];
 
     /// <summary>The templates of <see cref="Wanted"/>, and those of the services that have no such task at present.</summary>
     internal IReadOnlyList<TaskSpec> Templates => field ??=

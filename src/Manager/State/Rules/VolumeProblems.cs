@@ -63,7 +63,8 @@ public static class VolumeProblems
                 ? Upgrade(state, volume)
                 : "add an active node of release 0.11.0 or later that satisfies the constraints of its services";
             yield return string.Create(
-                CultureInfo.InvariantCulture, $"volume {volume.Name} has {volume.Standbys.Count} of {volume.Policy.Copies} standby copies: {remedy}");
+                CultureInfo.InvariantCulture,
+                    $"volume {volume.Name} has {volume.Standbys.Count} of {volume.Policy.Copies} standby copies: {remedy}");
         }
 
         foreach (var node in volume.Standbys)
@@ -71,7 +72,8 @@ public static class VolumeProblems
             var status = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
             var isStale = now - status?.Instant - StaleGrace is { } late && late / 3 > volume.Policy.Every && volume.MayBeWritten(state);
             var reason = state.Nodes.GetValueOrDefault(node) is not { Status.State: NodeState.Ready } ? "that node is not ready"
-                : status?.Error ?? (isStale ? "the copies do not keep up: check the network and the disks, or make \"every\" longer" : null);
+                : status?.Error
+                    ?? (isStale ? "the copies do not keep up: check the network and the disks, or make \"every\" longer" : null);
             if (reason is null)
                 continue;
             var age = volume.CopyOn(node)?.Instant is { } instant ? $"is of {Time(instant)}" : "is not complete";
@@ -93,14 +95,16 @@ public static class VolumeProblems
             }
             else if (volume.Policy.Data != VolumeDataMode.Local)
             {
-                yield return $"a task started on an empty or older volume {volume.Name}: the data on node {primary} lacks what was written on "
-                    + $"node {node}. Place the task there again, or accept this with \"orch volume abandon {volume.Name}\". "
+                yield return $"a task started on an empty or older volume {volume.Name}: the data on node {primary} lacks "
+                    + $"what was written on node {node}. Place the task there again, "
+                    + $"or accept this with \"orch volume abandon {volume.Name}\". "
                     + "After \"orch swarm update --volumes follow\", data moves with its task";
             }
         }
     }
 
-    private static IEnumerable<string> ListSeparate(ClusterState state, OwnedVolume volume) => !volume.Follows(state) || volume.Users.Count == 0
+    private static IEnumerable<string> ListSeparate(ClusterState state, OwnedVolume volume) =>
+        !volume.Follows(state) || volume.Users.Count == 0
         ? []
         : from use in state.ServiceIndex.References.Mounting(volume.Name)
           let other = state.Tasks.OfService(use.Service)
@@ -113,5 +117,6 @@ public static class VolumeProblems
     private static string Upgrade(ClusterState state, OwnedVolume volume) =>
         $"upgrade node {VolumeReasons.Hostname(state, volume.Primary)} to release 0.11.0 or later";
 
-    private static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    private static string Time(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

@@ -4,7 +4,9 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Rules;
 
-/// <summary>The sentences that say why tasks wait for a volume, and what to do. Tasks and <see cref="VolumeProblems"/> show the same.</summary>
+/// <summary>
+/// The sentences that say why tasks wait for a volume, and what to do. Tasks and <see cref="VolumeProblems"/> show the same.
+/// </summary>
 internal static class VolumeReasons
 {
     /// <summary>Each other percentage costs a log entry.</summary>
@@ -36,7 +38,8 @@ internal static class VolumeReasons
             return null;
         var isRemoved = !state.Nodes.ContainsKey(volume.Primary);
         var where = $"volume {volume.Name} is on node {Hostname(state, volume.Primary)}, which {(isRemoved ? "was removed" : "is down")}";
-        return volume.Standbys.Any(node => volume.CopyOn(node) is not null && state.Nodes.GetValueOrDefault(node)?.Status.State == NodeState.Ready)
+        return volume.Standbys.Any(node =>
+            volume.CopyOn(node) is not null && state.Nodes.GetValueOrDefault(node)?.Status.State == NodeState.Ready)
             ? $"{where}: a standby copy takes over when the node counts as lost"
             : $"{where}: {(isRemoved ? "" : "bring the node back, or ")}{GiveUp(volume)}";
     }
@@ -52,8 +55,10 @@ internal static class VolumeReasons
         if (volume.Move is not { IsCancelled: false } move)
             return null;
         var reason = state.Nodes.GetValueOrDefault(move.Target) is not { Status.State: NodeState.Ready } ? "that node is not ready"
-            : volume.Progress?.Error ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
-        return reason is null ? null : $"volume {volume.Name} cannot be moved to node {Hostname(state, move.Target)}: {reason.TrimEnd('.')}. "
+            : volume.Progress?.Error
+                ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
+        return reason is null
+            ? null : $"volume {volume.Name} cannot be moved to node {Hostname(state, move.Target)}: {reason.TrimEnd('.')}. "
             + $"\"orch volume move {volume.Name} NODE\" chooses another node";
     }
 
@@ -77,8 +82,10 @@ internal static class VolumeReasons
     {
         var stage = volume.Move is { IsStopping: true } ? "the last changes"
             : volume.Progress is { TotalBytes: > 0 and var total, CopiedBytes: var copied }
-                ? string.Create(CultureInfo.InvariantCulture, $"{(int)Math.Clamp(100m * copied / total, 0, 100) / PercentStep * PercentStep}%")
+                ? string.Create(CultureInfo.InvariantCulture,
+                    $"{(int)Math.Clamp(100m * copied / total, 0, 100) / PercentStep * PercentStep}%")
             : "0%";
-        return $"volume {volume.Name} is being copied from node {Hostname(state, volume.Primary)} to {Hostname(state, volume.Home)} ({stage})";
+        return $"volume {volume.Name} is being copied from node {Hostname(state, volume.Primary)} "
+            + $"to {Hostname(state, volume.Home)} ({stage})";
     }
 }

@@ -12,7 +12,8 @@ internal static class VolumeReports
 
     /// <summary>The record that the report is about; null if that has ended or has another epoch by now.</summary>
     internal static OwnedVolume? FindRecord(ClusterState state, VolumeReport report) =>
-        state.Volumes.GetValueOrDefault(report.Name) is { } volume && volume.Id == report.Id && volume.Epoch == report.Epoch ? volume : null;
+        state.Volumes.GetValueOrDefault(report.Name) is { } volume && volume.Id == report.Id && volume.Epoch == report.Epoch
+            ? volume : null;
 
     /// <returns>The record after the report; null if it ends.</returns>
     internal static OwnedVolume? Merge(ClusterState state, OwnedVolume volume, NodeId node, VolumeReport report)
@@ -59,7 +60,9 @@ internal static class VolumeReports
         Standbys = [.. volume.Standbys.Select(node => MergeStandby(volume, node, reported)).OfType<StandbyStatus>()],
     };
 
-    /// <summary>Only an active primary makes copies. The record knows which ones of older epochs still belong to the volume's history.</summary>
+    /// <summary>
+    /// Only an active primary makes copies. The record knows which ones of older epochs still belong to the volume's history.
+    /// </summary>
     private static StandbyStatus? MergeStandby(OwnedVolume volume, NodeId node, VolumeStatus reported)
     {
         var stored = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);

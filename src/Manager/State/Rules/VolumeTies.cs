@@ -14,7 +14,8 @@ internal static class VolumeTies
     /// <summary>The volumes of a template that the slot uses or claims.</summary>
     internal static IEnumerable<SlotVolume> Owned(ClusterState state, Service service, TaskSpec template, int slot) =>
         SlotVolumes.For(service, template, slot)
-            .Where(mounted => state.VolumeIndex.IsUsedBy(mounted.Name, service.Id, slot) || VolumeClaims.IsClaimed(state, service, mounted));
+            .Where(mounted =>
+                state.VolumeIndex.IsUsedBy(mounted.Name, service.Id, slot) || VolumeClaims.IsClaimed(state, service, mounted));
 
     /// <summary>The volumes that get a record when the task is placed.</summary>
     internal static IEnumerable<SlotVolume> Unrecorded(ClusterState state, ServiceTask task) =>
@@ -42,5 +43,6 @@ internal static class VolumeTies
         FindUsed(state, task).Any(volume => volume.IsCarried(state) && (volume.Reset is not null || volume.Home != task.NodeId));
 
     private static IEnumerable<OwnedVolume> FindUsed(ClusterState state, ServiceTask task) => SlotVolumes.For(task)
-        .Where(mounted => state.VolumeIndex.IsUsedBy(mounted.Name, task.ServiceId, task.Slot)).Select(mounted => state.Volumes[mounted.Name]);
+        .Where(mounted => state.VolumeIndex.IsUsedBy(mounted.Name, task.ServiceId, task.Slot))
+        .Select(mounted => state.Volumes[mounted.Name]);
 }

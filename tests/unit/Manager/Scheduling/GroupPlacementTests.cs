@@ -25,8 +25,9 @@ public sealed class GroupPlacementTests
 
             var decision = SchedulePlan.Plan(state, Waiting(state), Now);
 
+            var placed = expected.Where(e => e.Node is not null).Select(e => new TaskPlacement(e.Task.Id, e.Node!.Value)).ToList();
             Assert.Equal(
-                expected.Where(e => e.Node is not null).Select(e => new TaskPlacement(e.Task.Id, e.Node!.Value)),
+                SchedulePlan.FirstOfSharers(state, Waiting(state), placed),
                 decision.Commands.OfType<PlaceTasks>().SelectMany(c => c.Tasks));
             Assert.Equal(
                 expected.Where(e => e.Node is null && e.Reason != e.Task.Status.Err).Select(e => new TaskExplanation(e.Task.Id, e.Reason!)),

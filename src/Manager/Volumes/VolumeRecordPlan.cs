@@ -5,8 +5,10 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
 
-/// <summary>Keeps a record in line with the services and nodes: its users, its settings, and the former copies that can still exist.</summary>
-internal static class SettingsPlan
+/// <summary>
+/// Keeps a record in line with the services and nodes: its users, its settings, and the former copies that can still exist.
+/// </summary>
+internal static class VolumeRecordPlan
 {
     /// <summary>The source of a move is deleted after a time. It must not be while it may be all that is left of the data.</summary>
     private static readonly TimeSpan SourceKeptAfter = TimeSpan.FromMinutes(10);
@@ -27,7 +29,8 @@ internal static class SettingsPlan
                        where mounted.Name == volume.Name
                        select SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()).ToList();
         if (offered.Count == 0)
-            return volume.Policy.Backup is { } kept ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null } } } : volume;
+            return volume.Policy.Backup is { } kept
+                ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null } } } : volume;
         var options = offered.Find(o => o.Labels.Keys.Any(VolumeLabels.IsPolicy)) ?? offered[0];
         var policy = VolumeLabels.Parse(options.Labels);
         var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false };

@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Orchestration;
 internal sealed record MountWait(string? Reason = null, bool IsForOthers = false);
 
 /// <summary>Decides whether the owned volumes of a prepared task let it start.</summary>
-internal static class MountPlan
+internal static class MountWaitPlan
 {
     /// <returns>Null: the task may start.</returns>
     internal static MountWait? Plan(Slot slot, ServiceTask task)
@@ -30,7 +30,8 @@ internal static class MountPlan
                 wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
 
             // A service that was removed and deployed again has other slots, and its former task may still be stopping.
-            if (volume.Tasks(state).Any(other => other is { DesiredState: TaskState.Remove, OccupiesNode: true } && other.NodeId == task.NodeId))
+            if (volume.Tasks(state)
+                .Any(other => other is { DesiredState: TaskState.Remove, OccupiesNode: true } && other.NodeId == task.NodeId))
                 wait = (wait ?? new()) with { IsForOthers = true };
         }
 

@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Tests.Simulation.Volumes;
+
+/// <summary>
+/// The nodes' side of the protocol. A copy is the set of its writes. A node that is cut off keeps the last state that it saw, and its tasks
+/// write on until its lease ends.
+/// </summary>
+internal sealed class SimulatedDisks
+{
+    private readonly Dictionary<NodeId, (ClusterState State, DateTimeOffset At)> seen = [];
+    private readonly Dictionary<(NodeId Node, string Volume), (ulong Epoch, ImmutableHashSet<int> Writes)> active = [];
+    private readonly Dictionary<(NodeId Node, string Volume), ImmutableHashSet<int>> replicas = [];
+    private readonly Dictionary<string, ImmutableHashSet<int>> acknowledged = [];
+    private readonly Dictionary<string, ulong> epochs = [];
+    private int writes;
+
+    internal HashSet<NodeId> CutOff { get; } = [];
+
+    /// <summary>These nodes receive no copy.</summary>
+    internal HashSet<NodeId> Full { get; } = [];
+
+    internal ReportVolumes Step(ClusterState state, DateTimeOffset now)
+    {
+        foreach (var node in state.Nodes.Values.Where(n => n.Status.State == NodeState.Ready && !CutOff.Contains(n.Id)))
+            seen[node.Id] = (state, now);
+        var reports = new List<NodeVolumeReport>();
+        foreach (var volume in state.Volumes.Values)
+        {
+            foreach (var node in volume.Nodes.Distinct().Where(node => IsConnected(node, now)))
+            {
+                var kept = volume.FormerCopies.Where(copy => copy.Node == node && copy.Kind != FormerCopyKind.Replica);
+                reports.Add(new(node, new VolumeReport
+                {
+                    Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = node == volume.Primary ? Serve(volume, now) : null,
+                    FormerCopies = [.. kept.Select(copy => copy with { KeptAs = copy.KeptAs ?? $"{volume.Name}.{copy.Epoch}" })],
+                }));
+            }
+
+            Write(volume.Name, now);
+        }
+
+        return new(reports) { At = now };
+    }
+
+    private bool IsConnected(NodeId node, DateTimeOffset now) => seen.TryGetValue(node, out var last) && last.At == now;
+
+    private VolumeStatus Serve(OwnedVolume volume, DateTimeOffset now)
+    {
+        var key = (volume.Primary, volume.Name);
+        if (active.GetValueOrDefault(key).Epoch != volume.Epoch)
+            active[key] = (volume.Epoch, Activate(volume));
+        var standbys = volume.Standbys.Where(Copy)
+            .Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Sequence = (ulong)now.Ticks, Instant = now });
+        return new()
+        {
+            ActiveEpoch = volume.Epoch, Standbys = [.. standbys],
+            Move = volume.Move is not { } move ? null
+                : Copy(move.Target) ? new() { Number = move.Number, IsCaughtUp = true, IsComplete = move.IsFinal }
+                : new() { Number = move.Number, Error = "no space" },
+        };
+
+        bool Copy(NodeId to)
+        {
+            if (!IsConnected(to, now) || Full.Contains(to))
+                return false;
+            replicas[(to, volume.Name)] = active[key].Writes;
+            return true;
+        }
+    }
+
+    /// <summary>
+    /// Only a failover or an operator lets an epoch begin without a write, and then the record lists the data that has it.
+    /// </summary>
+    private ImmutableHashSet<int> Activate(OwnedVolume volume)
+    {
+        var data = volume.Origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? replicas[(volume.Primary, volume.Name)] : [];
+        if (!data.IsSupersetOf(acknowledged.GetValueOrDefault(volume.Name, [])))
+        {
+            Assert.True(volume.Origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Empty, $"{volume.Name} has lost a write");
+            Assert.Contains(volume.FormerCopies, copy => copy.Kind == FormerCopyKind.Diverged);
+        }
+
+        (acknowledged[volume.Name], epochs[volume.Name]) = (data, volume.Epoch);
+        return data;
+    }
+
+    private void Write(string name, DateTimeOffset now)
+    {
+        var writers = new List<ServiceTask>();
+        foreach (var (node, (state, at)) in seen)
+        {
+            if (!state.Volumes.TryGetValue(name, out var known) || (known.Standbys.Count > 0 && now - at >= VolumeConditions.Lease))
+                continue;
+            foreach (var task in state.Tasks.OnNode(node).Where(t => t.Status.State == TaskState.Running && SlotVolumes.Mounts(t, name)))
+            {
+                // A node kills the containers of an epoch that has passed. Without a lease, only an operator passes the epoch on.
+                if (!task.IsLive && known.Primary != node)
+                    continue;
+                Assert.True(known.Primary == node && known.Move is not { IsFinal: true }, $"{task.Name} runs without its data");
+                if (known.Epoch < epochs.GetValueOrDefault(name) && known.Standbys.Count == 0)
+                    continue;
+                writers.Add(task);
+                var (epoch, data) = active[(node, name)];
+                active[(node, name)] = (epoch, data.Add(++writes));
+                acknowledged[name] = acknowledged[name].Add(writes);
+            }
+        }
+
+        Assert.True(writers.DistinctBy(task => task.NodeId).Count() <= 1, $"{name} is written on two nodes");
+        Assert.True(writers.DistinctBy(task => task.ServiceName).Count() == writers.Count, $"{name} is written by two tasks of a service");
+    }
+}

@@ -1,0 +1,158 @@
+using System.Buffers.Binary;
+using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Simulation.Planning;
+
+namespace Orchestrator.Tests.Simulation.Volumes;
+
+/// <summary>Two services with owned volumes through updates, drains, moves, full and cut-off nodes, and changes of the leader.</summary>
+internal sealed class VolumeRun
+{
+    private const int Nodes = 4;
+    private const int Events = 20;
+
+    private readonly SeededRandom random;
+    private readonly IdSource ids;
+    private readonly SimulatedDisks disks = new();
+    private WorkQueue queue = new();
+    private ClusterState state = ClusterState.Empty;
+    private DateTimeOffset now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    internal VolumeRun(ulong seed)
+    {
+        random = new(seed);
+        ids = new(bytes =>
+        {
+            bytes.Clear();
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, random.Next());
+        });
+    }
+
+    internal void Run()
+    {
+        var swarm = new Swarm { Id = "swarm", Spec = new() { Orchestration = new() { VolumeData = VolumeDataMode.Follow } } };
+        Apply(new InitSwarm(swarm, RandomEvents.NewNode(0)) { At = now });
+        for (var i = 1; i < Nodes; i++)
+            Apply(new JoinNode(RandomEvents.NewNode(i)) { At = now });
+        var data = Mount("data", random.Below(3));
+        Create("db", random.Chance(40) ? [data, Mount("logs", random.Below(2))] : [data]);
+        Create("app", [random.Chance(50) ? data : Mount("files", 0)]);
+        for (var i = 0; i < Events; i++)
+        {
+            Pass(random.Chance(85) ? random.Below(5) : 20);
+            if (random.Chance(10))
+                (queue, state) = (new(), state with { LeadsSince = now });
+            Apply(NextEvent());
+        }
+
+        disks.CutOff.Clear();
+        disks.Full.Clear();
+        foreach (var node in state.Nodes.Values)
+        {
+            Apply(new RegisterNode(node.Id, node.Description!, "") { At = now });
+            Apply(new UpdateNode(node.Id, node.Version.Index, new() { Role = node.Spec.Role }) { At = now });
+        }
+
+        for (var steps = 0; !IsAtRest(); steps++)
+        {
+            Assert.True(steps < 400, $"no rest: {DeployRules.Describe(state)} {ReferenceChecks.Describe([Records()])}");
+            Pass(1);
+        }
+
+        EditVolumes Records() => new([.. state.Volumes.Values], "") { At = now };
+    }
+
+    private static Mount Mount(string name, int copies) => new()
+    {
+        Type = "volume", Source = name, Target = $"/{name}",
+        VolumeOptions = new() { Labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}" } },
+    };
+
+    private bool IsAtRest() => state.Volumes.Values.All(v => !v.IsChanging && v.Standbys.Count == v.Policy.Copies)
+        && state.Tasks.Scan().Where(t => t.IsLive).ToList() is { Count: 2 } live && live.TrueForAll(t => t.IsServing);
+
+    private void Create(string name, IReadOnlyList<Mount> mounts) => Apply(new CreateService(new(ids.Next()), new()
+    {
+        Name = name, UpdateConfig = new() { Order = random.Chance(50) ? "start-first" : null, FailureAction = "continue" },
+        TaskTemplate = new() { ContainerSpec = new() { Image = "db:1", Mounts = mounts } },
+    }) { At = now });
+
+    private Command NextEvent()
+    {
+        var node = state.Nodes[new($"node-{random.Below(Nodes)}")];
+        var service = state.ServiceIndex.Named(random.Chance(60) ? "db" : "app")!;
+        var task = service.Spec.TaskTemplate;
+        switch (random.Below(12))
+        {
+            case < 2:
+                return Update(task with { ForceUpdate = task.ForceUpdate + 1 });
+            case 2:
+                return Update(task with { Placement = new() { Constraints = [$"node.id!={node.Id}"] } });
+            case 3 or 4:
+                return new MoveVolume("data", node.Id, 0) { At = now };
+            case 5:
+                return new AbandonVolume(random.Chance(50) ? "data" : "logs") { At = now };
+            case 6 or 7:
+                var availability = random.Chance(50) ? NodeAvailability.Drain : NodeAvailability.Active;
+                return new UpdateNode(node.Id, node.Version.Index, node.Spec with { Availability = availability }) { At = now };
+            case 8 or 9 when disks.CutOff.Add(node.Id):
+                return new SetNodeState(node.Id, NodeState.Down, "silent", now) { At = now };
+            default:
+                _ = random.Chance(30) ? disks.Full.Add(node.Id) : disks.Full.Remove(node.Id);
+                disks.CutOff.Remove(node.Id);
+                return new RegisterNode(node.Id, node.Description!, "") { At = now };
+        }
+
+        UpdateService Update(TaskSpec next) =>
+            new(service.Id, service.Version.Index, service.Spec with { TaskTemplate = next }) { At = now };
+    }
+
+    private void Pass(int steps)
+    {
+        for (var i = 0; i < steps; i++)
+        {
+            Settle();
+            now += TimeSpan.FromSeconds(3);
+            Apply(disks.Step(state, now));
+            Apply(new ReportTasks(
+            [
+                .. from task in state.Tasks.Scan()
+                   where task.OccupiesNode && !disks.CutOff.Contains(task.NodeId) && random.Chance(80)
+                   let next = task.IsLive ? task.DesiredState : TaskState.Shutdown
+                   where next != task.Status.State
+                   select new NodeReport(task.NodeId, [new() { TaskId = task.Id, Status = new() { State = next, Timestamp = now } }]),
+            ]) { At = now });
+        }
+    }
+
+    private void Settle()
+    {
+        for (var turns = 0; ; turns++)
+        {
+            var decision = ControlTurn.Plan(queue, state, now, ids);
+            if (turns == 50)
+                Assert.Fail($"the control loop does not rest: {ReferenceChecks.Describe(decision.Commands.Take(4))}");
+            if (decision.Commands.Count == 0 && !queue.HasWork)
+            {
+                if (random.Chance(30))
+                    ReferenceChecks.NoWorkIsMissed(state, now, decision.WakeAt);
+                return;
+            }
+
+            if (random.Chance(95))
+                Apply(new Turn(decision.Commands) { At = now });
+            now += TimeSpan.FromMilliseconds(1);
+        }
+    }
+
+    private void Apply(Command command)
+    {
+        var applied = CommandApplier.Run(state, state.Index + 1, command with { Rules = ApplyRules.Newest });
+        state = applied.Fault is { } fault ? throw fault : applied.State;
+    }
+}
