@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.Volumes;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -28,6 +29,7 @@ internal sealed class VolumeStage(WorkQueue queue, DateTimeOffset now, IdSource 
 
         if (decision.Edits.Count > 0)
         {
+            Invariant.Assert(decision.Edits.All(edit => VolumeEdits.IsValid(state, edit)), "a volume's roles change only by its protocol");
             apply([new EditVolumes(decision.Edits, ids.Next()) { At = now }]); // the edit brings the key back
             return;
         }

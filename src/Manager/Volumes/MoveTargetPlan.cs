@@ -7,6 +7,7 @@ namespace Orchestrator.Manager.Volumes;
 /// <summary>
 /// Decides whether a move keeps its target. The leader's own move is cancelled when its reason is gone, and gets another target when this
 /// one fails. A move that keeps a failing target stalls: the primary goes on trying, and the tasks run there meanwhile if they can.
+/// An operator's move is cancelled when a later constraint excludes its target.
 /// </summary>
 internal static class MoveTargetPlan
 {
@@ -27,7 +28,8 @@ internal static class MoveTargetPlan
         var primaries = group.Volumes.Where(volume => volume.IsCarried(state)).Select(volume => volume.Primary).Distinct().ToList();
         var canStay = primaries is [var only] && choice.CanKeep(only);
         var target = state.Nodes.GetValueOrDefault(move.Target);
-        if (target is null || (!move.IsRequested && !move.IsStopping && (canStay || group.Templates.Count == 0)))
+        if (target is null || (move.IsRequested && !group.IsAllowedOn(target))
+            || (!move.IsRequested && !move.IsStopping && (canStay || group.Templates.Count == 0)))
             return VolumeDecision.Edit(moving.Select(VolumeEdits.Cancel));
 
         var isDown = target.Status.State != NodeState.Ready;

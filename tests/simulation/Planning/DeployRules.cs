@@ -158,6 +158,11 @@ internal sealed class DeployRules
         var kept = before.Tasks.Scan().Where(t => after.Tasks[t.Id].DesiredState < TaskState.Remove).GroupBy(t => t.Slot).ToList();
         if (!removed.Exists(Serves))
             return;
+
+        // A single replica is one that has the owned data, whether it serves or not.
+        if (Service.Spec.Mode.Replicated?.Replicas == 1
+            && kept.Exists(slot => slot.Any(t => t.IsLive && before.Volumes.Values.Any(v => v.Primary == t.NodeId))))
+            return;
         Require(kept.TrueForAll(slot => slot.Any(Serves)), "scaling down removes what does not serve first");
         var live = before.Tasks.Scan().Where(t => t.IsLive).ToList();
 

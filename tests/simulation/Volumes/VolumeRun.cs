@@ -60,7 +60,10 @@ internal sealed class VolumeRun
 
         for (var steps = 0; !IsAtRest(); steps++)
         {
-            Assert.True(steps < 400, $"no rest: {DeployRules.Describe(state)} {ReferenceChecks.Describe([Records()])}");
+            var tasks = state.Tasks.Scan().Where(t => !t.IsGone)
+                .Select(t => $"{t.ServiceName} {t.NodeId} {t.Status.State}/{t.DesiredState} {t.Status.Err}");
+            if (steps == 400)
+                Assert.Fail($"no rest: {string.Join("; ", tasks)} {ReferenceChecks.Describe([Records()])}");
             Pass(1);
         }
 

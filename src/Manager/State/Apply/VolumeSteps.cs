@@ -12,7 +12,7 @@ internal static class VolumeSteps
 {
     internal static void Edit(Draft draft, EditVolumes command)
     {
-        if (!command.Volumes.All(volume => IsCurrent(draft, volume)))
+        if (!command.Volumes.All(volume => IsCurrent(draft, volume) && VolumeEdits.IsValid(draft.State, volume)))
             return;
         foreach (var volume in command.Volumes)
             Put(draft, volume, command.Revision);
@@ -34,16 +34,7 @@ internal static class VolumeSteps
     /// <summary>Every write of a record goes through here.</summary>
     internal static void Put(Draft draft, OwnedVolume volume, string? revision = null)
     {
-        var before = draft.State.Volumes.GetValueOrDefault(volume.Name);
-        Invariant.Assert(
-            before is null || volume.Epoch == before.Epoch + 1 || (volume.Epoch, volume.Primary) == (before.Epoch, before.Primary),
-            "a volume's primary changes only with its next epoch");
-        Invariant.Assert(
-            volume.Move?.Target != volume.Primary && !volume.Standbys.Contains(volume.Primary), "a volume's primary has no other role");
-        Invariant.Assert(
-            before is null || volume.Epoch == before.Epoch || volume.Origin.Kind != VolumeOriginKind.Move
-                || (before.Move is { IsFinal: true } && before.Move.Target == volume.Primary && before.Progress is { IsComplete: true }),
-            "a move ends only with a verified final copy");
+        Invariant.Assert(VolumeEdits.IsValid(draft.State, volume), "a volume's roles change only by its protocol");
         draft.Put(StoredKinds.Volumes, volume with { Revision = revision ?? FormattableString.Invariant($"{draft.Version.Index}") });
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
@@ -51,10 +52,13 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         {
             foreach (var problem in VolumeLabelValidation.Check(VolumeMounts.Labels(mount)))
                 yield return new(Where, $"label '{problem.Where}' of the volume at '{mount.Target}': {problem.Message}");
-            if (VolumeMounts.NeedsOwner(mount) && VolumeMounts.FindBlocker(mount, spec.Mode) is { } blocker)
+            if (VolumeMounts.NeedsOwner(mount) && FindBlocker(mount, spec.Mode) is { } blocker)
                 yield return new(Where, $"the volume at '{mount.Target}' cannot follow its task, or have copies or backups: {blocker}");
         }
     }
+
+    private static string? FindBlocker(Mount mount, ServiceMode mode) => VolumeMounts.FindBlocker(mount, mode)
+        ?? (SlotVolumes.IsOwnable(mount) ? null : "with the driver option device, type or o, orch does not store its data");
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>
     private IEnumerable<Problem> CheckSecrets(Mount mount) => VolumeMounts.Settings(mount)

@@ -75,7 +75,7 @@ internal static class SlotVolumes
         && VolumeLabels.Parse(options.Labels) is { Data: VolumeDataMode.Follow } or { Copies: > 0 } or { Backup: not null };
 
     /// <summary>With a device, a type or mount options, the volume's data is somewhere else than in orch's data root.</summary>
-    private static bool IsOwnable(Mount mount) => mount is { Type: "volume", Source.Length: > 0 } && VolumeDrivers.PluginOf(mount) is null
+    internal static bool IsOwnable(Mount mount) => mount is { Type: "volume", Source.Length: > 0 } && VolumeDrivers.PluginOf(mount) is null
         && mount.VolumeOptions?.DriverConfig?.Options.Keys.Any(option => option is "device" or "type" or "o") != true;
 
     private static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);

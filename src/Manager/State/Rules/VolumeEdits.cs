@@ -7,6 +7,16 @@ namespace Orchestrator.Manager.State.Rules;
 /// <summary>The changes of a volume's record that give or end roles. Each says what becomes of the copy whose role ends.</summary>
 internal static class VolumeEdits
 {
+    /// <summary>
+    /// Whether a record may follow the stored one: the primary has no other role and changes only with the next epoch, and a move ends only
+    /// with a verified final copy.
+    /// </summary>
+    internal static bool IsValid(ClusterState state, OwnedVolume next) =>
+        next.Move?.Target != next.Primary && !next.Standbys.Contains(next.Primary)
+        && (state.Volumes.GetValueOrDefault(next.Name) is not { } stored || (next.Epoch, next.Primary) == (stored.Epoch, stored.Primary)
+            || (next.Epoch == stored.Epoch + 1 && (next.Origin.Kind != VolumeOriginKind.Move
+                || (stored is { Move.IsFinal: true, Progress.IsComplete: true } && stored.Move.Target == next.Primary))));
+
     /// <summary>Gives the move a new number, so that reports on the earlier one are void.</summary>
     internal static OwnedVolume BeginMove(OwnedVolume volume, VolumeMove move)
     {
