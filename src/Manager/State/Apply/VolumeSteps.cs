@@ -12,7 +12,8 @@ internal static class VolumeSteps
 {
     internal static void Edit(Draft draft, EditVolumes command)
     {
-        if (!command.Volumes.All(volume => IsCurrent(draft, volume) && VolumeEdits.IsValid(draft.State, volume)))
+        if (command.Volumes.DistinctBy(volume => volume.Name, StringComparer.Ordinal).Count() < command.Volumes.Count
+            || !command.Volumes.All(volume => IsCurrent(draft, volume) && VolumeEdits.IsValid(draft.State, volume)))
             return;
         foreach (var volume in command.Volumes)
             Put(draft, volume, command.Revision);
