@@ -76,7 +76,8 @@ internal sealed class VolumeRun
         VolumeOptions = new() { Labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}" } },
     };
 
-    private bool IsAtRest() => state.Volumes.Values.All(v => !v.IsChanging && v.Standbys.Count == v.Policy.Copies)
+    /// <summary>The constraints of the two services may leave only one node for standbys.</summary>
+    private bool IsAtRest() => state.Volumes.Values.All(v => !v.IsChanging && v.Standbys.Count >= Math.Min(1, v.Policy.Copies))
         && state.Tasks.Scan().Where(t => t.IsLive).ToList() is { Count: 2 } live && live.TrueForAll(t => t.IsServing);
 
     private void Create(string name, IReadOnlyList<Mount> mounts) => Apply(new CreateService(new(ids.Next()), new()
