@@ -29,6 +29,15 @@ groups:
       - alert: TasksFail
         expr: max by (service) (increase(orch_service_task_failures_total[10m])) > 5
         annotations: {summary: "Tasks of {{ $labels.service }} keep failing: see 'orch service logs {{ $labels.service }}'."}
+      # A cluster without owned volumes has no such series.
+      - alert: VolumeProblem
+        expr: (max by (volume) (orch_volume_problems) or vector(0)) > 0
+        for: 2m
+        annotations: {summary: "Volume {{ $labels.volume }} has a problem: 'orch volume ls' on a manager says what to do."}
+      - alert: VolumeBackupMissing
+        expr: (max by (volume) (orch_volume_backup_failed + orch_volume_backup_overdue) or vector(0)) > 0
+        for: 15m
+        annotations: {summary: "The backup of volume {{ $labels.volume }} fails or is overdue: see 'orch volume ls'."}
       - alert: ContainersUnhealthy
         expr: orch_checked_containers{health="unhealthy"} > 0
         for: 2m

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model.Json;
@@ -24,7 +25,7 @@ internal sealed class VolumeExtensionParser
     private Dictionary<string, ComposeSetting> Read()
     {
         Add(VolumeLabels.Data, extension, "data", extension.OneOf("data", "follow", "local"));
-        Add(VolumeLabels.Copies, extension, "copies", extension.NumberOrText("copies"));
+        Add(VolumeLabels.Copies, extension, "copies", Count(extension, "copies"));
         Add(VolumeLabels.Every, extension, "every", extension.TextOrNumber("every"));
         var backup = extension.Map("backup");
         if (backup is not null)
@@ -59,12 +60,14 @@ internal sealed class VolumeExtensionParser
         if (map.Map("keep") is { } keep)
         {
             foreach (var period in BackupPolicyValidation.Periods)
-                Add(VolumeLabels.BackupKeepPrefix + period, keep, period, keep.NumberOrText(period));
+                Add(VolumeLabels.BackupKeepPrefix + period, keep, period, Count(keep, period));
             keep.Close();
         }
 
         map.Close();
     }
+
+    private static string? Count(MapReader map, string key) => map.Count(key)?.ToString(CultureInfo.InvariantCulture);
 
     private void Add(string label, MapReader map, string key, string? text)
     {
