@@ -180,6 +180,7 @@ public sealed class ManagerHost : IAsyncDisposable
     public void WriteMetrics(MetricList to)
     {
         ManagerMetrics.Cluster(to, cluster.Current, Failures);
+        VolumeMetrics.Write(to, cluster.Current, options.Time.GetUtcNow());
         ManagerMetrics.Raft(to, raft, options.Commits, cluster);
         ManagerMetrics.Dispatcher(to, dispatcher.Sessions);
     }

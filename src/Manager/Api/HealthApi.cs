@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 
@@ -16,8 +17,11 @@ public sealed class HealthApi
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", request =>
     {
-        var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(access.State));
-        var health = Build(access.Manager) with { Backups = node.Backups, Nodes = nodes };
+        var (state, now) = (access.State, access.Now);
+        var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(state));
+        var volumes = state.Volumes.Values.Select(v => new VolumeHealth { Name = v.Name, Problems = VolumeProblems.List(state, v, now) })
+            .Where(volume => volume.Problems.Count > 0);
+        var health = Build(access.Manager) with { Backups = node.Backups, Nodes = nodes, Volumes = [.. volumes] };
         return request.ReplyAsync(health, health.Problem.Length == 0 ? 200 : 503);
     });
 

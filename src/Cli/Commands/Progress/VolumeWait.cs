@@ -28,7 +28,7 @@ internal sealed class VolumeWait
 
     /// <summary>Whether the service's data is being copied, so that a task that waits is not stalled.</summary>
     internal bool IsCopying(ServiceId service) => byService[service].Any(overview =>
-        overview.Volume is { Move: not null } or { IsActive: false, Origin.Kind: VolumeOriginKind.Restore });
+        overview.Volume is { Move.StalledUntil: null } or { IsActive: false, Origin.Kind: VolumeOriginKind.Restore });
 
     internal ServiceProgress Annotate(ServiceId service, ServiceProgress progress, TimeSpan now)
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
@@ -19,9 +20,13 @@ internal static class VolumeAbandonCommand
             var before = await call.Client.GetAsync<VolumeOverview>(path, stop);
             if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, Describe(before, call.Now), stop))
                 throw new CommandException($"volume {before.Volume.Name} was not abandoned");
-            await call.Client.SendAsync(HttpMethod.Post, $"{path}/abandon", stop);
-            await shell.Out.WriteLineAsync(
-                $"Abandoned the data of volume {before.Volume.Name} on {before.NameOf(before.Volume.Primary)}.");
+            var after = await call.Client.SendRawAsync(
+                HttpMethod.Post, $"{path}/abandon", body: null, json => ModelJson.Read<VolumeOverview>(json), stop);
+            var (volume, node) = (before.Volume.Name, before.NameOf(before.Volume.Primary));
+            if (after.Volume.Reset is null && after.Volume.Epoch == before.Volume.Epoch)
+                await shell.Out.WriteLineAsync($"Volume {volume} goes on with its data on {node}. The data that was left behind is not deleted.");
+            else
+                await shell.Out.WriteLineAsync($"Abandoned the data of volume {volume} on {node}.");
             return 0;
         });
     }
@@ -31,6 +36,13 @@ internal static class VolumeAbandonCommand
         var (volume, node) = (overview.Volume, overview.NameOf(overview.Volume.Primary));
         var size = VolumeText.Size(volume) is { Length: > 0 } known ? $" ({known})" : "";
         List<string> lines = [$"WARNING! This gives up all data of volume {volume.Name} on {node}{size}."];
+        if (volume.FormerCopies.Where(copy => copy.KeptAs == volume.Name).Select(copy => overview.NameOf(copy.Node)).ToList()
+            is [_, ..] left)
+        {
+            lines = [$"WARNING! This gives up the data of volume {volume.Name} that its task left behind on {string.Join(", ", left)}.",
+                $"If its tasks cannot run on {node}, it gives up all data there{size} instead, and then:"];
+        }
+
         if (volume.Users.Count > 0)
             lines.Add($"{VolumeText.Users(overview)} will start on an EMPTY volume.");
         lines.Add($"If {node} comes back, it keeps that data as a volume with another name.");

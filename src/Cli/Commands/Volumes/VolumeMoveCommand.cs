@@ -27,7 +27,7 @@ internal static class VolumeMoveCommand
             var before = await call.Client.GetAsync<VolumeOverview>(path, stop);
             var begun = await call.Client.SendAsync<VolumeMoveRequest, VolumeOverview>(
                 HttpMethod.Post, $"{path}/move", new() { Node = call.Get(node), BytesPerSecond = limit }, stop);
-            if (begun.Volume.Move is not { } move)
+            if (begun.Volume.Move is not { IsCancelled: false } move)
                 await shell.Out.WriteLineAsync(
                     $"Volume {begun.Volume.Name} {(before.Volume.Move is null ? "is already" : "stays")} on {VolumeText.Node(begun)}.");
             else if (call.Get(detach))

@@ -11,7 +11,7 @@ internal static class VolumeText
 
     internal static string NameOf(this VolumeOverview overview, NodeId node) => overview.Names.GetValueOrDefault(node.Value, node.Value);
 
-    internal static string Node(VolumeOverview overview) => overview.Volume.Move is { } move
+    internal static string Node(VolumeOverview overview) => overview.Volume.Move is { IsCancelled: false } move
         ? $"{overview.NameOf(overview.Volume.Primary)} -> {overview.NameOf(move.Target)}"
         : overview.NameOf(overview.Volume.Primary);
 
@@ -38,6 +38,7 @@ internal static class VolumeText
     {
         var volume = overview.Volume;
         var step = volume.Move is { } move ? MoveStep(move, MoveProgressOf(volume), overview.NameOf(move.Target))
+            : volume.Reset is not null ? "waiting for its tasks to stop"
             : volume.IsActive ? null
             : $"{(volume.Origin.Kind == VolumeOriginKind.Restore ? "restoring" : "preparing")} on {overview.NameOf(volume.Primary)}";
         return step is not null && Error(volume) is { } error ? $"{step}: {error}" : step;
@@ -49,7 +50,7 @@ internal static class VolumeText
     /// <summary>One warning for each problem, and one for all beyond the first twenty.</summary>
     internal static IReadOnlyList<string> Warnings(IEnumerable<VolumeOverview> volumes)
     {
-        var lines = volumes.SelectMany(v => v.Problems, (v, problem) => $"WARNING: volume {v.Volume.Name}: {problem}").ToList();
+        var lines = volumes.SelectMany(v => v.Problems).Select(problem => $"WARNING: {problem}").ToList();
         return lines.Count <= MaxWarnings
             ? lines
             : [.. lines[..MaxWarnings], $"WARNING: the volumes have {lines.Count - MaxWarnings} more problems: \"orch top\" lists them"];
@@ -62,6 +63,8 @@ internal static class VolumeText
 
     private static string MoveStep(VolumeMove move, MoveProgress? progress, string target) => progress switch
     {
+        _ when move.IsCancelled => $"cancelling the move to {target}",
+        _ when move.StalledUntil is not null => $"waiting to try the move to {target} again",
         _ when move.IsFinal => $"sending the last changes to {target}, and verifying them",
         { IsCaughtUp: true } => $"copied to {target}, waiting for its tasks to stop",
         { TotalBytes: > 0 } => $"copying to {target}, {Humanized.Size(progress.CopiedBytes)} of {Humanized.Size(progress.TotalBytes)}",

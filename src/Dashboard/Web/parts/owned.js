@@ -30,7 +30,7 @@ export function owned(view) {
 export const ownedVolumes = ({ volumes, problem }) => (volumes.length > 0 || problem) && h('section', { key: 'owned', 'aria-labelledby': 'owned' },
     h('h2', { id: 'owned' }, 'Volumes that belong to slots'),
     problem && h('p.problem', { role: 'alert' }, problem),
-    volumes.flatMap(({ Volume: volume, Problems: problems }) => (problems ?? []).map(text => h('p.problem', h('strong', volume.Name), ': ', text))),
+    volumes.flatMap(row => (row.Problems ?? []).map(text => h('p.problem', text))),
     volumes.length > 0 && table('owned volumes', volumes, columns, { key: row => row.Volume.Name, label: 'Volumes that belong to slots', empty: '' }));
 
 const nameOf = (row, id) => row.Names?.[id] ?? id;
@@ -48,7 +48,7 @@ const columns = [
 
 function move(row) {
     const { Move: wanted, Status: status } = row.Volume;
-    if (!wanted)
+    if (!wanted || wanted.IsCancelled)
         return null;
     const progress = status?.Move?.Number === wanted.Number ? status.Move : {};
     const step = wanted.IsFinal ? 'the last changes' : progress.TotalBytes > 0 ? `${size(progress.CopiedBytes ?? 0)} of ${size(progress.TotalBytes)}` : '';

@@ -30,8 +30,7 @@ internal static class VolumeConditions
         internal bool IsChanging =>
             volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
 
-        internal bool Follows(ClusterState state) =>
-            volume.Policy.Copies > 0 || (volume.Policy.Data ?? state.Swarm?.Spec.Orchestration.VolumeData) == VolumeDataMode.Follow;
+        internal bool Follows(ClusterState state) => volume.Policy.Follows(state.Swarm?.Spec.Orchestration.VolumeData);
 
         /// <summary>Its users' tasks run nowhere but with its data.</summary>
         internal bool IsCarried(ClusterState state) => volume.IsChanging || volume.Follows(state);

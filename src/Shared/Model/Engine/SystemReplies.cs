@@ -172,6 +172,16 @@ public sealed record HealthReply
 
     /// <summary>The nodes that are not down and have conditions. They leave the manager healthy.</summary>
     public IReadOnlyList<NodeHealth> Nodes { get; init => field = value ?? []; } = [];
+
+    /// <summary>The owned volumes that have problems. They leave the manager healthy.</summary>
+    public IReadOnlyList<VolumeHealth> Volumes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The problems of one owned volume.</summary>
+public sealed record VolumeHealth
+{
+    public string Name { get => field ?? ""; init; } = "";
+    public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>The conditions of one node.</summary>

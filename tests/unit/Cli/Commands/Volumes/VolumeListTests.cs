@@ -23,7 +23,7 @@ public sealed class VolumeListTests
                 "local|mine|one|2MB|db.1", "local|scratch|one",
             ],
             Cells(ran.Out));
-        Assert.StartsWith("WARNING: volume data: disk ", ran.Error, StringComparison.Ordinal);
+        Assert.StartsWith("WARNING: disk ", ran.Error, StringComparison.Ordinal);
         Assert.DoesNotContain('\e', ran.Error);
     }
 

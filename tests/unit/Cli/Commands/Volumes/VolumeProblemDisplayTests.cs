@@ -61,7 +61,7 @@ public sealed class VolumeProblemDisplayTests
             .On("GET /tasks", $"[{Running}]").On("GET /nodes", "[]").On("POST /services/s/update", "{}")
             .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{Running}}]}""");
         var ran = await engine.RunAsync(command);
-        Assert.Equal((0, "WARNING: volume data: the backup fails\n"), (ran.Code, ran.Error));
+        Assert.Equal((0, "WARNING: the backup fails\n"), (ran.Code, ran.Error));
     }
 
     [Fact]

@@ -1,0 +1,32 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Metrics;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager;
+
+/// <summary>Writes the metrics of the owned volumes. A volume has no sample for a value that it lacks.</summary>
+internal static class VolumeMetrics
+{
+    internal static void Write(MetricList to, ClusterState state, DateTimeOffset now)
+    {
+        if (state.Volumes.Count == 0)
+            return;
+        Add("size_bytes", "The size of a volume, as its node last reported it", v => v.Status.SizeBytes);
+        Add("problems", "The problems of a volume", v => VolumeProblems.List(state, v, now).Count);
+        Add("moving", "Whether a volume is being moved to another node", v => v.Move is null ? 0 : 1);
+        Add("standbys", "The standby copies that a volume has", v => v.StandbyInstants().Count());
+        Add("standbys_desired", "The standby copies that a volume should have", v => v.Policy.Copies);
+        Add("standby_age_seconds", "The age of a volume's newest standby copy", v => (now - v.NewestStandbyInstant())?.TotalSeconds);
+        Add("backup_timestamp_seconds", "The instant of a volume's last backup", v => v.Status.Backup?.Instant?.ToUnixTimeSeconds());
+        Add("backup_failed", "Whether the last attempt to back up a volume failed", v => BackupFlag(v, b => b.Error is not null));
+        Add("backup_overdue", "Whether a scheduled backup of a volume is missing", v => BackupFlag(v, b => b.IsOverdue));
+
+        void Add(string name, string help, Func<OwnedVolume, double?> read) => to.Gauges($"orch_volume_{name}", help, "volume",
+            state.Volumes.Values.Select(v => (v.Name, Value: read(v))).Where(s => s.Value is not null)
+                .Select(s => (s.Name, s.Value!.Value)));
+    }
+
+    private static double? BackupFlag(OwnedVolume volume, Func<BackupStatus, bool> isSet) =>
+        volume.Policy.Backup is null ? null : volume.Status.Backup is { } status && isSet(status) ? 1 : 0;
+}
