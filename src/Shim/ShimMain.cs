@@ -53,7 +53,7 @@ internal static class ShimMain
         runtime.ReapOrphans(); // orphans that ended before the handler was registered
         var path = ShimPaths.SocketPath(execRoot);
         var server = new ShimServer(
-            path, [.. services, new RuntimeService(runtime), new ShimControlService(version, runtime, stop)], time, log);
+            path, [.. services, new RuntimeService(runtime), runtime.Freezer, new ShimControlService(version, runtime, stop)], time, log);
         var serving = server.RunAsync(
             () =>
             {

@@ -27,14 +27,20 @@ public sealed partial class Cgroup
         do
         {
             // Repeated for v1, whose freezer gives up on a group whose tasks fork in the meantime (freezer-subsystem.rst).
-            WriteFreezer(frozen: true);
-            if (AllFrozen())
+            if (TryFreeze())
                 return;
             pause.SpinOnce();
         }
         while (waited.Elapsed < FreezeDeadline);
         WriteFreezer(frozen: false);
         throw new RuntimeException($"The processes could not be frozen within {FreezeDeadline.TotalSeconds:0} s and keep running.");
+    }
+
+    /// <summary>Requests the freeze without waiting for it, and returns whether all processes are frozen already.</summary>
+    public bool TryFreeze()
+    {
+        WriteFreezer(frozen: true);
+        return AllFrozen();
     }
 
     /// <summary>Thaws the processes.</summary>

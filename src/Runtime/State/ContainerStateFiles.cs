@@ -19,6 +19,11 @@ public sealed class ContainerStateFiles(string directory)
 
     private string ExitPath => Path.Combine(directory, "exit.json");
 
+    private string SuspendedPath => Path.Combine(directory, "suspended");
+
+    /// <summary>While the shim keeps the container frozen for a volume: whether its user has paused it too. Else null.</summary>
+    public bool? WasPausedWhenSuspended => File.Exists(SuspendedPath) ? new FileInfo(SuspendedPath).Length > 0 : null;
+
     public LaunchRecord? Launch => Read(LaunchPath, StateFileJson.Default.LaunchRecord);
 
     public StartedRecord? Started => Read(StartedPath, StateFileJson.Default.StartedRecord);
@@ -39,6 +44,11 @@ public sealed class ContainerStateFiles(string directory)
     /// <summary>Written when the container's status has been collected, because the kernel reports it only once.</summary>
     public void Write(ContainerExit exit) =>
         File.WriteAllBytes(ExitPath, JsonSerializer.SerializeToUtf8Bytes(exit, StateFileJson.Default.ContainerExit));
+
+    /// <summary>Written before the shim freezes the container for a volume. Unlike the other files, it changes and is deleted.</summary>
+    public void WriteSuspended(bool isPaused) => File.WriteAllText(SuspendedPath, isPaused ? "paused" : "");
+
+    public void DeleteSuspended() => File.Delete(SuspendedPath);
 
     /// <summary>
     /// Removes the directory. The started record is deleted first, so that at every moment the container is either complete or a leftover.

@@ -34,6 +34,8 @@ internal sealed class Container
 
     internal required Cgroup Cgroup { get; init; }
 
+    internal ContainerFreezer Freezer => LazyInitializer.EnsureInitialized(ref field, () => new(Cgroup, StateFiles));
+
     internal required ContainerOutput Output { get; init; }
 
     internal required Parent Parent { get; init; }

@@ -11,13 +11,13 @@ internal sealed class ContainerResources(ContainerTable containers, WorkThreads 
 {
     internal Task PauseAsync(string id) => OnRunningAsync(id, container =>
     {
-        container.Cgroup.Freeze();
+        container.Freezer.Pause();
         return true;
     });
 
     internal Task ResumeAsync(string id) => OnRunningAsync(id, container =>
     {
-        container.Cgroup.Thaw();
+        container.Freezer.Resume();
         return true;
     });
 

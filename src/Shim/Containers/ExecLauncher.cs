@@ -37,6 +37,7 @@ internal sealed class ExecLauncher(
         var container = containers.Find(id) ?? throw new RuntimeException($"There is no container {id}.") { ExitCode = 126 };
         if (container.Exit is not null)
             throw EnterPlan.Ended(container.Id);
+        await container.Freezer.UntilReleasedAsync(stop);
         if (!all.TryAdd((container.Id, launch.ExecId), null))
             throw new RuntimeException($"An exec {launch.ExecId} is already running in the container {container.Id}.") { ExitCode = 126 };
         return await threads.RunAsync(() => orphans.Launch(() => Launch(container, launch)), TaskCreationOptions.None);
@@ -91,7 +92,7 @@ internal sealed class ExecLauncher(
         var key = (container.Id, launch.ExecId);
         try
         {
-            if (container.Cgroup.IsFrozen)
+            if (container.Freezer.IsPaused)
                 throw new RuntimeException($"Container {container.Id} is paused, unpause the container before exec") { ExitCode = 126 };
             var (process, stdio, warnings) = launcher.Exec(container, launch);
             foreach (var warning in warnings)

@@ -6,6 +6,7 @@ using Orchestrator.Runtime.Consoles;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shim.Consoles;
 
 namespace Orchestrator.Shim.Containers;
@@ -32,6 +33,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     private readonly ContainerResources limits;
     private readonly ContainerExitHandler ends;
     private readonly ContainerRemoval removal;
+    private readonly LeaseTable leases;
     private readonly TaskCompletionSource<Exception> broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="directory">The directory with the FIFOs.</param>
@@ -56,6 +58,8 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         ends = new ContainerExitHandler(loop, work, exits, time, log);
         Sessions = new AttachedSessions(containers, loop, directory, log);
         Execs = new ExecLauncher(containers, launcher, loop, orphans, new(time, log));
+        leases = new LeaseTable(directory, containers, work, log);
+        Freezer = new FreezerService(containers, leases, time);
     }
 
     /// <summary>
@@ -69,6 +73,8 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     internal AttachedSessions Sessions { get; }
 
     internal ExecLauncher Execs { get; }
+
+    internal FreezerService Freezer { get; }
 
     public Task<StartedContainer> StartAsync(LaunchRequest request, CancellationToken stop)
     {
@@ -87,6 +93,8 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         var container = containers.Get(id);
         if (container.Exit is null)
             PidFd.Signal(container.PidFd, signal);
+        if (container.Exit is null && signal == Signals.Kill)
+            container.Freezer.KillIfSuspended();
         return Task.CompletedTask;
     }
 
@@ -100,7 +108,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     {
         await starts.EndedAsync(stop);
         return [.. containers.Started.Select(
-            c => new ContainerRecord(c.Id, c.Pid, c.StartedAt, c.Exit) { Paused = c.Exit is null && c.Cgroup.IsFrozen })];
+            c => new ContainerRecord(c.Id, c.Pid, c.StartedAt, c.Exit) { Paused = c.Exit is null && c.Freezer.IsPaused })];
     }
 
     public IAsyncEnumerable<ContainerExit> WatchExitsAsync(CancellationToken stop) => exits.WatchAsync(() => containers.Started, stop);
@@ -162,6 +170,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
     internal Task TakeOverAsync(string? instanceGroup)
     {
         new ShimRecovery(directory, launcher, parents, time, log).TakeOver(instanceGroup, Continue);
+        leases.Recover();
         return loop.CallAsync(() => true); // after everything that was posted for the containers
     }
 
@@ -184,6 +193,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
 
     public void Dispose()
     {
+        leases.Dispose();
         threads.Dispose();
         Execs.Dispose();
         loop.Dispose();
@@ -204,6 +214,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
             foreach (var warning in warnings)
                 log.Warned(request.Id, warning);
             containers.Add(container);
+            leases.Check();
             loop.Post(() => Watch(container));
             log.Started(container.Id, container.Pid);
             return container;

@@ -49,6 +49,12 @@ internal static partial class RuntimeLog
     [LoggerMessage(27, LogLevel.Warning, "This shim no longer returns unused memory to the host")]
     public static partial void IdleMemoryFailed(this ILogger log, Exception error);
 
+    [LoggerMessage(31, LogLevel.Warning, "The lease of volume {Volume} has ended: its containers are frozen until it is renewed")]
+    public static partial void LeaseEnded(this ILogger log, string volume);
+
+    [LoggerMessage(32, LogLevel.Information, "The containers of volume {Volume} may run")]
+    public static partial void LeaseReturned(this ILogger log, string volume);
+
     [LoggerMessage(30, LogLevel.Critical, "Another shim is running for {ExecRoot} and does not end; this one exits")]
     public static partial void AnotherShimRuns(this ILogger log, string execRoot);
 

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Orchestrator.Runtime.Wire;
+
+namespace Orchestrator.Worker.Shim;
+
+/// <summary>Calls the part of the shim that freezes the containers of a volume.</summary>
+internal sealed class FreezerShimClient(IShimCaller shim)
+{
+    internal const string Outdated = "the shim of the volume's node is of a release before 0.11.0, which cannot freeze a volume's "
+        + "containers. Restart the daemon there, which upgrades the shim; if that fails, its log says why";
+
+    /// <summary>Returns the lease that is in force afterwards. Null: the shim is <see cref="Outdated"/>.</summary>
+    internal async Task<ContainerLease?> TrySetLeaseAsync(ContainerLease lease, CancellationToken stop)
+    {
+        try
+        {
+            var reply = await shim.CallAsync(
+                FreezerOperations.ServiceName, FreezerOperations.Lease,
+                JsonSerializer.SerializeToUtf8Bytes(lease, FreezerJson.Default.ContainerLease), stop);
+            return JsonSerializer.Deserialize(reply.Span, FreezerJson.Default.ContainerLease);
+        }
+        catch (ShimException e) when (IsOutdated(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Freezes the containers until the result is disposed, which throws if they have run in between. Null: one of them is being started or
+    /// removed, and none is frozen.
+    /// </summary>
+    internal async Task<IAsyncDisposable?> TryFreezeAsync(IReadOnlyList<string> containers, CancellationToken stop)
+    {
+        var request = JsonSerializer.SerializeToUtf8Bytes(new(Guid.NewGuid().ToString("N"), containers), FreezerJson.Default.FreezeRequest);
+        // Without the token: the containers must stay frozen until the caller has stopped reading their files.
+        var replies = shim.StreamAsync(FreezerOperations.ServiceName, FreezerOperations.Freeze, request, CancellationToken.None)
+            .GetAsyncEnumerator(CancellationToken.None);
+        Freeze? freeze = null;
+        try
+        {
+            stop.ThrowIfCancellationRequested();
+            if (await replies.MoveNextAsync()
+                && JsonSerializer.Deserialize(replies.Current.Span, FreezerJson.Default.FreezeReply) is { Missing: null })
+                freeze = new(shim, request, replies);
+            return freeze;
+        }
+        catch (ShimException e) when (IsOutdated(e))
+        {
+            throw new ShimException(Outdated, e);
+        }
+        finally
+        {
+            if (freeze is null)
+                await replies.DisposeAsync();
+        }
+    }
+
+    private static bool IsOutdated(ShimException refusal) => refusal.Message.Contains("has no service", StringComparison.Ordinal);
+
+    private sealed class Freeze(IShimCaller shim, byte[] request, IAsyncEnumerator<ReadOnlyMemory<byte>> replies) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            await using (replies)
+            {
+                await shim.CallAsync(FreezerOperations.ServiceName, FreezerOperations.Thaw, request, CancellationToken.None);
+                await replies.MoveNextAsync(); // ends when the containers run again
+            }
+        }
+    }
+}
