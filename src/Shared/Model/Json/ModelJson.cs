@@ -104,15 +104,16 @@ public static class ModelJson
     }
 
     /// <summary>
-    /// An empty entrypoint or command means "none", which is not the same as absent. Nor is an empty list of networks in the message to a
-    /// node.
+    /// An empty entrypoint or command means "none", which is not the same as absent. Nor is an empty list of networks or volumes in the
+    /// message to a node.
     /// </summary>
     private static bool IsNullMeaningful(object owner, Func<object, object?> get) => owner switch
     {
         Protocol.HeartbeatRequest => true, // no conditions: all were cleared
         ContainerConfig config =>
             get(owner) is { } value && (ReferenceEquals(value, config.Entrypoint) || ReferenceEquals(value, config.Cmd)),
-        Protocol.Assignments assignments => get(owner) is { } value && ReferenceEquals(value, assignments.Networks),
+        Protocol.Assignments assignments =>
+            get(owner) is { } value && (ReferenceEquals(value, assignments.Networks) || ReferenceEquals(value, assignments.Volumes)),
         _ => false,
     };
 }
