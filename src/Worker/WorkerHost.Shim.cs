@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker;
@@ -32,6 +33,28 @@ public sealed partial class WorkerHost
         {
             await link.DisposeAsync();
             throw;
+        }
+    }
+
+    /// <summary>
+    /// Watches container exits. The loop runs again only after the shim was lost; the new shim does not know the names and ports yet.
+    /// </summary>
+    private async Task WatchAsync(CancellationToken stop)
+    {
+        var work = new LoopWork("shim", options.Time, logs.CreateLogger<WorkerHost>());
+        using var lost = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var resync = watched
+            ? work.UntilDoneAsync("sending names and ports to the new shim", () => networks.ResyncAsync(lost.Token), lost.Token)
+            : Task.CompletedTask;
+        watched = true;
+        try
+        {
+            await Containers.WatchExitsAsync(stop);
+        }
+        finally
+        {
+            lost.Cancel();
+            await resync.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
@@ -42,7 +43,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private WorkerHost(WorkerHostOptions options, ILoggerFactory logs, OpenedResources opened)
     {
-        var (networks, plugins, images, builds, pulls, events, runtime, shimLink, conditions) = opened;
+        var (networks, plugins, images, builds, pulls, events, runtime, shim, shimLink, conditions) = opened;
         this.options = options;
         settings = options.Settings;
         this.logs = logs;
@@ -92,6 +93,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Log = logs.CreateLogger<ContainerHost>(),
         });
         Containers = new ContainerHost(services);
+        OwnedVolumes = new VolumeAgent(new(
+            Volumes, Containers, new(shim), conditions, Path.Combine(agentRoot, "volumes"), BootTimer.Now, options.Time,
+            logs.CreateLogger<VolumeAgent>()));
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = () => Plugins.List().Where(plugin => plugin.Enabled).Select(plugin => plugin.Name);
@@ -109,6 +113,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public ImageStore Images { get; }
     public BuildService Builds { get; }
     public VolumeStore Volumes { get; }
+    public VolumeAgent OwnedVolumes { get; }
     public InstalledPlugins Plugins { get; }
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
@@ -173,7 +178,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 HostAddress = options.Defaults.HostAddress,
             },
             shim, options.Time, logs.CreateLogger<HostNetworks>());
-        var host = new WorkerHost(options, logs, new(opened, found, images, builds, backoff, events, runtime, shimLink, conditions));
+        var host = new WorkerHost(options, logs, new(opened, found, images, builds, backoff, events, runtime, shim, shimLink, conditions));
         try
         {
             await host.RecoverAsync(stop);
@@ -213,7 +218,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
     /// <param name="managers">Registries of the managers, which are asked for a missing image before the image's own registry.</param>
     public async Task RunAgentAsync(
-        IDispatcher dispatcher, NodeId node, Func<ImmutableArray<RegistryEndpoint>> managers, CancellationToken stop)
+        IDispatcher dispatcher, NodeId node, Func<ImmutableArray<RegistryEndpoint>> managers, VolumePeerConnect peers,
+        CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
         var agent = new NodeAgent(
@@ -226,6 +232,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 TunnelKey = networks.TunnelKey,
                 Labels = () => settings.LabelValues,
                 VolumeDrivers = VolumeDriversAsync,
+                Volumes = (OwnedVolumes, peers),
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
                 Conditions = Conditions,
@@ -253,6 +260,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 await networks.ApplyServicesAsync(new ServiceTable { Version = next }, stop);
             }),
             ("removing tasks", () => executor.RemoveStraysAsync(new HashSet<TaskId>(), stop)),
+            ("releasing owned volumes", () => OwnedVolumes.LeaveAsync(stop)),
             ("disconnecting containers from the cluster's networks", () => Containers.LeaveClusterAsync(stop)),
             ("removing the tunnels to other nodes", () => networks.ApplyTunnelsAsync(TunnelTable.None, stop)),
             ("forgetting networks", () => executor.EnsureNetworksAsync([], stop)),
@@ -325,6 +333,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         var scratch = Path.Combine(options.ExecRoot, "build");
         var running = await Containers.RecoverAsync(stop);
+        OwnedVolumes.Recover(Unreadable);
         var sockets = new SocketMounts(Containers, options.ApiSockets, Conditions, logs.CreateLogger<WorkerHost>());
         if (sockets.ReplaceAll() is { IsEmpty: false } lost)
             loops.Start("lost sockets", token => sockets.ClearConditionsAsync(lost, options.Time, token), LoopFailurePolicy.Restart);
@@ -359,28 +368,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
         }, stop);
     }
 
-    /// <summary>
-    /// Watches container exits. The loop runs again only after the shim was lost; the new shim does not know the names and ports yet.
-    /// </summary>
-    private async Task WatchAsync(CancellationToken stop)
-    {
-        var work = new LoopWork("shim", options.Time, logs.CreateLogger<WorkerHost>());
-        using var lost = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var resync = watched
-            ? work.UntilDoneAsync("sending names and ports to the new shim", () => networks.ResyncAsync(lost.Token), lost.Token)
-            : Task.CompletedTask;
-        watched = true;
-        try
-        {
-            await Containers.WatchExitsAsync(stop);
-        }
-        finally
-        {
-            lost.Cancel();
-            await resync.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
     private static void Publish(EngineEvents events, ImageEvent happened) =>
         events.Publish(
             "image", happened.Action, happened.Id, new Dictionary<string, string>(StringComparer.Ordinal) { ["name"] = happened.Name });
@@ -390,5 +377,5 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The resources that are opened before a host is constructed.</summary>
     private sealed record OpenedResources(
         HostNetworks Networks, PluginHost Plugins, ImageStore Images, BuildService Builds, PullBackoff Pulls, EngineEvents Events,
-        IRuntime Runtime, IAsyncDisposable? ShimLink, NodeConditions Conditions);
+        IRuntime Runtime, IShimCaller Shim, IAsyncDisposable? ShimLink, NodeConditions Conditions);
 }

@@ -68,6 +68,10 @@ internal sealed class ManagerLinks : IDisposable
             throw new IOException($"'{address}' is not a valid address"),
         credentials, time, new(Role: null, new(node)), MutualTls.Http11);
 
+    /// <summary>Connects to the volume agent of any member.</summary>
+    internal Task<Stream> ToVolumePeerAsync(NodeId node, string address, CancellationToken stop) =>
+        VolumeLinks.ConnectAsync(ToMember(node.Value, address), time, stop);
+
     /// <summary>Connects to a manager. If the peer has a node id, the certificate of the other end must have it, too.</summary>
     internal RpcConnect Connect(ManagerPeer peer, SslApplicationProtocol? protocol = null) => MutualTls.Client(
         ClusterEndpoints.Parse(peer.Address) is { } endpoint ? RpcConnects.Tcp(endpoint) : _ =>

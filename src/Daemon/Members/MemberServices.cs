@@ -10,6 +10,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Api;
 
 namespace Orchestrator.Daemon.Members;
@@ -21,10 +22,12 @@ internal sealed class MemberServices
     private readonly ManagerLinks managers;
     private readonly NodeProxyServer proxyServer;
     private readonly NodeRegistry registry;
+    private readonly VolumeAgent volumes;
 
     internal MemberServices(SwarmParts parts, LocalManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
     {
         (this.manager, this.managers, proxyServer, this.registry) = (manager, managers, parts.ProxyServer, registry);
+        volumes = parts.Worker.OwnedVolumes;
         Rpc = new(parts.Time, parts.Logs.CreateLogger("Orchestrator.Shared.Rpc"))
         {
             Gate = (peer, access) => manager.Host is { } host ? host.Refuse(peer, access) : removed.Refuse(peer.NodeId),
@@ -43,10 +46,11 @@ internal sealed class MemberServices
 
     /// <summary>
     /// Handles calls that are not gRPC: of managers to this host's Engine API, for images that a manager shares, for layers, and of other
-    /// nodes' registries.
+    /// nodes' registries and volume agents.
     /// </summary>
     internal Task HandleAsync(HttpContext http) =>
         http.Request.Path.StartsWithSegments("/registry", StringComparison.Ordinal) ? proxyServer.RegistryAsync(http, Rpc, registry)
+        : VolumeLinks.Handles(http.Request) ? proxyServer.VolumePeerAsync(http, Rpc, volumes)
         : SharedLayers.Handles(http.Request)
             ? proxyServer.SendLayerAsync(http, Rpc, manager.Host is { } host ? id => AddressOf(host.Cluster.Current, new(id)) : null)
         : manager.Host is not null && SharedImages.Handles(http.Request)

@@ -108,7 +108,9 @@ internal sealed class SwarmMember : IAsyncDisposable
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseMembers(Managers.ToMember);
         parts.Worker.UseClusterPort(own.Address, listen.Port);
-        loops.Start("agent", token => parts.Worker.RunAgentAsync(Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, token),
+        loops.Start("agent",
+            token => parts.Worker.RunAgentAsync(
+                Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, token),
             LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);

@@ -4,9 +4,11 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Api;
 
 namespace Orchestrator.Daemon.NodeProxy;
@@ -64,6 +66,13 @@ internal sealed class NodeProxyServer(ApiRouter engine, SharedImages images, Tim
     {
         if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, registry.Refuse))
             await registry.ServeAsync(http, Caller(http)!.NodeId);
+    }
+
+    /// <summary>Lets a member call this node's volume agent, which checks that it is the volume's primary.</summary>
+    internal async Task VolumePeerAsync(HttpContext http, RpcServer rpc, VolumeAgent volumes)
+    {
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => http.Features.Get<IHijackFeature>() is null ? "use HTTP/1.1" : null))
+            await VolumeLinks.ServeAsync(http, (stream, stop) => volumes.ServeAsync(Caller(http)!.NodeId, stream, stop));
     }
 
     private async Task<bool> IsRefusedAsync(HttpContext http, RpcServer rpc, RpcAccess access, Func<PeerIdentity, string?> refuse)

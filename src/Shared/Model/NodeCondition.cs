@@ -79,6 +79,9 @@ public static class ConditionTypes
     /// <summary>A receiver of metrics or of containers' logs does not take them.</summary>
     public const string ExportFailing = "ExportFailing";
 
+    /// <summary>The node cannot retire its former copy of an owned volume.</summary>
+    public const string VolumeStuck = "VolumeStuck";
+
     /// <summary>Work of the daemon fails again and again.</summary>
     public const string RepeatedFailure = "RepeatedFailure";
 
@@ -90,6 +93,6 @@ public static class ConditionTypes
     [
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
-        RecordsUnreadable, RecoveryIncomplete, PluginDown, ExportFailing, RepeatedFailure,
+        RecordsUnreadable, RecoveryIncomplete, PluginDown, ExportFailing, VolumeStuck, RepeatedFailure,
     ];
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Agent;
@@ -25,6 +26,9 @@ internal sealed record AgentOptions
     /// change.
     /// </summary>
     public Func<Task<IReadOnlyList<string>>>? VolumeDrivers { get; init; }
+
+    /// <summary>The node's owned volumes, and the way to other nodes for their copies. Null: it has none (the simulation).</summary>
+    public (VolumeAgent Agent, VolumePeerConnect Connect)? Volumes { get; init; }
 
     public string Address { get; init; } = "";
 

@@ -46,6 +46,7 @@ internal static class AssignmentBacklog
         Tasks = later.Complete ? later.Tasks : [.. earlier.Tasks, .. later.Tasks],
         RemovedTasks = [.. earlier.RemovedTasks, .. later.RemovedTasks],
         Networks = later.Networks ?? earlier.Networks,
+        Volumes = later.Complete ? later.Volumes : later.Volumes ?? earlier.Volumes,
         Overlay = later.Overlay ?? earlier.Overlay,
         Endpoints = later.Endpoints is null || earlier.Endpoints?.Version > later.Endpoints.Version ? earlier.Endpoints : later.Endpoints,
         NeedsConfirmation = earlier.Endpoints is null ? later.NeedsConfirmation

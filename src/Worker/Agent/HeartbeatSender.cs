@@ -55,7 +55,9 @@ internal sealed class HeartbeatSender(
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
                     Conditions = ReferenceEquals(current, reported) ? null : current,
                 };
+                var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
+                options.Volumes?.Agent.EndHeartbeat(leaseBegan, reply);
                 (known, reported) = (now, current);
                 conditions.CompareClocks(sent, reply.Time);
                 period = reply.Period > TimeSpan.Zero ? reply.Period : FirstPeriod;
@@ -72,7 +74,7 @@ internal sealed class HeartbeatSender(
         }
     }
 
-    private void SendNow()
+    internal void SendNow()
     {
         lock (guard)
             isDue = true;

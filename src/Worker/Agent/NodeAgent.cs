@@ -53,6 +53,8 @@ internal sealed class NodeAgent(
         var attaching = attached is null ? Task.CompletedTask
             : work.UntilDoneAsync("attaching containers to the cluster's networks",
                 () => attached.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
+        var owning = options.Volumes is not var (volumes, connect) ? Task.CompletedTask
+            : volumes.RunAsync(dispatcher, options.Node, connect, ends.Token);
         try
         {
             var found = records.Load();
@@ -65,7 +67,7 @@ internal sealed class NodeAgent(
         finally
         {
             ends.Cancel();
-            await Task.WhenAll([reporting, offering, attaching, repairing, .. runners.Values.Select(r => r.Loop)])
+            await Task.WhenAll([reporting, offering, attaching, owning, repairing, .. runners.Values.Select(r => r.Loop)])
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             conditions.Clear();
         }
@@ -141,6 +143,7 @@ internal sealed class NodeAgent(
         finally
         {
             attached?.End();
+            options.Volumes?.Agent.EndSession();
             session.Cancel();
             if (sending is not null)
                 await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -172,6 +175,8 @@ internal sealed class NodeAgent(
                 runners.Remove(gone.Id);
         }
 
+        if (options.Volumes?.Agent.Apply(options.Node, assignments) == true)
+            heartbeats.SendNow();
         executor.UsePayloads(payloads);
         if (assignments.Complete)
         {

@@ -1,10 +1,11 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
+using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Volumes;
 
-/// <summary>The record of a volume, written once when the volume is created (<c>volume.json</c>).</summary>
+/// <summary>The record of a volume, <c>volume.json</c>. Only its owner and the mark of a kept copy ever change.</summary>
 internal sealed record StoredVolume
 {
     public required string Name { get; init; }
@@ -19,6 +20,14 @@ internal sealed record StoredVolume
 
     /// <summary>Options of the driver. The local one has <c>type</c>, <c>device</c> and <c>o</c>.</summary>
     public IReadOnlyDictionary<string, string> Options { get; init => field = value ?? NoTexts; } = NoTexts;
+
+    /// <summary>Null: the cluster does not own the volume.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public VolumeOwner? Owner { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public KeptCopy? Kept { get; init; }
+
+    /// <summary>The data is in the volume's own folder, not on a device or with a plugin.</summary>
+    internal bool IsDirectory => IsLocal && DeviceMountPlan.FromOptions(Options) is null;
 
     [JsonIgnore]
     internal bool IsLocal => Driver == VolumeRequestPlan.Local;

@@ -13,6 +13,8 @@ internal sealed class VolumeFolder(string root, string name)
     internal const string NewPrefix = ".new-";
     internal const string GonePrefix = ".gone-";
     private const string RecordName = "volume.json";
+    private const UnixFileMode FolderMode =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.OtherExecute;
 
     /// <summary>An unfinished copy of image content. It is renamed to <see cref="Filled"/> when it is complete.</summary>
     private string Filling => Path.Combine(Folder, "filling");
@@ -29,6 +31,8 @@ internal sealed class VolumeFolder(string root, string name)
     /// </summary>
     private string MountRecords => Path.Combine(Folder, "mounted");
 
+    internal bool Exists => Path.Exists(Folder);
+
     internal bool IsEmpty => !Directory.EnumerateFileSystemEntries(Data).Any();
 
     internal void Create(StoredVolume volume)
@@ -38,8 +42,7 @@ internal sealed class VolumeFolder(string root, string name)
             FileTree.Delete(next);
         try
         {
-            Directory.CreateDirectory(
-                next, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.OtherExecute);
+            Directory.CreateDirectory(next, FolderMode);
             var data = Directory.CreateDirectory(Path.Combine(next, "_data"));
             using (var folder = FileOps.OpenDirectory(data.FullName))
                 FileOps.ChangeMode(folder, ".", 0x1ed);
@@ -59,8 +62,25 @@ internal sealed class VolumeFolder(string root, string name)
     /// <summary>Whether the folder was copied here from another host, or from Docker: it has data, and no record.</summary>
     internal bool IsForeign => Directory.Exists(Data) && !Path.Exists(Path.Combine(Folder, RecordName));
 
-    /// <summary>Makes a volume of a foreign folder.</summary>
-    internal void Adopt(StoredVolume volume)
+    /// <summary>Creates the folder with the record alone. The volume is complete when its data is renamed to <see cref="Data"/>.</summary>
+    internal void Prepare(StoredVolume volume)
+    {
+        if (Path.Exists(Data))
+            throw new IOException($"{Data} exists already");
+        Directory.CreateDirectory(Folder, FolderMode);
+        Save(volume);
+        FileOps.SyncDirectory(root);
+    }
+
+    internal void MoveTo(VolumeFolder other)
+    {
+        Directory.Move(Folder, other.Folder);
+        FileOps.SyncDirectory(Path.GetDirectoryName(other.Folder)!);
+        FileOps.SyncDirectory(root);
+    }
+
+    /// <summary>Replaces the record, or makes a volume of a foreign folder.</summary>
+    internal void Save(StoredVolume volume)
     {
         var record = Path.Combine(Folder, RecordName);
         Write(volume, record + ".new");

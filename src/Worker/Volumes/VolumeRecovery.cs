@@ -47,7 +47,10 @@ internal sealed class VolumeRecovery(string root, ILogger log)
         var folder = new VolumeFolder(root, name);
         if (folder.IsForeign)
             Adopt(folder, name);
-        if (folder.Read() is not { } volume || volume.Name != name)
+        var volume = folder.Read();
+        if (volume?.Kept?.Volume == name && volume.Name != name && FinishRetiring(folder, volume.Name))
+            return Read(volume.Name);
+        if (volume is null || volume.Name != name)
         {
             // Without a record nobody knows whose data this is, so it is never deleted.
             log.RecordMissing(name);
@@ -66,6 +69,21 @@ internal sealed class VolumeRecovery(string root, ILogger log)
         return new VolumeEntry(folder) { Volume = volume };
     }
 
+    /// <summary>A former copy got its new name in its record, and a crash came before its folder got it.</summary>
+    private bool FinishRetiring(VolumeFolder folder, string name)
+    {
+        try
+        {
+            folder.MoveTo(new VolumeFolder(root, name));
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.VolumeWorkFailed(e, name, "renaming its folder");
+            return false;
+        }
+    }
+
     private void Adopt(VolumeFolder folder, string name)
     {
         var problems = new List<Problem>();
@@ -74,7 +92,7 @@ internal sealed class VolumeRecovery(string root, ILogger log)
             return;
         try
         {
-            folder.Adopt(new StoredVolume { Name = name, Created = new DateTimeOffset(Directory.GetLastWriteTimeUtc(folder.Data)) });
+            folder.Save(new StoredVolume { Name = name, Created = new DateTimeOffset(Directory.GetLastWriteTimeUtc(folder.Data)) });
             log.Adopted(name);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

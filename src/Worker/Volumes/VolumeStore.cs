@@ -25,7 +25,7 @@ public sealed record VolumeStoreOptions
 }
 
 /// <summary>The volumes of this host and the containers that use them.</summary>
-public sealed class VolumeStore(VolumeStoreOptions options)
+public sealed partial class VolumeStore(VolumeStoreOptions options)
 {
     /// <summary>The label that marks a volume as anonymous in Docker.</summary>
     internal const string AnonymousLabel = "com.docker.volume.anonymous";
@@ -107,7 +107,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     /// </summary>
     internal Task<bool> HoldAsync(VolumeCreateRequest request, string user, CancellationToken stop) => DoAsync(request.Name, async entry =>
     {
-        var made = await EnsureAsync(entry, request);
+        var made = !IsWithheld(request.Name) && await EnsureAsync(entry, request);
         lock (guard)
             entry.Users.Add(user);
         return made;
@@ -136,7 +136,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     /// <exception cref="VolumeException">The volume does not exist, or the kernel refused the mount.</exception>
     internal Task<string> MountAsync(string name, string user, VolumeUse? use, Func<string, bool>? fill) => DoAsync(name, async entry =>
     {
-        var volume = entry.Volume ?? throw VolumeException.NotFound(name);
+        var volume = await AdmitAsync(entry, name, user, use, fill);
         var path = await DriverOf(volume).MountAsync(entry, user, fill);
         if (use is not null)
             Publish("mount", volume, ("container", user), ("destination", use.Destination), ("read/write", use.ReadOnly ? "false" : "true"),
@@ -156,7 +156,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
     internal Task FillAsync(string name, Func<string, bool> fill) => DoAsync(name, async entry =>
     {
         // A volume with a device, or of a plugin, is filled when it is mounted (MountAsync).
-        if (entry.Volume is { IsLocal: true } volume && DeviceMountPlan.FromOptions(volume.Options) is null && entry.Folder.IsEmpty)
+        if (entry.Volume is { IsDirectory: true } && !IsWithheld(name) && entry.Folder.IsEmpty)
             VolumeException.Guard($"fill volume {name}", () => entry.Folder.Fill(fill));
         return await Task.FromResult(true);
     }, CancellationToken.None);
@@ -206,7 +206,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
         foreach (var name in VolumePrunePlan.Build(List(), named, filter))
         {
             var size = await SizeAsync(name, stop);
-            if (isClaimed(name) || !await RemoveUnusedAsync(name, stop))
+            if (isClaimed(name) || IsKeptFromPrune(name) || !await RemoveUnusedAsync(name, stop))
                 continue;
             removed.Add(name);
             bytes += size;
@@ -313,9 +313,7 @@ public sealed class VolumeStore(VolumeStoreOptions options)
         }
 
         var volume = entry.Volume!;
-        await DriverOf(volume).RemoveAsync(entry);
-        lock (guard)
-            entry.Volume = null;
+        await RemoveGuardedAsync(entry, volume);
         Publish("destroy", volume);
         return [];
     }

@@ -4,11 +4,33 @@ using Orchestrator.Worker.Agent.Execution;
 namespace Orchestrator.Worker.Agent.Tasks;
 
 /// <summary>
-/// The download of a task's image. It can take long, so it holds none of the agent's slots, and the task can be stopped during it.
+/// The waits for a task's image and for its owned volumes. They can take long, so they hold none of the agent's slots, and the task can be
+/// stopped during them.
 /// </summary>
 internal sealed partial class TaskRunner
 {
+    /// <summary>Most waits for a volume are shorter, and are not worth a log entry.</summary>
+    private static readonly TimeSpan VolumeWaitReportDelay = TimeSpan.FromSeconds(2);
+
     private ImageWait? imageWait;
+
+    /// <summary>If an owned volume is not ready, returns without a new state when something has changed.</summary>
+    private async Task BeginStartingAsync(CancellationToken stop)
+    {
+        if (services.Options.Volumes?.Agent is not { } volumes || volumes.WaitReason(assignment) is not { } reason)
+        {
+            await ReportAsync(TaskState.Starting, "starting", stop);
+            return;
+        }
+
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var lasts = Task.Delay(status.Err == reason ? Timeout.InfiniteTimeSpan : VolumeWaitReportDelay, services.Time, ends.Token);
+        var first = await Task.WhenAny(lasts, volumes.UntilOtherReasonAsync(assignment, reason, ends.Token), NextMessageAsync(ends.Token));
+        ends.Cancel();
+        await first;
+        if (first == lasts)
+            await ReportAsync(Status(TaskState.Ready, "prepared") with { Err = reason }, stop);
+    }
 
     /// <summary>Returns whether this host has the image; if not, the task was rejected or has to stop.</summary>
     private async Task<bool> FetchImageAsync(CancellationToken stop)

@@ -124,7 +124,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 await PrepareAsync(stop);
                 break;
             case TaskAction.BeginStarting:
-                await ReportAsync(TaskState.Starting, "starting", stop);
+                await BeginStartingAsync(stop);
                 break;
             case TaskAction.Start:
                 if (mismatch is { IsWrongPort: true }) // the last daemon has held it back, and only the table can tell whether to go on

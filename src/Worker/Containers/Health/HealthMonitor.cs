@@ -84,6 +84,7 @@ internal sealed class HealthMonitor(
         try
         {
             HealthProbe found;
+            var frozenBefore = FrozenTime();
             try
             {
                 found = await new ProbeRunner(services.Runtime, services.Time).RunAsync(recorded.Id, process, asked.Timeout, stop);
@@ -93,9 +94,13 @@ internal sealed class HealthMonitor(
                 found = Failed(e);
             }
 
+            var isVoid = HealthPlan.IsVoid(found, FrozenTime() - frozenBefore);
             await inbox.PostAsync("probed", () =>
             {
-                Probed(asked, pid, found);
+                if (!isVoid)
+                    Probed(asked, pid, found);
+                else if (recorded.State.Pid == pid)
+                    Schedule();
                 return Task.CompletedTask;
             }, stop);
         }
@@ -104,6 +109,8 @@ internal sealed class HealthMonitor(
             // The container or the daemon is stopping, so nobody needs the result.
         }
     }
+
+    private TimeSpan FrozenTime() => services.Volumes.FrozenTime(recorded.Container.Volumes.Select(mount => mount.Name));
 
     /// <summary>Counts a probe that could not run as a failed one. Without a result, no further probe would be scheduled.</summary>
     private HealthProbe Failed(Exception reason)

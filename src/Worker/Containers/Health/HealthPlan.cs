@@ -37,6 +37,13 @@ internal static class HealthPlan
         return check.StartInterval < ordinary ? check.StartInterval : ordinary;
     }
 
+    /// <summary>
+    /// Whether a probe may have failed only because the container was frozen for one of its volumes. A short freeze does not excuse a long
+    /// probe, or a program that hangs would never count as unhealthy.
+    /// </summary>
+    internal static bool IsVoid(HealthProbe probe, TimeSpan frozen) =>
+        probe.ExitCode != 0 && frozen > TimeSpan.Zero && frozen >= (probe.End - probe.Start) / 10;
+
     /// <summary>The suffix that <c>docker ps</c> adds to a running container's status.</summary>
     internal static string Suffix(ContainerHealth? health) => health?.Status switch
     {

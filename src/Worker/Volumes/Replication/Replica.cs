@@ -47,13 +47,18 @@ public sealed class Replica
     /// Renames the data durably to a path of the same file system that does not exist. The call can be repeated until the replica is
     /// deleted, also after a crash. <see cref="Mark"/> is null from the rename on.
     /// </summary>
-    public void Promote(string destination) => Run(() =>
+    public void Promote(string destination) => MoveData(destination, acceptsMix: false);
+
+    /// <summary>As <see cref="Promote"/>, also for a mix of instants: for a copy that is only kept, since it may be the last one.</summary>
+    public void Salvage(string destination) => MoveData(destination, acceptsMix: true);
+
+    private void MoveData(string destination, bool acceptsMix) => Run(() =>
     {
         destination = Path.TrimEndingDirectorySeparator(Path.GetFullPath(destination));
         if (Folder.Record.PromotedTo != destination || Directory.Exists(Folder.Data) || !Directory.Exists(destination))
         {
             Finish();
-            if (Mark is not { Kind: not CopyKind.Ahead })
+            if (Mark is null || (Mark.Kind == CopyKind.Ahead && !acceptsMix))
                 throw new ReplicationException($"{Folder.Root} holds no copy of one instant: use another copy or a backup of the volume");
             if (FileOps.Status(destination) is not null)
                 throw new ReplicationException($"the copy in {Folder.Root} cannot become {destination}, which exists: move that away");

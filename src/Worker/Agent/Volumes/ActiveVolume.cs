@@ -1,0 +1,144 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>One epoch of a volume on its primary, from the time at which the data is in place: its jobs, and what they share.</summary>
+internal sealed class ActiveVolume(
+    VolumeContext volume, StoredVolume local, VolumeLease lease, VolumeFreezer freezer, VolumePeerConnect connect)
+{
+    /// <summary>The number of sequence numbers that one write to the disk reserves.</summary>
+    private const ulong SequenceBlock = 1000;
+
+    private readonly Lock guard = new();
+    private readonly VolumeRole first = volume.Stored!;
+    private volatile VolumeStatus observed = new();
+    private volatile bool isSealed;
+    private ulong sequence = volume.State.Current.MaxSequence;
+
+    internal VolumeContext Context => volume;
+
+    /// <summary>The newest record of this epoch that is on the disk. <see cref="VolumeContext.Changed"/> announces the next.</summary>
+    internal VolumeRole Role => volume.Stored is { } stored && first.HasEpochOf(stored) ? stored : first;
+
+    /// <summary>The results of the jobs. A member that is null or missing here is reported as the record has it.</summary>
+    internal VolumeStatus Observed => observed;
+
+    /// <summary>A final copy is under way, so no container may start, even if the move has been cancelled.</summary>
+    internal bool IsSealed
+    {
+        get => isSealed;
+        set
+        {
+            isSealed = value;
+            volume.Services.Admissions.NotifyAll();
+        }
+    }
+
+    /// <exception cref="IOException">The volume's data is not in its folder.</exception>
+    internal VolumeSender Sender
+    {
+        get
+        {
+            if (!local.IsDirectory)
+            {
+                throw new IOException(
+                    "it has a device or a plugin, whose data orch does not copy: "
+                    + $"set 'data: local' in its x-orch, or the label {VolumeLabels.Data}=local");
+            }
+
+            lock (guard)
+            {
+                return field ??= new(
+                    volume.Services.Store.MountpointOf(volume.Name), volume.Folder.CreateWork(), freezer.FreezeAsync, volume.Services.Time);
+            }
+        }
+    }
+
+    /// <summary>Runs the jobs until cancelled.</summary>
+    internal Task RunAsync(CancellationToken stop) => Task.WhenAll(
+        FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
+        FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
+        FollowAsync("copying a volume to its standbys", StandbySender.KeyOf, new StandbySender(this).RunAsync, stop),
+        FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
+
+    internal void Report(Func<VolumeStatus, VolumeStatus> change)
+    {
+        lock (guard)
+            observed = change(observed);
+        volume.Wake();
+    }
+
+    /// <summary>Sends one copy to a standby or a move's target. The connection comes first, so a lost node costs no freeze.</summary>
+    /// <exception cref="IOException">The message is for the operator.</exception>
+    internal async Task<CopyResult> CopyAsync(
+        NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, CancellationToken stop)
+    {
+        var (role, sender) = (Role, Sender);
+        var (id, epoch) = (role.Record.Id, role.Record.Epoch);
+        if (kind == CopyKind.Instant)
+            await lease.PrepareCopyAsync(role, node, connect, stop);
+        await using var stream =
+            await VolumePeers.CallAsync(connect, role, node, new(volume.Name, id, epoch) { Ancestors = local.Owner!.Ancestors }, stop);
+        var result = await sender.SendAsync(stream, new(id, epoch, NextSequence(), kind, bytesPerSecond), progress, stop);
+        Report(status => status with { SizeBytes = result.TotalBytes });
+        if (kind == CopyKind.Instant)
+            ReportStandby(node, _ => new() { Node = node, Epoch = epoch, Sequence = result.Mark.Sequence, Instant = result.Mark.Instant });
+        return result;
+    }
+
+    internal void ReportStandby(NodeId node, Func<StandbyStatus, StandbyStatus> change) => Report(status => status with
+    {
+        Standbys =
+        [
+            .. status.Standbys.Where(standby => standby.Node != node),
+            change(status.Standbys.FirstOrDefault(standby => standby.Node == node) ?? new() { Node = node }),
+        ],
+    });
+
+    /// <summary>Runs a command in a running task of the volume's first user that has one. Null: no task runs.</summary>
+    /// <exception cref="OperationCanceledException">The command was killed because the call was cancelled.</exception>
+    internal async Task<ExecResult?> ExecAsync(IReadOnlyList<string> command, CancellationToken stop)
+    {
+        var containers = volume.Services.Containers;
+        var running = (volume.Services.Store.Find(volume.Name)?.Users ?? []).Select(containers.TryFind).OfType<ContainerSnapshot>()
+            .Where(container => container.IsRunning).ToList();
+        var task = Role.Record.Users
+            .SelectMany(user => running.Where(
+                c => c.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId) == user.ServiceId.Value))
+            .FirstOrDefault();
+        return task is null ? null : await containers.Execs.RunAsync(task.Id, new ExecCreateRequest { Cmd = command }, stop);
+    }
+
+    /// <summary>Runs a job for as long as the record has its key, and again for each other key. A job that fails starts again.</summary>
+    /// <param name="keyOf">Returns the settings that the job reads only at its start; null: the record needs no such job.</param>
+    private async Task FollowAsync(
+        string operation, Func<VolumeRole, string?> keyOf, Func<CancellationToken, Task> job, CancellationToken stop)
+    {
+        while (true)
+        {
+            var key = keyOf(Role);
+            await volume.Changed.RunWhileAsync(() => keyOf(Role) == key, async ends =>
+            {
+                if (key is not null)
+                    await volume.Services.Work.UntilDoneAsync(operation, () => job(ends), ends);
+                await volume.Changed.UntilAsync(() => keyOf(Role) != key, ends);
+            }, stop);
+        }
+    }
+
+    private ulong NextSequence()
+    {
+        var next = Interlocked.Increment(ref sequence);
+        volume.State.Update(state => next > state.MaxSequence ? state with { MaxSequence = next + SequenceBlock } : state);
+        return next;
+    }
+
+    /// <summary>The delays between the attempts at a copy that fails.</summary>
+    internal static Backoff CopyRetry { get; } = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(10) };
+}

@@ -1,0 +1,115 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The primary's part of a move: the copies ahead, and the final copy.</summary>
+internal sealed class MoveSender(ActiveVolume volume)
+{
+    /// <summary>The minimum pause between passes after the copy has caught up, while the target still prepares the tasks.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly VolumeServices services = volume.Context.Services;
+
+    internal static string? KeyOf(VolumeRole role) => role.Record.Move is { } move
+        ? $"{move.Number} {move.Target} {move.IsFinal} {move.BytesPerSecond} {role.Record.Standbys.Contains(move.Target)}"
+        : null;
+
+    internal async Task RunAsync(CancellationToken stop)
+    {
+        if (volume.Role.Record.Move is not { } move)
+            return;
+        volume.Report(status => status.Move?.Number == move.Number ? status : status with { Move = new() { Number = move.Number } });
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await (move.IsFinal ? SendFinalAsync(move, stop) : SendAheadAsync(move, stop));
+                return;
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+            {
+                if (volume.Observed.Move?.Error != e.Message)
+                    services.Log.VolumeJobFailed(volume.Context.Name, $"the copy to node {move.Target}", e.Message);
+                Report(progress => progress with { IsCaughtUp = move.IsFinal, Error = e.Message });
+            }
+
+            await Task.Delay(ActiveVolume.CopyRetry.Delay(attempt, 0), services.Time, stop);
+        }
+    }
+
+    private async Task SendAheadAsync(VolumeMove move, CancellationToken stop)
+    {
+        // A standby's copy has to stay one instant.
+        var kind = volume.Role.Record.Standbys.Contains(move.Target) ? CopyKind.Instant : CopyKind.Ahead;
+        var (passes, isCaughtUp) = (new List<CopyPass>(), false);
+        while (true)
+        {
+            var began = services.Time.GetTimestamp();
+            var result = await volume.CopyAsync(move.Target, kind, move.BytesPerSecond, passes.Count == 0 ? ShowProgress() : null, stop);
+            var duration = services.Time.GetElapsedTime(began);
+            if (!isCaughtUp)
+                passes.Add(new(result.SentBytes, duration));
+            isCaughtUp = CatchUpPlan.IsCaughtUp(passes);
+            Report(progress => progress with
+            {
+                CopiedBytes = result.TotalBytes, TotalBytes = result.TotalBytes, IsCaughtUp = isCaughtUp, Error = null,
+            });
+            if (isCaughtUp)
+                await Task.Delay(duration > IdleInterval ? duration : IdleInterval, services.Time, stop);
+        }
+    }
+
+    private async Task SendFinalAsync(VolumeMove move, CancellationToken stop)
+    {
+        var (state, epoch) = (volume.Context.State, volume.Role.Record.Epoch);
+        if (state.Current.Completed is not { } completed || completed.Epoch != epoch || completed.Number != move.Number)
+        {
+            var began = services.Time.GetTimestamp();
+            var result = await SendSealedAsync(move, stop);
+            completed = new(epoch, move.Number, result.TotalBytes);
+            state.Update(before => before with { Completed = completed });
+            services.Log.FinalCopySent(volume.Context.Name, move.Target, result.SentBytes, services.Time.GetElapsedTime(began));
+        }
+
+        Report(progress => progress with
+        {
+            CopiedBytes = completed.TotalBytes, TotalBytes = completed.TotalBytes, IsCaughtUp = true, IsComplete = true, Error = null,
+        });
+    }
+
+    private async Task<CopyResult> SendSealedAsync(VolumeMove move, CancellationToken stop)
+    {
+        volume.IsSealed = true;
+        try
+        {
+            if (await services.Store.InspectAsync(volume.Context.Name, stop) is { Mounted: [var container, ..] })
+                throw new IOException(VolumeStepPlan.InUse(volume.Context.Name, container));
+            return await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, stop);
+        }
+        finally
+        {
+            volume.IsSealed = false;
+        }
+    }
+
+    /// <summary>An error is shown until an attempt has got further than the one that failed.</summary>
+    private Action<CopyProgress> ShowProgress()
+    {
+        var shownAt = services.Time.GetTimestamp();
+        return now =>
+        {
+            if (services.Time.GetElapsedTime(shownAt) < ProgressInterval)
+                return;
+            shownAt = services.Time.GetTimestamp();
+            Report(before => before.Error is not null && now.CopiedBytes <= before.CopiedBytes
+                ? before
+                : before with { CopiedBytes = now.CopiedBytes, TotalBytes = now.TotalBytes, Error = null });
+        };
+    }
+
+    private void Report(Func<MoveProgress, MoveProgress> change) => volume.Report(status => status with { Move = change(status.Move!) });
+}

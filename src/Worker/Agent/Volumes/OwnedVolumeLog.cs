@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+internal static partial class OwnedVolumeLog
+{
+    [LoggerMessage(40, LogLevel.Information, "Volume {Name} is active on this node in epoch {Epoch}; its origin is {Origin}")]
+    public static partial void VolumeActive(this ILogger log, string name, ulong epoch, VolumeOriginKind origin);
+
+    [LoggerMessage(41, LogLevel.Information, "A former copy of volume {Name} is kept as volume {KeptAs}")]
+    public static partial void CopyKept(this ILogger log, string name, string keptAs);
+
+    [LoggerMessage(42, LogLevel.Information, "Deleted volume {KeptAs}, the source of a move of volume {Name}")]
+    public static partial void SourceDeleted(this ILogger log, string name, string keptAs);
+
+    [LoggerMessage(43, LogLevel.Warning, "Killing container {Container}: the epoch of its volume {Name} has passed")]
+    public static partial void KillingWriter(this ILogger log, string name, string container);
+
+    [LoggerMessage(44, LogLevel.Information, "Node {Target} has the final copy of volume {Name}: {Bytes} more bytes in {Duration}")]
+    public static partial void FinalCopySent(this ILogger log, string name, NodeId target, long bytes, TimeSpan duration);
+
+    [LoggerMessage(45, LogLevel.Warning, "Volume {Name}: {Work} failed, and will be tried again: {Reason}")]
+    public static partial void VolumeJobFailed(this ILogger log, string name, string work, string reason);
+
+    [LoggerMessage(47, LogLevel.Information, "A call of node {Caller} for a volume has ended early: {Reason}")]
+    public static partial void VolumeCallEnded(this ILogger log, NodeId caller, string reason);
+
+    [LoggerMessage(46, LogLevel.Warning, "Refused a call of node {Caller} for volume {Name}: {Reason}")]
+    public static partial void VolumeCallRefused(this ILogger log, NodeId caller, string name, string reason);
+}

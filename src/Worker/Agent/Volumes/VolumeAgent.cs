@@ -1,0 +1,221 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Execution;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>
+/// The node's side of owned volumes (docs/design/volumes.md): gives each record its <see cref="VolumeRunner"/>. It lasts as long as the
+/// daemon, because containers start before the node's agent does. Without a record it has no loop and no timer.
+/// </summary>
+public sealed class VolumeAgent
+{
+    /// <summary>The primary may have got a new record a little earlier than the node that it calls.</summary>
+    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly VolumeServices services;
+    private readonly Lock guard = new();
+    private readonly AsyncSignal assigned = new();
+    private volatile ImmutableDictionary<string, VolumeRunner> runners = ImmutableDictionary<string, VolumeRunner>.Empty;
+
+    internal VolumeAgent(VolumeServices services) => this.services = services;
+
+    /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
+    internal void Recover(CorruptRecordStore unreadable)
+    {
+        foreach (var file in VolumeStateFile.List(services.StateRoot))
+        {
+            var runner = new VolumeRunner(Path.GetFileName(file), services);
+            try
+            {
+                runner.Context.State.Load();
+                runner.Context.Newest = runner.Context.Stored = runner.Context.State.Current.Role;
+                runner.Receiver.Recover();
+                Add(runner);
+            }
+            catch (Exception damaged) when (!LoopWork.EndsProcess(damaged))
+            {
+                runner.Dispose();
+                unreadable.Move(file, $"volume {runner.Context.Name}", damaged.Message); // the leader sends the record again
+            }
+        }
+    }
+
+    /// <summary>Runs the volumes' loops until cancelled, also while the node has no session.</summary>
+    internal async Task RunAsync(IDispatcher dispatcher, NodeId node, VolumePeerConnect connect, CancellationToken stop)
+    {
+        var loops = new Dictionary<VolumeRunner, Task>();
+        var reporting = services.Reporter.RunAsync(dispatcher, node, services.Work, stop);
+        try
+        {
+            while (true)
+            {
+                await assigned.UntilAsync(() => runners.Values.Any(runner => !loops.ContainsKey(runner)), stop);
+                foreach (var (ended, _) in loops.Where(loop => loop.Value.IsCompleted).ToList())
+                    loops.Remove(ended);
+                foreach (var runner in runners.Values.Where(runner => !loops.ContainsKey(runner)))
+                    loops[runner] = RunToEndAsync(runner, connect, stop);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll([reporting, .. loops.Values])
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    /// <summary>Takes the records of a message. Call it before the message's tasks. Returns whether a volume waits for a lease.</summary>
+    internal bool Apply(NodeId node, Assignments message)
+    {
+        if ((message.Volumes ?? (message.Complete ? [] : null)) is not { } all)
+            return false;
+        Assign([.. all.Select(assignment => new VolumeRole(node, assignment))]);
+        if (message.Complete)
+        {
+            services.Reporter.UseSession(message.SessionId);
+            foreach (var runner in runners.Values)
+                runner.Changed();
+        }
+
+        return runners.Values.Any(r => r.Context.Newest is { NeedsLease: true })
+            && (message.Complete || !(services.Leader.Current?.Until > services.BootTime()));
+    }
+
+    internal void EndSession() => services.Reporter.UseSession(null);
+
+    /// <summary>
+    /// Returns the time from which the lease in a heartbeat's reply counts. Null: the session's records have not arrived, so the lease may
+    /// not be meant for the epochs that this node knows.
+    /// </summary>
+    internal TimeSpan? BeginHeartbeat() => services.Reporter.HasSession ? services.BootTime() : null;
+
+    internal void EndHeartbeat(TimeSpan? began, HeartbeatReply reply)
+    {
+        if (began is { } askedAt && reply.VolumeLease is { } duration)
+            services.Leader.Set(new(askedAt, duration));
+    }
+
+    /// <summary>The reason why the task has to wait with its start; null: it need not.</summary>
+    internal string? WaitReason(TaskAssignment task)
+    {
+        var known = runners;
+        if (known.IsEmpty)
+            return null;
+        var template = new TaskTemplate(task, Environment.MachineName);
+        return (task.Task.Spec.ContainerSpec?.Mounts ?? []).Where(mount => mount is { Type: "volume", Source.Length: > 0 })
+            .Select(mount => known.GetValueOrDefault(template.Expand(mount.Source!))?.WaitReason(task.Task))
+            .FirstOrDefault(reason => reason is not null);
+    }
+
+    /// <summary>Completes when <see cref="WaitReason"/> is no longer the given one.</summary>
+    internal Task UntilOtherReasonAsync(TaskAssignment task, string reason, CancellationToken stop) =>
+        services.Admissions.UntilAsync(() => WaitReason(task) != reason, stop);
+
+    /// <summary>Serves one call of another node.</summary>
+    /// <param name="caller">The node of the caller's certificate.</param>
+    public async Task ServeAsync(NodeId caller, Stream stream, CancellationToken stop)
+    {
+        try
+        {
+            await RespondAsync(caller, stream, stop);
+        }
+        catch (Exception e) when (!LoopWork.EndsProcess(e))
+        {
+            services.Log.VolumeCallEnded(caller, e.Message); // the caller shows the failure, and calls again
+        }
+    }
+
+    /// <summary>After the node has left its cluster: its volumes lose their owner, and its replicas become volumes.</summary>
+    internal async Task LeaveAsync(CancellationToken stop)
+    {
+        Assign([]);
+        using var late = new CancellationTokenSource(LeaveTimeout, services.Time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        await Task.WhenAll(runners.Values.Select(
+            runner => RunToEndAsync(runner, (_, _, _) => throw new IOException("this node has left its cluster"), both.Token)));
+    }
+
+    private async Task RespondAsync(NodeId caller, Stream stream, CancellationToken stop)
+    {
+        var request = await VolumePeers.ReadAsync<VolumePeerRequest>(stream, stop);
+        ReplicaReceiver? receiver = null;
+        string? Refusal() => (receiver = runners.GetValueOrDefault(request.Volume ?? "")?.Receiver) is null
+            ? ReceivePlan.Refusal(null, caller, request)
+            : receiver.Refusal(caller, request);
+
+        await services.Admissions.UntilAsync(() => Refusal() is null, RecordTimeout, services.Time, stop);
+        var refusal = Refusal();
+        if (refusal is null && request.Lease is null)
+        {
+            await receiver!.ReceiveAsync(caller, request, stream, stop);
+            return;
+        }
+
+        refusal ??= receiver!.Grant(caller, request, request.Lease!.Value);
+        if (refusal is not null)
+            services.Log.VolumeCallRefused(caller, request.Volume ?? "", refusal);
+        await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), stop);
+    }
+
+    private void Assign(IReadOnlyList<VolumeRole> roles)
+    {
+        lock (guard)
+        {
+            foreach (var role in roles)
+            {
+                var name = role.Record.Name;
+                var runner = runners.GetValueOrDefault(name) ?? new VolumeRunner(name, services);
+                var isSame = runner.Context.Newest is { } known && known.Node == role.Node
+                    && ModelJson.Digest(known.Assignment) == ModelJson.Digest(role.Assignment);
+                if (role.FormerCopies.Any(copy => copy.KeptAs is null))
+                    services.Reporter.Forget(name);
+                if (isSame)
+                    runner.Changed();
+                else
+                    runner.Context.Newest = role;
+                Add(runner);
+            }
+
+            foreach (var name in runners.Keys.Except(roles.Select(role => role.Record.Name), StringComparer.Ordinal))
+                runners[name].Context.Newest = null;
+        }
+
+        assigned.NotifyAll();
+        services.Admissions.NotifyAll();
+    }
+
+    private void Add(VolumeRunner runner)
+    {
+        runners = runners.SetItem(runner.Context.Name, runner);
+        services.Store.Guards[runner.Context.Name] = runner;
+    }
+
+    private async Task RunToEndAsync(VolumeRunner runner, VolumePeerConnect connect, CancellationToken stop)
+    {
+        await Task.Yield();
+        do
+            await services.Work.UntilDoneAsync($"running volume {runner.Context.Name}", () => runner.RunAsync(connect, stop), stop);
+        while (!TryRemove(runner));
+    }
+
+    /// <summary>False: the node has got a role again.</summary>
+    private bool TryRemove(VolumeRunner runner)
+    {
+        var name = runner.Context.Name;
+        lock (guard)
+        {
+            if (runner.Context.Newest is not null)
+                return false;
+            runners = runners.Remove(name);
+            services.Store.Guards.TryRemove(name, out _);
+            services.Reporter.Set(name, null);
+            runner.Dispose();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The state that the loop of one owned volume shares with its jobs and with the calls of other nodes. Thread-safe.</summary>
+internal sealed class VolumeContext(string name, VolumeServices services)
+{
+    private volatile VolumeRole? newest;
+    private volatile VolumeRole? stored;
+    private long version;
+
+    internal string Name => name;
+
+    internal VolumeServices Services => services;
+
+    internal VolumeStateFile State { get; } = new(services.StateRoot, name);
+
+    internal OwnedVolumeFolder Folder { get; } = services.Store.OwnedFolderOf(name);
+
+    /// <summary>Signalled whenever <see cref="Version"/> has grown.</summary>
+    internal AsyncSignal Changed { get; } = new();
+
+    internal long Version => Interlocked.Read(ref version);
+
+    /// <summary>The leader's last word; null: the node has no role. It forbids at once.</summary>
+    internal VolumeRole? Newest
+    {
+        get => newest;
+        set
+        {
+            newest = value;
+            Wake();
+        }
+    }
+
+    /// <summary>The last record that is on the disk. Only this one allows: the node must still obey it after a crash.</summary>
+    internal VolumeRole? Stored
+    {
+        get => stored;
+        set
+        {
+            stored = value;
+            Wake();
+        }
+    }
+
+    /// <summary>Makes the volume's loop plan and report again.</summary>
+    internal void Wake()
+    {
+        Interlocked.Increment(ref version);
+        Changed.NotifyAll();
+    }
+}

@@ -1,0 +1,67 @@
+using System.Buffers.Binary;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>Opens a stream to another node's volume agent. The other end has proved to be that node.</summary>
+/// <exception cref="IOException">The node cannot be reached in time.</exception>
+public delegate Task<Stream> VolumePeerConnect(NodeId node, string address, CancellationToken stop);
+
+/// <summary>The first message of a primary to a standby or a move's target. If it asks for no lease, a copy follows the reply.</summary>
+internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
+{
+    public TimeSpan? Lease { get; init; }
+
+    /// <summary>See <see cref="VolumeOwner.Ancestors"/>.</summary>
+    public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The reply to a <see cref="VolumePeerRequest"/>.</summary>
+/// <param name="Refusal">Null: the lease is granted, or the node is ready for the copy.</param>
+internal sealed record VolumePeerReply(string? Refusal);
+
+/// <summary>The messages between the volume agents of two nodes: JSON after its length.</summary>
+internal static class VolumePeers
+{
+    private const int MaxMessageBytes = 64 << 10;
+
+    /// <summary>Returns the stream after the node has accepted the request.</summary>
+    /// <exception cref="IOException">The node cannot be reached, or refuses.</exception>
+    internal static async Task<Stream> CallAsync(
+        VolumePeerConnect connect, VolumeRole role, NodeId node, VolumePeerRequest request, CancellationToken stop)
+    {
+        var address = role.Assignment.Addresses?.GetValueOrDefault(node.Value);
+        var stream = await connect(node, address ?? throw new IOException("the other node has not reported an address yet"), stop);
+        try
+        {
+            await WriteAsync(stream, request, stop);
+            return (await ReadAsync<VolumePeerReply>(stream, stop)).Refusal is { } refusal
+                ? throw new IOException($"the other node refuses: {refusal}")
+                : stream;
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
+        }
+    }
+
+    internal static async Task WriteAsync<T>(Stream stream, T message, CancellationToken stop)
+    {
+        byte[] frame = [0, 0, 0, 0, .. VolumeAgentJson.Write(message)];
+        BinaryPrimitives.WriteInt32BigEndian(frame, frame.Length - sizeof(int));
+        await stream.WriteAsync(frame, stop);
+        await stream.FlushAsync(stop);
+    }
+
+    internal static async Task<T> ReadAsync<T>(Stream stream, CancellationToken stop)
+    {
+        var head = new byte[sizeof(int)];
+        await stream.ReadExactlyAsync(head, stop);
+        var length = BinaryPrimitives.ReadInt32BigEndian(head);
+        var body = length is > 0 and <= MaxMessageBytes ? new byte[length] : throw new IOException($"a message has {length} bytes");
+        await stream.ReadExactlyAsync(body, stop);
+        return VolumeAgentJson.Read<T>(body);
+    }
+}

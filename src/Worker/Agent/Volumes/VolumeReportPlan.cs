@@ -1,0 +1,74 @@
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>Makes a node's report on a volume.</summary>
+internal static class VolumeReportPlan
+{
+    /// <summary>Null: the node has nothing to report.</summary>
+    /// <param name="step">The plan's step for these facts, with the error if it has failed.</param>
+    /// <param name="observed">The results of the primary's jobs. The record fills in those of an earlier daemon.</param>
+    internal static VolumeReport? Build(VolumeFacts facts, VolumeStep step, VolumeStatus? observed)
+    {
+        if (facts.Role is not { Record: var record } role)
+            return null;
+        var report = new VolumeReport
+        {
+            Name = record.Name, Id = record.Id, Epoch = record.Epoch, IsRemoved = facts.IsRemoved,
+            Status = role.IsPrimary && !facts.IsRemoved ? Status(facts, record, step.Error, observed ?? new()) : null,
+            FormerCopies = step.Action == VolumeStepKind.None ? ChangedCopies(facts, role) : null,
+        };
+        return report is { Status: null, FormerCopies: null, IsRemoved: false } ? null : report;
+    }
+
+    /// <summary>The part of a report that the leader or an operator waits for.</summary>
+    internal static VolumeReport WithoutFigures(VolumeReport report) => report.Status is not { } status ? report : report with
+    {
+        Status = status with
+        {
+            SizeBytes = null,
+            Move = status.Move is { } move ? move with { CopiedBytes = 0, TotalBytes = 0 } : null,
+            Standbys = [.. status.Standbys.Select(standby => standby with { Sequence = 0, Instant = null })],
+        },
+    };
+
+    private static VolumeStatus? Status(VolumeFacts facts, OwnedVolume record, string? error, VolumeStatus observed)
+    {
+        var known = record.Status;
+        if (!facts.IsActive)
+            return error is null ? null : known with { ActiveEpoch = facts.IsMissing ? 0 : known.ActiveEpoch, Move = null, Error = error };
+        var owner = facts.Local!.Volume.Owner!;
+        return known with
+        {
+            ActiveEpoch = record.Epoch, BeganEmpty = owner.BeganEmpty, DataFrom = owner.DataFrom, Error = error,
+            SizeBytes = observed.SizeBytes ?? (facts.Local.IsEmpty ? 0 : known.SizeBytes),
+            Move = observed.Move?.Number == record.Move?.Number ? observed.Move : null,
+            Standbys =
+            [
+                .. from node in record.Standbys
+                   let last = facts.CannotFreeze ? null : known.Standbys.FirstOrDefault(s => s.Node == node) // else it could be promoted
+                   let standby = Standby(observed.Standbys.FirstOrDefault(s => s.Node == node), last)
+                   where standby is not null
+                   select standby,
+            ],
+            Backup = observed.Backup ?? known.Backup,
+        };
+    }
+
+    /// <summary>A standby keeps its last instant when the next copy fails.</summary>
+    private static StandbyStatus? Standby(StandbyStatus? observed, StandbyStatus? known) =>
+        observed is { Epoch: 0 } && known is not null ? known with { Error = observed.Error } : observed ?? known;
+
+    private static List<FormerCopy>? ChangedCopies(VolumeFacts facts, VolumeRole role)
+    {
+        List<FormerCopy> kept =
+        [
+            .. from view in facts.Kept
+               let copy = view.Volume.Kept!
+               where copy.Id == role.Record.Id
+               select new FormerCopy { Node = role.Node, Epoch = copy.Epoch, Kind = copy.Kind, KeptAs = view.Volume.Name },
+        ];
+        return kept.ToHashSet().SetEquals(role.FormerCopies) ? null : kept;
+    }
+}

@@ -1,0 +1,25 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>A volume's record as it concerns one node.</summary>
+internal sealed record VolumeRole(NodeId Node, VolumeAssignment Assignment)
+{
+    internal OwnedVolume Record => Assignment.Volume;
+
+    internal bool IsPrimary => Record.Primary == Node;
+
+    internal bool IsStandby => !IsPrimary && Record.Standbys.Contains(Node);
+
+    internal bool IsTarget => !IsPrimary && Record.Move?.Target == Node;
+
+    /// <summary>Another node could take the volume over.</summary>
+    internal bool NeedsLease => IsPrimary && Record.Standbys.Count > 0;
+
+    internal IEnumerable<FormerCopy> FormerCopies => Record.FormerCopies.Where(copy => copy.Node == Node);
+
+    /// <summary>Whether both are of the same record and epoch, and so have the same primary.</summary>
+    internal bool HasEpochOf(VolumeRole? other) => other is not null && other.Record.Id == Record.Id && other.Record.Epoch == Record.Epoch;
+}

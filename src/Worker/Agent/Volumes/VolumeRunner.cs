@@ -1,0 +1,212 @@
+using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>
+/// The loop of one owned volume: brings the disk in line with the record one step at a time, runs the primary's jobs, and reports. It also
+/// guards the volume's name in the store, from the daemon's start on.
+/// </summary>
+internal sealed class VolumeRunner : IVolumeGuard, IDisposable
+{
+    private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(30) };
+
+    private readonly VolumeContext volume;
+    private readonly VolumeServices services;
+    private readonly VolumeLease lease;
+    private readonly VolumeFreezer freezer;
+    private readonly VolumeStepExecutor steps;
+    private volatile Jobs? jobs;
+
+    internal VolumeRunner(string name, VolumeServices services)
+    {
+        this.services = services;
+        volume = new(name, services);
+        (lease, freezer, Receiver) = (new(volume), new(volume), new(volume));
+        steps = new(volume, lease, Receiver);
+    }
+
+    internal VolumeContext Context => volume;
+
+    internal ReplicaReceiver Receiver { get; }
+
+    public string? Refusal =>
+        volume.Newest is not { } role ? null
+        : IsSealed(role) ? VolumeStepPlan.Moving(role.Record)
+        : VolumeStepPlan.Refusal(role, volume.State.Current, Local);
+
+    public bool IsInUse => volume.Newest is { IsPrimary: true, Record: { Users.Count: > 0 } or { Move: not null } };
+
+    public TimeSpan FrozenTime => freezer.FrozenTime + lease.FrozenTime;
+
+    private StoredVolume? Local => services.Store.Find(volume.Name)?.Volume;
+
+    /// <summary>The reason why a task that mounts the volume has to wait with its start; null: it need not.</summary>
+    internal string? WaitReason(ServiceTask task)
+    {
+        if (volume.Newest is not { } role)
+            return null;
+        if (!role.IsPrimary)
+        {
+            var isUser = role.Record.Users.Contains(new VolumeUser(task.ServiceId, task.Slot));
+            return Refusal ?? (isUser && role.IsStandby ? $"volume {volume.Name} is on another node" : null);
+        }
+
+        return Refusal ?? (Local?.Owner?.IsOf(role.Record) != true ? $"the data of volume {volume.Name} is not in place yet"
+            : role.NeedsLease && !lease.IsHeldFor(role) ? $"this node has no lease for volume {volume.Name}"
+            : null);
+    }
+
+    public async Task MountingAsync(string container)
+    {
+        if (volume.Stored is not { NeedsLease: true } role || Local?.Owner?.IsOf(role.Record) != true)
+            return;
+        try
+        {
+            await lease.RenewAsync(role);
+        }
+        catch (Exception e) when (e is IOException or ShimException)
+        {
+            throw new VolumeException(VolumeFault.Failed, $"pass the lease of volume {volume.Name} to the shim: {e.Message}", e);
+        }
+    }
+
+    public void Removing(StoredVolume local)
+    {
+        if (volume.Newest is not { IsPrimary: true, Record: var record } || local.Owner?.IsOf(record) != true)
+            return;
+        if (record.Move is not null)
+            throw new VolumeException(VolumeFault.Conflict, $"remove {volume.Name}: {VolumeStepPlan.Moving(record)}");
+        VolumeException.Guard(
+            $"remove volume {volume.Name}", () => volume.State.Update(state => state with { RemovedEpoch = record.Epoch }));
+    }
+
+    public void Changed() => volume.Wake();
+
+    /// <summary>Runs until the node has no role in the volume and nothing is left to do, or until cancelled.</summary>
+    internal async Task RunAsync(VolumePeerConnect connect, CancellationToken stop)
+    {
+        var failures = 0;
+        try
+        {
+            while (true)
+            {
+                var (version, role) = (volume.Version, volume.Newest);
+                var step = await TurnAsync(role, connect, stop);
+                if (step.Action == VolumeStepKind.Forget)
+                    return;
+                if (step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
+                {
+                    failures = 0;
+                    await volume.Changed.UntilAsync(() => volume.Version != version, step.WakeAfter, services.Time, stop);
+                }
+                else if (step.Action == VolumeStepKind.Retry)
+                {
+                    var delay = Retry.Delay(++failures, 0);
+                    await volume.Changed.UntilAsync(() => !ReferenceEquals(volume.Newest, role), delay, services.Time, stop);
+                }
+            }
+        }
+        finally
+        {
+            await EndJobsAsync();
+            services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, null);
+        }
+    }
+
+    public void Dispose()
+    {
+        lease.Dispose();
+        Receiver.Dispose();
+    }
+
+    /// <summary>A final move that was taken back still counts until that is on the disk, and until its copy has ended.</summary>
+    private bool IsSealed(VolumeRole role) => jobs is { Volume.IsSealed: true }
+        || (volume.Stored is { IsPrimary: true, Record.Move.IsFinal: true } stored && role.HasEpochOf(stored));
+
+    /// <summary>Plans one step and does it. Returns the step, or the error if it has failed.</summary>
+    private async Task<VolumeStep> TurnAsync(VolumeRole? role, VolumePeerConnect connect, CancellationToken stop)
+    {
+        if (jobs is { } running && !running.Volume.Role.HasEpochOf(role))
+            await EndJobsAsync();
+
+        // A copy that the record no longer allows ends by itself. One that it allows is not held up.
+        var hasTurn = await Receiver.Turn.WaitAsync(role is { IsStandby: true } or { IsTarget: true } ? 0 : Timeout.Infinite, stop);
+        var (facts, step) = ((VolumeFacts?)null, new VolumeStep(VolumeStepKind.Retry));
+        try
+        {
+            facts = await steps.ObserveAsync(role, stop);
+            step = VolumeStepPlan.Next(facts);
+            if (hasTurn && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
+                step = VolumeStepPlan.Next(facts = steps.WithReplica(facts));
+            await FollowJobsAsync(facts, connect, stop);
+            if (facts is { IsActive: true, IsStored: true } || step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
+                Report(facts, step);
+            if (step.Action is not (VolumeStepKind.None or VolumeStepKind.Wait))
+                await steps.DoAsync(step, facts, stop);
+            return step;
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+        {
+            services.Work.ReportFailure($"{step.Action} of volume {volume.Name}", e);
+            step = new(VolumeStepKind.Retry) { Error = e.Message };
+            Report(facts ?? new() { Name = volume.Name, Role = null, State = volume.State.Current, Now = default }, step);
+            return step;
+        }
+        finally
+        {
+            if (hasTurn)
+                Receiver.Turn.Release();
+            services.Admissions.NotifyAll();
+        }
+    }
+
+    /// <summary>Only a primary has a status. Another node's error becomes its condition.</summary>
+    private void Report(VolumeFacts facts, VolumeStep step)
+    {
+        var error = facts.Role is { IsPrimary: true } ? null : step.Error;
+        services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, error is null ? null : $"volume {volume.Name}: {error}");
+        if (ReferenceEquals(facts.Role, volume.Newest))
+            services.Reporter.Set(volume.Name, VolumeReportPlan.Build(facts, step, jobs?.Volume.Observed));
+    }
+
+    private async Task FollowJobsAsync(VolumeFacts facts, VolumePeerConnect connect, CancellationToken stop)
+    {
+        if (!facts.IsActive)
+        {
+            await EndJobsAsync();
+        }
+        else if (jobs is null && facts.IsStored)
+        {
+            var active = new ActiveVolume(volume, facts.Local!.Volume, lease, freezer, connect);
+            var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var begin = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            jobs = new(active, ends, RunAfterAsync());
+            begin.SetResult();
+
+            async Task RunAfterAsync()
+            {
+                await begin.Task; // the guard has to know the jobs before they seal the volume
+                await active.RunAsync(ends.Token);
+            }
+        }
+    }
+
+    private async Task EndJobsAsync()
+    {
+        if (jobs is not { } running)
+            return;
+        await running.Ends.CancelAsync();
+        await running.Done.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        running.Ends.Dispose();
+        jobs = null;
+        if (!running.Volume.Role.HasEpochOf(volume.Newest))
+            services.Work.Try("deleting the scratch files of copies", volume.Folder.DeleteWork);
+    }
+
+    private sealed record Jobs(ActiveVolume Volume, CancellationTokenSource Ends, Task Done);
+}

@@ -1,0 +1,50 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Shim;
+using Orchestrator.Worker.Volumes;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The dependencies that the loops of a node's owned volumes share.</summary>
+/// <param name="StateRoot">The folder of the <see cref="VolumeStateFile"/>s.</param>
+/// <param name="BootTime">The clock of leases, which the shim reads too.</param>
+internal sealed record VolumeServices(
+    VolumeStore Store, ContainerHost Containers, FreezerShimClient Freezer, NodeConditions Conditions, string StateRoot,
+    Func<TimeSpan> BootTime, TimeProvider Time, ILogger Log)
+{
+    internal LoopWork Work { get; } = new("volumes", Time, Log);
+
+    internal VolumeReporter Reporter { get; } = new(Time);
+
+    internal LeaderLease Leader { get; } = new();
+
+    /// <summary>Signalled when a task may be able to start.</summary>
+    internal AsyncSignal Admissions { get; } = new();
+}
+
+/// <summary>The lease that the leader has granted to this node for all its volumes. Thread-safe.</summary>
+internal sealed class LeaderLease
+{
+    private volatile LeaseGrant? current;
+
+    internal AsyncSignal Changed { get; } = new();
+
+    internal LeaseGrant? Current => current;
+
+    internal void Set(LeaseGrant grant)
+    {
+        if (grant.Duration <= TimeSpan.Zero || grant.Until <= current?.Until)
+            return;
+        current = grant;
+        Changed.NotifyAll();
+    }
+}
+
+/// <summary>A promise that no standby takes a volume over for a time.</summary>
+/// <param name="AskedAt">The boot time at which the request was sent.</param>
+internal sealed record LeaseGrant(TimeSpan AskedAt, TimeSpan Duration)
+{
+    /// <summary>A tenth is left for the difference between two clocks' rates, and for the freeze itself.</summary>
+    internal TimeSpan Until => AskedAt + (Duration * 0.9);
+}

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The facts about one owned volume that a node must not forget in a power cut, and that outlast the volume's data.</summary>
+internal sealed record VolumeState
+{
+    /// <summary>The newest record, without its secrets. The node acts on it while it has no leader.</summary>
+    public VolumeRole? Role { get; init; }
+
+    /// <summary>The last epoch that was active on this node. If its data is missing, it has vanished.</summary>
+    public ulong ActiveEpoch { get; init; }
+
+    /// <summary>The last epoch whose data an operator has removed here.</summary>
+    public ulong RemovedEpoch { get; init; }
+
+    /// <summary>The last move whose final copy has arrived. That copy is never sent again: the leader may already rely on it.</summary>
+    public CompletedMove? Completed { get; init; }
+
+    /// <summary>No copy has had a higher sequence number.</summary>
+    public ulong MaxSequence { get; init; }
+
+    /// <summary>The shim may have a lease for the volume.</summary>
+    public bool IsLeased { get; init; }
+
+    /// <summary>The longest lease that this node has granted as a standby. It waits that long after its own restart.</summary>
+    public TimeSpan MaxGrant { get; init; }
+
+    /// <summary>The ancestors of the data that the replica receives.</summary>
+    public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>A move of an epoch, and the size of its final copy.</summary>
+internal sealed record CompletedMove(ulong Epoch, ulong Number, long TotalBytes);
+
+/// <summary>
+/// Keeps a <see cref="VolumeState"/> in <c>DATA-ROOT/agent/volumes/NAME</c>: beside the records of tasks, not on the disk of the volumes,
+/// whose loss it has to show. Thread-safe.
+/// </summary>
+internal sealed class VolumeStateFile(string root, string name)
+{
+    /// <summary>Ends the name of a file that is being written. No volume's name has it.</summary>
+    private const string Suffix = "~";
+
+    private readonly Lock guard = new();
+    private readonly string path = Path.Combine(root, name);
+    private volatile VolumeState current = new();
+
+    internal VolumeState Current => current;
+
+    /// <summary>The paths of all files.</summary>
+    internal static IReadOnlyList<string> List(string root) =>
+        Directory.Exists(root) ? [.. Directory.GetFiles(root).Where(file => !file.EndsWith(Suffix, StringComparison.Ordinal))] : [];
+
+    /// <exception cref="JsonException">The file is damaged.</exception>
+    internal void Load() => current = VolumeAgentJson.Read<VolumeState>(File.ReadAllBytes(path));
+
+    /// <summary>Returns when the change is durable. Nobody sees it before.</summary>
+    internal void Update(Func<VolumeState, VolumeState> change)
+    {
+        lock (guard)
+        {
+            var next = change(current);
+            if (next == current)
+                return;
+            if (!Directory.Exists(root))
+            {
+                Directory.CreateDirectory(root);
+                FileOps.SyncDirectory(Path.GetDirectoryName(root)!);
+            }
+
+            AtomicFile.Replace(path, VolumeAgentJson.Write(next), suffix: Suffix);
+            FileOps.SyncDirectory(root);
+            current = next;
+        }
+    }
+
+    internal void Delete()
+    {
+        lock (guard)
+        {
+            if (File.Exists(path))
+                File.Delete(path);
+            current = new();
+        }
+    }
+}
+
+/// <summary>The JSON of the volume agent's files, and of its messages to other nodes.</summary>
+internal static class VolumeAgentJson
+{
+    private static readonly JsonSerializerOptions Options = ModelJson.For(VolumeAgentJsonContext.Default);
+
+    internal static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T)));
+
+    internal static T Read<T>(ReadOnlySpan<byte> utf8) =>
+        JsonSerializer.Deserialize(utf8, (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T))) ?? throw new JsonException("it is null");
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(VolumeState))]
+[JsonSerializable(typeof(VolumePeerRequest))]
+[JsonSerializable(typeof(VolumePeerReply))]
+internal sealed partial class VolumeAgentJsonContext : JsonSerializerContext;

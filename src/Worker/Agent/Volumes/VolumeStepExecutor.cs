@@ -1,0 +1,147 @@
+using System.Diagnostics;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>Reads the facts of one volume from the host, and carries out the steps of <see cref="VolumeStepPlan"/>.</summary>
+internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease, ReplicaReceiver receiver)
+{
+    private readonly VolumeServices services = volume.Services;
+    private readonly VolumeStore store = volume.Services.Store;
+    private readonly OwnedVolumeFolder folder = volume.Folder;
+
+    /// <summary>The facts without those of the replica and the staged data.</summary>
+    internal async Task<VolumeFacts> ObserveAsync(VolumeRole? role, CancellationToken stop) => new()
+    {
+        Name = volume.Name, Role = role, Local = await store.InspectAsync(volume.Name, stop), State = volume.State.Current,
+        Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored), IsFresh = services.Reporter.HasSession,
+        Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
+        CannotFreeze = lease.Problem is not null,
+    };
+
+    /// <summary>The caller has the receiver's turn.</summary>
+    internal VolumeFacts WithReplica(VolumeFacts facts) =>
+        facts with { Replica = folder.HasReplica ? folder.Replica.Mark : null, HasReplica = folder.HasReplica, Staged = folder.Staged };
+
+    internal async Task DoAsync(VolumeStep step, VolumeFacts facts, CancellationToken stop)
+    {
+        switch (step.Action)
+        {
+            case VolumeStepKind.StoreRecord:
+                volume.State.Update(state => WithRole(state, facts.Role!));
+                volume.Stored = facts.Role;
+                break;
+            case VolumeStepKind.KillContainers:
+                await KillAsync(facts.Local!.Mounted, stop);
+                break;
+            case VolumeStepKind.Claim:
+                var record = facts.Role!.Record;
+                await store.ClaimAsync(new() { Name = volume.Name, Labels = LabelsOf(record) }, new(record.Id, record.Epoch));
+                break;
+            case VolumeStepKind.StageReplica:
+                var mark = facts.Replica!;
+                folder.StageReplica(NewVolume(
+                    facts, facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover ? mark.Instant : null,
+                    ReceivePlan.AncestorsAfter(facts.State.Ancestors, mark)));
+                break;
+            case VolumeStepKind.StageBackup:
+                await volume.Changed.RunWhileAsync(
+                    () => facts.Role!.HasEpochOf(volume.Newest),
+                    ends => folder.StageAsync(async into => NewVolume(facts, await RestoreAsync(facts.Role!, into, ends), [])), stop);
+                break;
+            case VolumeStepKind.Install:
+                await store.InstallAsync(folder.Staging, facts.Staged!);
+                break;
+            case VolumeStepKind.StoreActive:
+                volume.State.Update(state => state with { ActiveEpoch = facts.Role!.Record.Epoch });
+                services.Log.VolumeActive(volume.Name, facts.Role!.Record.Epoch, facts.Role.Record.Origin.Kind);
+                break;
+            case VolumeStepKind.Retire:
+                services.Log.CopyKept(volume.Name, await store.RetireAsync(step.Copy!));
+                break;
+            case VolumeStepKind.Release:
+                await store.AmendAsync(volume.Name, local => local with { Owner = null });
+                break;
+            case VolumeStepKind.Discard:
+                if (await store.DiscardAsync(step.Name!) && step.Name != volume.Name)
+                    services.Log.SourceDeleted(volume.Name, step.Name!);
+                break;
+            case VolumeStepKind.KeepStaged:
+                services.Log.CopyKept(volume.Name, await store.KeepCopyAsync(folder.Staging, facts.Staged!, step.Copy!));
+                break;
+            case VolumeStepKind.KeepReplica:
+                await receiver.KeepReplicaAsync();
+                break;
+            case VolumeStepKind.DeleteReplica:
+                folder.DeleteReplica();
+                break;
+            case VolumeStepKind.MarkKept:
+                await store.AmendAsync(
+                    step.Name!, kept => kept.Kept is { Kind: FormerCopyKind.Source } ? KeptVolumePlan.Mark(kept, step.Copy!) : kept);
+                break;
+            case VolumeStepKind.EndLease:
+                await lease.EndAsync();
+                break;
+            case VolumeStepKind.Forget:
+                folder.Delete();
+                volume.State.Delete();
+                volume.Stored = null;
+                break;
+            default:
+                throw new UnreachableException();
+        }
+    }
+
+    /// <summary>Fills an empty folder from the backup that the record's origin names, and returns the backup's instant.</summary>
+    private static Task<DateTimeOffset> RestoreAsync(VolumeRole role, string into, CancellationToken stop) =>
+        throw new IOException($"this node cannot restore snapshot {role.Record.Origin.Snapshot}");
+
+    private static VolumeState WithRole(VolumeState state, VolumeRole role)
+    {
+        var record = role.Record;
+        if (state.Role?.Record.Id != record.Id)
+            state = new() { IsLeased = state.IsLeased };
+        return state with
+        {
+            Role = role with { Assignment = role.Assignment with { BackupPassword = null, BackupEnv = null } },
+            ActiveEpoch = role.IsPrimary && record.IsActive ? record.Epoch : state.ActiveEpoch,
+
+            // After a move has been taken back, containers may write again.
+            Completed = state.Completed is { } done && done.Epoch == record.Epoch
+                && !(record.Move is { IsFinal: true } move && move.Number == done.Number) ? null : state.Completed,
+        };
+    }
+
+    private static IReadOnlyDictionary<string, string> LabelsOf(OwnedVolume record) => (record.Options ?? new()).Labels;
+
+    private StoredVolume NewVolume(VolumeFacts facts, DateTimeOffset? dataFrom, IReadOnlyList<VolumeAncestor> ancestors) => new()
+    {
+        Name = volume.Name, Created = facts.Now, Labels = LabelsOf(facts.Role!.Record),
+        Owner = new(facts.Role.Record.Id, facts.Role.Record.Epoch) { DataFrom = dataFrom, Ancestors = ancestors },
+    };
+
+    /// <summary>Returns when they have released the volume.</summary>
+    private async Task KillAsync(IReadOnlyList<string> mounted, CancellationToken stop)
+    {
+        await Task.WhenAll(mounted.Select(async id =>
+        {
+            try
+            {
+                await services.Containers.SettledAsync(id, stop); // it may be starting
+                if (services.Containers.IsRunning(id))
+                    services.Log.KillingWriter(volume.Name, id);
+                await services.Containers.StopAsync(id, TimeSpan.Zero, "SIGKILL", stop);
+                await services.Containers.SettledAsync(id, stop);
+            }
+            catch (ContainerNotFoundException)
+            {
+                // It has been removed, or the user is a copy of files, which ends by itself.
+            }
+        }));
+        if (await store.InspectAsync(volume.Name, stop) is { Mounted: [var left, ..] })
+            throw new IOException(VolumeStepPlan.InUse(volume.Name, left));
+    }
+}

@@ -1,0 +1,205 @@
+using System.Diagnostics;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>
+/// Compares a volume's record with a node's disk, and decides the next step. Each step changes the disk atomically or can be repeated, so
+/// the plan needs no memory of a crash. Only three steps delete: of a volume without files, of a move's source, and of a replica.
+/// </summary>
+internal static class VolumeStepPlan
+{
+    /// <summary>The time between two looks at containers that keep a step from being done.</summary>
+    private static readonly TimeSpan InUseInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan DeletionInterval = TimeSpan.FromMinutes(10);
+
+    internal static VolumeStep Next(VolumeFacts facts)
+    {
+        // First, because it needs no free space.
+        if (facts.Local is { Volume.Owner: { } owner, Mounted.Count: > 0 } && MustKill(facts, owner))
+            return new(VolumeStepKind.KillContainers);
+        if (facts.Role is not null && !facts.IsStored)
+            return new(VolumeStepKind.StoreRecord);
+        if (facts.Staged is { } staged && !IsAwaited(facts, staged))
+        {
+            return new(VolumeStepKind.KeepStaged)
+            {
+                Copy = staged.Kept ?? new(facts.Name, staged.Owner!.Id, staged.Owner.Epoch, FormerCopyKind.Diverged),
+            };
+        }
+
+        if (facts.Role is { IsPrimary: true } && !facts.IsActive)
+            return Activate(facts, facts.Role.Record);
+        if (!facts.IsActive && facts.Local?.Volume.Owner is { } former)
+            return Leave(facts, former);
+        if (facts.IsActive && facts.State.ActiveEpoch != facts.Role!.Record.Epoch)
+            return new(VolumeStepKind.StoreActive);
+        if (facts.State.IsLeased && facts.Role is not { NeedsLease: true })
+            return new(VolumeStepKind.EndLease);
+        if (facts.HasReplica && facts.Role is not ({ IsStandby: true } or { IsTarget: true }))
+            return new(IsRedundant(facts.Replica, facts.Role) ? VolumeStepKind.DeleteReplica : VolumeStepKind.KeepReplica);
+        return facts.Role is { } role ? ExpireSources(facts, role) : new(VolumeStepKind.Forget);
+    }
+
+    /// <summary>The reason why no container may mount the node's volume of the record's name; null: it may.</summary>
+    /// <param name="local">Null: the node has no such volume.</param>
+    internal static string? Refusal(VolumeRole role, VolumeState state, StoredVolume? local)
+    {
+        var record = role.Record;
+        if (!role.IsPrimary)
+        {
+            return role.IsTarget ? $"volume {record.Name} is moving to this node, and its data has not arrived yet"
+                : local?.Owner is { } former && IsReplaced(role, former) ? $"volume {record.Name} is on another node now"
+                : null;
+        }
+
+        if (local?.Owner?.IsOf(record) == true)
+            return record.Move is { IsFinal: true } ? Moving(record) : null;
+        return record.IsActive || state.ActiveEpoch == record.Epoch ? $"the data of volume {record.Name} is missing on this node"
+            : record.Origin.Kind == VolumeOriginKind.Existing && local is not null ? null
+            : $"the data of volume {record.Name} is not in place yet";
+    }
+
+    internal static string Moving(OwnedVolume record) => $"volume {record.Name} is moving to another node";
+
+    private static bool IsAwaited(VolumeFacts facts, StoredVolume staged) =>
+        facts is { IsActive: false, Role.IsPrimary: true } && staged.Owner?.IsOf(facts.Role.Record) == true;
+
+    /// <summary>Without a record, an ended lease is the only sign that another node may have taken over.</summary>
+    private static bool MustKill(VolumeFacts facts, VolumeOwner owner) => facts.Role is { } role && role.Record.Id == owner.Id
+        ? owner.Epoch < role.Record.Epoch && (facts.State.IsLeased || IsReplaced(role, owner))
+        : facts.State.IsLeased && !facts.HoldsLease;
+
+    /// <summary>
+    /// Whether the data of an earlier epoch has to give up the volume's name. In Swarm's way, the next epoch begins with what its node has,
+    /// and every node keeps its volume as it is.
+    /// </summary>
+    private static bool IsReplaced(VolumeRole role, VolumeOwner owner) => owner.Id == role.Record.Id && owner.Epoch < role.Record.Epoch
+        && role.Record.Origin.Kind != VolumeOriginKind.Existing;
+
+    private static VolumeStep Activate(VolumeFacts facts, OwnedVolume record)
+    {
+        if (facts.IsRemoved)
+            return new(VolumeStepKind.Wait);
+
+        // The cluster's state has been restored from a backup that is older than the data.
+        if (facts.Local?.Volume.Owner is { } newer && newer.Id == record.Id && newer.Epoch > record.Epoch)
+            return new(VolumeStepKind.Claim);
+        if (facts.IsMissing && facts.Staged is null)
+            return new(VolumeStepKind.Wait) { Error = Vanished(facts) };
+        if (record.Origin.Kind == VolumeOriginKind.Existing)
+            return new(VolumeStepKind.Claim);
+
+        // After a move, the former primary's containers have ended. In every other case it may still count on this node's lease.
+        if (record.Origin.Kind != VolumeOriginKind.Move && facts.Granted > TimeSpan.Zero)
+            return new(VolumeStepKind.Wait) { WakeAfter = facts.Granted };
+        if (facts.Staged is null && record.Origin.Kind != VolumeOriginKind.Empty)
+            return Stage(facts, record);
+        if (facts.Local is { } local)
+            return Clear(facts, local, record);
+        return new(facts.Staged is null ? VolumeStepKind.Claim : VolumeStepKind.Install);
+    }
+
+    private static VolumeStep Stage(VolumeFacts facts, OwnedVolume record)
+    {
+        var mark = facts.Replica?.VolumeId == record.Id ? facts.Replica : null;
+        return record.Origin.Kind switch
+        {
+            VolumeOriginKind.Move when mark is { Kind: CopyKind.Final } && mark.Epoch == record.Epoch - 1 =>
+                new(VolumeStepKind.StageReplica),
+            VolumeOriginKind.Move => new(VolumeStepKind.Wait)
+            {
+                Error = $"the final copy of the move is missing on this node. The former node keeps the data as a volume named {facts.Name}"
+                    + $".moved-{record.Epoch - 1}. {Remedy(facts.Name)}",
+            },
+            VolumeOriginKind.Failover when mark is { Kind: not CopyKind.Ahead } && mark.Epoch < record.Epoch =>
+                new(VolumeStepKind.StageReplica),
+            VolumeOriginKind.Failover =>
+                new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts.Name)}" },
+
+            // The secrets are not on the disk.
+            VolumeOriginKind.Restore => new(facts.IsFresh ? VolumeStepKind.StageBackup : VolumeStepKind.Wait),
+            _ => throw new UnreachableException(),
+        };
+    }
+
+    /// <summary>Frees the volume's name for the epoch's data.</summary>
+    private static VolumeStep Clear(VolumeFacts facts, LocalVolume local, OwnedVolume record)
+    {
+        if (!local.Volume.IsDirectory)
+        {
+            return new(VolumeStepKind.Wait)
+            {
+                Error = $"this node has a volume {facts.Name} with a device or a plugin, which is in the way: remove it there",
+                WakeAfter = InUseInterval,
+            };
+        }
+
+        if (local.Mounted is [var container, ..])
+            return new(VolumeStepKind.Wait) { Error = InUse(facts.Name, container), WakeAfter = InUseInterval };
+        var owner = local.Volume.Owner?.Id == record.Id ? local.Volume.Owner : null;
+        return local.IsEmpty ? new(VolumeStepKind.Discard) { Name = facts.Name } : Retire(facts, record, owner?.Epoch ?? 0);
+    }
+
+    internal static string InUse(string volume, string container) =>
+        $"container {container[..Math.Min(container.Length, 12)]} still uses volume {volume} on this node: stop it";
+
+    private static VolumeStep Leave(VolumeFacts facts, VolumeOwner former) =>
+        facts.Role is { } role && IsReplaced(role, former) && facts.Local!.Volume.IsDirectory
+            ? Retire(facts, role.Record, former.Epoch)
+            : new(VolumeStepKind.Release);
+
+    private static VolumeStep Retire(VolumeFacts facts, OwnedVolume record, ulong epoch) => new(VolumeStepKind.Retire)
+    {
+        Copy = new(facts.Name, record.Id, epoch, IsSource(facts, epoch) ? FormerCopyKind.Source : FormerCopyKind.Diverged),
+    };
+
+    /// <summary>A copy counts as a move's source only if the leader and this node both know that its last write has been sent.</summary>
+    private static bool IsSource(VolumeFacts facts, ulong epoch) => facts.State.Completed?.Epoch == epoch
+        && facts.Role!.FormerCopies.Any(copy => copy.Epoch == epoch && copy.Kind == FormerCopyKind.Source);
+
+    /// <summary>Whether the leader has given the replica up, and the primary is known to have all of its writes.</summary>
+    private static bool IsRedundant(CopyMark? mark, VolumeRole? role) => mark is null
+        || (role is { Record: var record } && mark.VolumeId == record.Id
+            && role.FormerCopies.Any(copy => copy.Kind == FormerCopyKind.Replica)
+            && (mark.Epoch == record.Epoch || (mark.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move)));
+
+    private static VolumeStep ExpireSources(VolumeFacts facts, VolumeRole role)
+    {
+        var (record, wake) = (role.Record, (TimeSpan?)null);
+        foreach (var view in facts.Kept)
+        {
+            if (view.Volume.Kept is not { Kind: FormerCopyKind.Source } copy || copy.Id != record.Id)
+                continue;
+            var mark = new VolumeStep(VolumeStepKind.MarkKept) { Name = view.Volume.Name };
+
+            // After data was given up, the source may be the only copy of its writes.
+            if (record.Origin.Kind is not (VolumeOriginKind.Move or VolumeOriginKind.Failover)
+                || role.FormerCopies.Any(listed => listed.Kind == FormerCopyKind.Diverged && listed.KeptAs == view.Volume.Name))
+                return mark with { Copy = copy with { Kind = FormerCopyKind.Diverged } };
+            if (!record.IsActive && !facts.IsActive)
+                continue;
+            if (copy.ReplacedAt is not { } since)
+                return mark with { Copy = copy with { ReplacedAt = facts.Now } };
+            var left = since + KeptVolumePlan.SourceRetention - facts.Now;
+            if (left <= TimeSpan.Zero && facts.IsFresh && view.Users.Count == 0)
+                return new(VolumeStepKind.Discard) { Name = view.Volume.Name };
+            left = left > TimeSpan.Zero ? left : DeletionInterval;
+            wake = wake < left ? wake : left;
+        }
+
+        return new(VolumeStepKind.None) { WakeAfter = wake };
+    }
+
+    private static string Vanished(VolumeFacts facts) =>
+        "its data has vanished from this node. If a disk is not mounted, mount it and restart the daemon. "
+        + string.Concat(facts.Kept.Take(1).Select(view => $"The node keeps a former copy as volume {view.Volume.Name}. "))
+        + Remedy(facts.Name);
+
+    private static string Remedy(string name) =>
+        $"'orch volume restore {name}' goes on from a backup, and 'orch volume abandon {name}' from an empty volume";
+}

@@ -1,0 +1,25 @@
+namespace Orchestrator.Worker.Volumes.Owned;
+
+/// <summary>The agent's say in what the store does with a name that the cluster has a record for. Called on any thread.</summary>
+internal interface IVolumeGuard
+{
+    /// <summary>The reason why no container may mount the volume now; null: it may. Nor does a container create or fill it then.</summary>
+    string? Refusal { get; }
+
+    /// <summary>Whether a service uses the volume, even if none of its containers exists at present.</summary>
+    bool IsInUse { get; }
+
+    /// <summary>Grows while the volume's containers are frozen for it. Only differences have a meaning.</summary>
+    TimeSpan FrozenTime { get; }
+
+    /// <summary>Called before a container mounts the volume.</summary>
+    /// <exception cref="VolumeException">The container must not start.</exception>
+    Task MountingAsync(string container);
+
+    /// <summary>Called before an operator's removal of the volume.</summary>
+    /// <exception cref="VolumeException">The volume must stay.</exception>
+    void Removing(StoredVolume volume);
+
+    /// <summary>Called after the volume or one of its kept copies was removed or changed.</summary>
+    void Changed();
+}

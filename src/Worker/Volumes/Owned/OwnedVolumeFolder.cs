@@ -1,0 +1,100 @@
+using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Volumes.Owned;
+
+/// <summary>
+/// <c>DATA-ROOT/volumes/.owned/NAME</c>, which no container sees. It has the replica, the sender's scratch folder, and the staged volume: a
+/// complete volume's folder that one rename puts in place. One operation at a time.
+/// </summary>
+internal sealed class OwnedVolumeFolder(string volumes, string name)
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private readonly string root = Path.Combine(volumes, ".owned", name);
+    private Replica? replica;
+
+    internal VolumeFolder Staging => new(root, "staged");
+
+    /// <summary>Null: no data is staged.</summary>
+    internal StoredVolume? Staged => !Directory.Exists(Staging.Data) ? null
+        : Staging.Read() ?? throw new IOException($"the record beside {Staging.Data} is unreadable: move that folder elsewhere");
+
+    internal bool HasReplica => Directory.Exists(ReplicaPath);
+
+    internal Replica Replica => replica ??= Replica.Open(Create(ReplicaPath));
+
+    private string ReplicaPath => Path.Combine(root, "replica");
+
+    private string WorkPath => Path.Combine(root, "work");
+
+    private string FillingPath => Path.Combine(root, "filling");
+
+    /// <summary>Returns the scratch folder of the volume's sender.</summary>
+    internal string CreateWork() => Directory.CreateDirectory(Create(WorkPath)).FullName;
+
+    /// <summary>Stages the replica's data as this volume.</summary>
+    internal void StageReplica(StoredVolume volume)
+    {
+        Staging.Prepare(volume);
+        if (volume.Kept is null)
+            Replica.Promote(Staging.Data);
+        else
+            Replica.Salvage(Staging.Data);
+        DeleteReplica();
+    }
+
+    /// <param name="fill">Receives an empty folder, and returns the volume that it has made of it.</param>
+    internal async Task StageAsync(Func<string, Task<StoredVolume>> fill)
+    {
+        Delete(FillingPath);
+        try
+        {
+            Directory.CreateDirectory(Create(FillingPath));
+            Staging.Prepare(await fill(FillingPath));
+            FileOps.SyncFileSystem(FillingPath);
+            FileOps.Rename(FillingPath, Staging.Data);
+            FileOps.SyncFileSystem(root);
+        }
+        finally
+        {
+            Delete(FillingPath);
+        }
+    }
+
+    internal void DeleteReplica()
+    {
+        Replica.Delete();
+        replica = null;
+        Delete(ReplicaPath);
+    }
+
+    internal void DeleteWork() => Delete(WorkPath);
+
+    /// <summary>Deletes the folder, which must have neither a replica nor staged data.</summary>
+    internal void Delete()
+    {
+        Invariant.Assert(!HasReplica && Staged is null, "a folder with data is never deleted");
+        Delete(root);
+    }
+
+    /// <summary>Durably creates the parents of a path in the folder, and returns the path.</summary>
+    private string Create(string path)
+    {
+        if (Directory.Exists(root))
+            return path;
+        var parent = Path.GetDirectoryName(root)!;
+        Directory.CreateDirectory(parent, OwnerOnly);
+        Directory.CreateDirectory(root, OwnerOnly);
+        FileOps.SyncDirectory(parent);
+        FileOps.SyncDirectory(volumes);
+        return path;
+    }
+
+    private static void Delete(string path)
+    {
+        if (Directory.Exists(path))
+            FileTree.Delete(path);
+    }
+}

@@ -1,0 +1,31 @@
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Worker.Volumes.Owned;
+
+/// <summary>The cluster's record and the epoch whose data a local volume holds. It is stored with the data, and vanishes with it.</summary>
+internal sealed record VolumeOwner(string Id, ulong Epoch)
+{
+    public bool BeganEmpty { get; init; }
+    public DateTimeOffset? DataFrom { get; init; }
+
+    /// <summary>For earlier epochs, the copy with which the next one began. The data has all writes of those copies.</summary>
+    public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
+
+    internal bool IsOf(OwnedVolume record) => Id == record.Id && Epoch == record.Epoch;
+}
+
+/// <summary>A copy from which later epochs descend.</summary>
+internal sealed record VolumeAncestor(ulong Epoch, ulong Sequence, DateTimeOffset Instant);
+
+/// <summary>Marks a local volume as a former copy of an owned one. Prunes leave it.</summary>
+/// <param name="Volume">The owned volume's name.</param>
+/// <param name="Epoch">Zero: the data was in the way, and never belonged to the record.</param>
+internal sealed record KeptCopy(string Volume, string Id, ulong Epoch, FormerCopyKind Kind)
+{
+    /// <summary>For the source of a move: the time at which this node learnt that the next epoch is active.</summary>
+    public DateTimeOffset? ReplacedAt { get; init; }
+}
+
+/// <summary>The local volume with an owned volume's name.</summary>
+/// <param name="Mounted">The containers that have it mounted.</param>
+internal sealed record LocalVolume(StoredVolume Volume, bool IsEmpty, IReadOnlyList<string> Mounted);

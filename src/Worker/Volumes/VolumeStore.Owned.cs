@@ -1,0 +1,170 @@
+using System.Collections.Concurrent;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Volumes;
+
+/// <summary>The operations on volumes that the cluster owns. Each takes effect with one rename.</summary>
+public sealed partial class VolumeStore
+{
+    /// <summary>By the volume's name. It need not exist on this host.</summary>
+    internal ConcurrentDictionary<string, IVolumeGuard> Guards { get; } = new(StringComparer.Ordinal);
+
+    internal OwnedVolumeFolder OwnedFolderOf(string name) => new(options.Root, name);
+
+    internal IReadOnlyList<VolumeView> KeptCopiesOf(string name)
+    {
+        lock (guard)
+            return [.. entries.Values.Where(e => e.Volume?.Kept?.Volume == name).Select(View)];
+    }
+
+    /// <summary>The sum of <see cref="IVolumeGuard.FrozenTime"/> over these volumes.</summary>
+    internal TimeSpan FrozenTime(IEnumerable<string> names) =>
+        Guards.IsEmpty ? TimeSpan.Zero : TimeSpan.FromTicks(names.Sum(name => Guards.GetValueOrDefault(name)?.FrozenTime.Ticks ?? 0));
+
+    /// <summary>The volume after all earlier operations on it; null: there is none, or its folder has vanished.</summary>
+    internal Task<LocalVolume?> InspectAsync(string name, CancellationToken stop) => DoAsync(name, entry =>
+    {
+        if (entry.Volume is not null && !entry.Folder.Exists)
+            Set(entry, null);
+        return Task.FromResult(
+            entry.Volume is { } volume ? new LocalVolume(volume, volume.IsDirectory && entry.Folder.IsEmpty, [.. entry.Mounted]) : null);
+    }, stop);
+
+    /// <summary>Gives the volume as it is, or a new one, to an epoch.</summary>
+    internal Task ClaimAsync(VolumeCreateRequest request, VolumeOwner owner) => DoAsync(request.Name, async entry =>
+    {
+        if (entry.Volume is null && !await AdoptAsync(entry, request.Name))
+        {
+            await KeepAsync(entry, new StoredVolume
+            {
+                Name = request.Name, Created = options.Time.GetUtcNow(), Labels = request.Labels, Owner = owner with { BeganEmpty = true },
+            });
+            Publish("create", entry.Volume!);
+            return true;
+        }
+
+        var volume = entry.Volume!;
+        Save(entry, volume with { Owner = owner with { BeganEmpty = volume.IsDirectory && entry.Folder.IsEmpty }, Kept = null });
+        return true;
+    }, CancellationToken.None);
+
+    /// <summary>Changes the volume's record. Does nothing if there is no such volume.</summary>
+    internal Task AmendAsync(string name, Func<StoredVolume, StoredVolume> change) => DoAsync(name, entry =>
+    {
+        if (entry.Volume is { } volume)
+            Save(entry, change(volume));
+        return Task.FromResult(true);
+    }, CancellationToken.None);
+
+    /// <summary>
+    /// Gives the volume another name, and returns that. Containers that do not run keep the old name, and get the next volume with it.
+    /// </summary>
+    /// <exception cref="VolumeException">A container has mounted it.</exception>
+    internal Task<string> RetireAsync(KeptCopy copy) => DoAsync(copy.Volume, async entry =>
+    {
+        var volume = entry.Volume ?? throw VolumeException.NotFound(copy.Volume);
+        if (entry.Mounted.Count > 0)
+            throw new VolumeException(VolumeFault.Conflict, $"volume {copy.Volume} is in use - [{string.Join(", ", entry.Mounted)}]");
+        var name = await KeepCopyAsync(entry.Folder, volume, copy);
+        Set(entry, null);
+        Publish("destroy", volume);
+        return name;
+    }, CancellationToken.None);
+
+    /// <summary>Makes a local volume with a new name of a volume's folder, and returns the name.</summary>
+    internal async Task<string> KeepCopyAsync(VolumeFolder folder, StoredVolume volume, KeptCopy copy)
+    {
+        var name = KeptVolumePlan.Name(copy, candidate => FolderOf(candidate).Exists);
+        await InstallAsync(folder, KeptVolumePlan.Mark(volume, copy) with { Name = name });
+        return name;
+    }
+
+    /// <summary>Renames a volume's folder into place. If a crash comes between record and rename, the next start completes it.</summary>
+    internal Task InstallAsync(VolumeFolder folder, StoredVolume volume) => DoAsync(volume.Name, entry =>
+    {
+        if (entry.Folder.Exists)
+            throw new VolumeException(VolumeFault.Conflict, $"the folder of volume {volume.Name} exists already: move it elsewhere");
+        if (volume.Kept is not null)
+            folder.Save(volume);
+        folder.MoveTo(entry.Folder);
+        Set(entry, volume);
+        Publish("create", volume);
+        return Task.FromResult(true);
+    }, CancellationToken.None);
+
+    /// <summary>Deletes the source of a move or a volume without files, unless a container uses it. Returns whether it did.</summary>
+    internal Task<bool> DiscardAsync(string name) => DoAsync(name, async entry =>
+    {
+        if (entry is not { Volume: { IsDirectory: true } volume, Mounted.Count: 0 }
+            || !(volume.Kept is { Kind: FormerCopyKind.Source } ? entry.Users.Count == 0 : entry.Folder.IsEmpty))
+            return false;
+        await local.RemoveAsync(entry);
+        Set(entry, null);
+        Publish("destroy", volume);
+        return true;
+    }, CancellationToken.None);
+
+    /// <summary>
+    /// Holds up the volume's other operations, among them the starts of containers, until <paramref name="released"/> completes. Returns
+    /// the containers that have mounted it.
+    /// </summary>
+    internal Task<IReadOnlyList<string>> LockAsync(string name, Task released, CancellationToken stop)
+    {
+        var locked = new TaskCompletionSource<IReadOnlyList<string>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = DoAsync(name, async entry => // the volume's next operation awaits it
+        {
+            locked.SetResult([.. entry.Mounted]);
+            await released;
+            return true;
+        }, CancellationToken.None);
+        return locked.Task.WaitAsync(stop);
+    }
+
+    private bool IsWithheld(string name) => Guards.GetValueOrDefault(name)?.Refusal is not null;
+
+    private bool IsKeptFromPrune(string name) => Guards.GetValueOrDefault(name) is { IsInUse: true } || Find(name)?.Volume.Kept is not null;
+
+    /// <summary>Returns the volume that a container is about to mount. Runs within one of the volume's operations.</summary>
+    private async Task<StoredVolume> AdmitAsync(VolumeEntry entry, string name, string user, VolumeUse? use, Func<string, bool>? fill)
+    {
+        var owner = Guards.GetValueOrDefault(name);
+        if (owner?.Refusal is { } refusal)
+            throw new VolumeException(VolumeFault.Conflict, refusal);
+        var volume = entry.Volume ?? throw VolumeException.NotFound(name);
+        if (volume.Kept is { Kind: FormerCopyKind.Source } copy && use is { ReadOnly: false })
+        {
+            Save(entry, volume = KeptVolumePlan.Mark(volume, copy with { Kind = FormerCopyKind.Diverged }));
+            Guards.GetValueOrDefault(copy.Volume)?.Changed();
+        }
+
+        // The container may have been created before the volume.
+        if (volume is { Owner: not null, IsDirectory: true } && fill is not null && entry.Mounted.Count == 0 && entry.Folder.IsEmpty)
+            VolumeException.Guard($"fill volume {name}", () => entry.Folder.Fill(fill));
+        if (owner is not null && use is not null)
+            await owner.MountingAsync(user);
+        return volume;
+    }
+
+    /// <summary>Removes a volume for an operator. Runs within one of the volume's operations.</summary>
+    private async Task RemoveGuardedAsync(VolumeEntry entry, StoredVolume volume)
+    {
+        Guards.GetValueOrDefault(volume.Name)?.Removing(volume);
+        await DriverOf(volume).RemoveAsync(entry);
+        Set(entry, null);
+        Guards.GetValueOrDefault(volume.Kept?.Volume ?? volume.Name)?.Changed();
+    }
+
+    private void Save(VolumeEntry entry, StoredVolume volume)
+    {
+        VolumeException.Guard($"write the record of volume {volume.Name}", () => entry.Folder.Save(volume));
+        Set(entry, volume);
+    }
+
+    private void Set(VolumeEntry entry, StoredVolume? volume)
+    {
+        lock (guard)
+            entry.Volume = volume;
+    }
+}

@@ -1,0 +1,146 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Tests.Unit.Worker.Agent.Volumes;
+
+public sealed class VolumeStepPlanTests
+{
+    private static readonly NodeId Me = new("me");
+    private static readonly NodeId Other = new("other");
+    private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddYears(50);
+
+    [Theory]
+    [InlineData(VolumeOriginKind.Move, CopyKind.Final, 2, true)]
+    [InlineData(VolumeOriginKind.Move, CopyKind.Final, 1, false)]
+    [InlineData(VolumeOriginKind.Move, CopyKind.Instant, 2, false)]
+    [InlineData(VolumeOriginKind.Failover, CopyKind.Instant, 2, true)]
+    [InlineData(VolumeOriginKind.Failover, CopyKind.Ahead, 2, false)]
+    public void An_epoch_begins_only_with_the_copy_that_its_origin_names(VolumeOriginKind origin, CopyKind kind, int epoch, bool begins)
+    {
+        var step = VolumeStepPlan.Next(Facts(Record(Me, origin)) with { HasReplica = true, Replica = Mark((ulong)epoch, kind) });
+        Assert.Equal((begins ? VolumeStepKind.StageReplica : VolumeStepKind.Wait, begins), (step.Action, step.Error is null));
+    }
+
+    [Fact]
+    public void A_promoted_standby_waits_out_the_lease_that_it_has_granted()
+    {
+        var rest = TimeSpan.FromSeconds(4);
+        var facts = Facts(Record(Me, VolumeOriginKind.Failover)) with { Replica = Mark(2, CopyKind.Instant), Granted = rest };
+        Assert.Equal(new VolumeStep(VolumeStepKind.Wait) { WakeAfter = rest }, VolumeStepPlan.Next(facts));
+    }
+
+    [Fact]
+    public void A_volume_that_has_vanished_is_reported_and_never_created_again()
+    {
+        var facts = Facts(Record(Me, VolumeOriginKind.Existing)) with { State = new() { ActiveEpoch = 3 }, Local = Local(epoch: null) };
+        var step = VolumeStepPlan.Next(facts);
+        var status = VolumeReportPlan.Build(facts, step, null)!.Status!;
+        Assert.Equal((VolumeStepKind.Wait, 0UL), (step.Action, status.ActiveEpoch));
+        Assert.Contains("vanished", status.Error, StringComparison.Ordinal);
+        Assert.NotNull(VolumeStepPlan.Refusal(facts.Role!, facts.State, facts.Local!.Volume));
+    }
+
+    [Fact]
+    public void A_volume_that_an_operator_has_removed_is_reported_as_removed()
+    {
+        var facts = Facts(Record(Me, VolumeOriginKind.Existing)) with { State = new() { ActiveEpoch = 3, RemovedEpoch = 3 } };
+        Assert.True(VolumeReportPlan.Build(facts, VolumeStepPlan.Next(facts), null) is { IsRemoved: true, Status: null });
+    }
+
+    [Fact]
+    public void Data_in_the_way_is_kept_under_another_name_when_no_container_uses_it()
+    {
+        var facts = Facts(Record(Me, VolumeOriginKind.Empty)) with { Local = Local(epoch: null) };
+        Assert.Equal(new KeptCopy("data", "id", 0, FormerCopyKind.Diverged), VolumeStepPlan.Next(facts).Copy);
+        Assert.Contains("still uses", VolumeStepPlan.Next(facts with { Local = Local(null, "c1") }).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_containers_of_an_epoch_that_has_passed_are_killed_before_anything_is_written()
+    {
+        var facts = Facts(Record(Other, VolumeOriginKind.Failover)) with { Local = Local(2, "c1"), IsStored = false };
+        Assert.Equal(VolumeStepKind.KillContainers, VolumeStepPlan.Next(facts).Action);
+    }
+
+    [Fact]
+    public void A_copy_is_a_moves_source_only_if_this_node_has_sent_its_last_write()
+    {
+        var facts = Facts(Former(FormerCopyKind.Source)) with { Local = Local(2) };
+        Assert.Equal(FormerCopyKind.Diverged, VolumeStepPlan.Next(facts).Copy!.Kind);
+        Assert.Equal(FormerCopyKind.Source, VolumeStepPlan.Next(facts with { State = new() { Completed = new(2, 1, 0) } }).Copy!.Kind);
+    }
+
+    [Theory]
+    [InlineData(25, 3, 0, true)]
+    [InlineData(23, 3, 0, false)]
+    [InlineData(25, 0, 0, false)]
+    [InlineData(25, 3, 1, false)]
+    public void A_source_is_deleted_a_day_after_the_move_if_it_is_unused_and_the_volume_is_active(int hours, int active, int users,
+        bool goes)
+    {
+        var copy = new KeptCopy("data", "id", 2, FormerCopyKind.Source) { ReplacedAt = Now.AddHours(-hours) };
+        var view = new VolumeView(new() { Name = "data.moved-2", Created = Now, Kept = copy }, "", [.. Enumerable.Repeat("c1", users)]);
+        var facts = Facts(Former(FormerCopyKind.Source) with { Status = new() { ActiveEpoch = (ulong)active } }) with { Kept = [view] };
+        Assert.Equal(goes ? VolumeStepKind.Discard : VolumeStepKind.None, VolumeStepPlan.Next(facts).Action);
+    }
+
+    [Fact]
+    public void A_replica_is_deleted_on_the_leaders_order_and_kept_when_its_record_vanishes()
+    {
+        var facts = Facts(Former(FormerCopyKind.Replica)) with { HasReplica = true, Replica = Mark(3, CopyKind.Instant) };
+        Assert.Equal(VolumeStepKind.DeleteReplica, VolumeStepPlan.Next(facts).Action);
+        Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = null }).Action);
+    }
+
+    [Fact]
+    public void A_volume_keeps_its_name_and_its_containers_when_the_node_has_no_role_any_more() => Assert.Equal(
+        VolumeStepKind.Release,
+        VolumeStepPlan.Next(Facts(Record(Me, VolumeOriginKind.Existing)) with { Role = null, Local = Local(3, "c1") }).Action);
+
+    [Fact]
+    public void A_standby_accepts_only_instants_and_only_from_the_primary_of_its_epoch()
+    {
+        var role = Facts(Record(Other, VolumeOriginKind.Existing) with { Standbys = [Me] }).Role;
+        var request = new VolumePeerRequest("data", "id", 3);
+        Assert.True(ReceivePlan.Admits(role, Other, request, Mark(3, CopyKind.Instant)));
+        Assert.False(ReceivePlan.Admits(role, Other, request, Mark(3, CopyKind.Ahead)));
+        Assert.False(ReceivePlan.Admits(role, new("third"), request, Mark(3, CopyKind.Instant)));
+        Assert.False(ReceivePlan.Admits(role, Other, request with { Epoch = 2 }, Mark(2, CopyKind.Instant)));
+    }
+
+    [Fact]
+    public void A_copy_replaces_a_replica_only_if_it_has_all_its_writes()
+    {
+        var request = new VolumePeerRequest("data", "id", 3) { Ancestors = ReceivePlan.AncestorsAfter([], Mark(2, CopyKind.Instant)) };
+        Assert.True(ReceivePlan.Supersedes(request, Mark(2, CopyKind.Instant)));
+        Assert.False(ReceivePlan.Supersedes(request, Mark(2, CopyKind.Instant) with { Sequence = 6 }));
+        Assert.False(ReceivePlan.Supersedes(request, Mark(1, CopyKind.Instant)));
+    }
+
+    [Theory]
+    [InlineData(false, 60.0)]
+    [InlineData(false, 60.0, 10.0)]
+    [InlineData(true, 60.0, 10.0, 9.0)]
+    [InlineData(true, 0.1)]
+    [InlineData(true, 512.0, 256.0, 128.0, 64.0, 32.0, 16.0, 8.0, 4.0, 2.0, 1.0)]
+    public void The_copies_ahead_end_when_they_no_longer_get_shorter(bool ends, params double[] seconds) =>
+        Assert.Equal(ends, CatchUpPlan.IsCaughtUp([.. seconds.Select(s => new CopyPass(1, TimeSpan.FromSeconds(s)))]));
+
+    private static OwnedVolume Record(NodeId primary, VolumeOriginKind origin) =>
+        new() { Name = "data", Id = "id", Epoch = 3, Primary = primary, Origin = new() { Kind = origin } };
+
+    private static OwnedVolume Former(FormerCopyKind kind) =>
+        Record(Other, VolumeOriginKind.Move) with { FormerCopies = [new() { Node = Me, Epoch = 2, Kind = kind }] };
+
+    private static VolumeFacts Facts(OwnedVolume record) =>
+        new() { Name = "data", Role = new(Me, new() { Volume = record }), State = new(), Now = Now, IsStored = true, IsFresh = true };
+
+    private static CopyMark Mark(ulong epoch, CopyKind kind) => new("id", epoch, 5, kind, Now);
+
+    private static LocalVolume Local(ulong? epoch, params string[] mounted) =>
+        new(new() { Name = "data", Created = Now, Owner = epoch is { } number ? new("id", number) : null }, IsEmpty: false, mounted);
+}
