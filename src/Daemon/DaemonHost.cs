@@ -291,6 +291,7 @@ public sealed class DaemonHost
             Time = time,
             Logs = logs,
         });
+        new SnapshotApi(membership, new(options.DataRoot, time), time).Map(router);
         var node = new SwarmNode(
             new()
             {

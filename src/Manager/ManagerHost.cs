@@ -122,6 +122,9 @@ public sealed class ManagerHost : IAsyncDisposable
 
     public IDispatcher Dispatcher => dispatcher;
 
+    /// <summary>Completes when the swarm's settings or its nodes may differ from those of the given state.</summary>
+    public Task MembersChangedAsync(ClusterState seen, CancellationToken stop) => cluster.NewerThanAsync(seen, StateParts.Members, stop);
+
     /// <summary>The members of the Raft group.</summary>
     public IManagers Managers => managers;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Builds;
 using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Daemon.Members.Roles;
@@ -234,6 +235,10 @@ internal sealed class SwarmMember : IAsyncDisposable
 
         WithManager("cluster events",
             stop => ClusterEvents.RunAsync(manager.Cluster, IsAdmitted, manager.Failures, parts.Worker.Events.Publish, stop));
+        var backups = new SwarmBackupLoop(
+            manager, new(new(parts.Options.DataRoot, parts.Time), parts.Time), new(manager.Dispatcher, own.NodeId, parts.Time),
+            parts.Worker.Conditions);
+        WithManager("swarm backups", stop => backups.RunAsync(parts.Time, log, stop));
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
         loops.Start("manager", async stop =>
         {

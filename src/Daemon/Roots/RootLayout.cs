@@ -24,7 +24,7 @@ internal sealed record RootLayout
         Names =
         [
             "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "layers", "manager",
-            "network", "plugins", "registry", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
+            "network", "plugins", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
         ],
         LegacyMarkers = ["cgroup-root"],
         LegacyFirstFiles = ["daemon.lock"],

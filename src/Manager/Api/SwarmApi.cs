@@ -85,6 +85,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         {
             CaConfig = spec.CaConfig with { SigningCaKey = null }, // the key is stored with the cluster's secrets instead
             Dispatcher = Dispatcher(state, before.Dispatcher, spec.Dispatcher),
+            Backup = spec.Backup is { To: "" } ? null : spec.Backup ?? before.Backup, // stock clients post the spec back without it
         };
         await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
         await request.ReplyAsync(200);

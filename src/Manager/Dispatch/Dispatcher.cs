@@ -28,6 +28,7 @@ internal sealed class Dispatcher : IDispatcher
     private readonly VolumeReportWriter volumeReports;
     private readonly VolumeLeases leases;
     private readonly HeartbeatMonitor watch;
+    private readonly RepositoryLease repositoryLock = new();
 
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
     private volatile DispatchLoop? dispatch;
@@ -138,6 +139,9 @@ internal sealed class Dispatcher : IDispatcher
         sessions.Get(request.NodeId, request.SessionId);
         return Task.FromResult(AttachedPlan.Find(cluster.Current, request.NodeId, request.Reference));
     }
+
+    public Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
+        Task.FromResult(new RepositoryLockReply(repositoryLock.Apply(request, time.GetElapsedTime(0))));
 
     /// <summary>Stores the containers that are manually attached to the cluster's networks, and returns their addresses.</summary>
     public async Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop)

@@ -61,6 +61,26 @@ public sealed record SwarmRestoreReply
     /// <summary>The workers in the backup.</summary>
     public int Workers { get; init; }
 
+    /// <summary>The volumes that have backups.</summary>
+    public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
+
     /// <summary>The host names of the other former managers, which are workers that are down now.</summary>
     public IReadOnlyList<string> Lost { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>Body of <c>POST /orch/swarm/snapshots/read</c>, which a daemon serves also while it is in no swarm.</summary>
+/// <param name="Snapshot">Null: the newest.</param>
+public sealed record SwarmSnapshotRequest(Volumes.BackupAccess Access, string? Snapshot = null);
+
+/// <summary>A backup of the swarm in a repository: the response of <c>POST /orch/swarm/snapshots</c> and of <c>…/read</c>.</summary>
+public sealed record SwarmSnapshotReply
+{
+    public required string Repository { get; init; }
+    public required string Snapshot { get; init; }
+
+    /// <summary>A sentence that the operator should read.</summary>
+    public string? Warning { get; init; }
+
+    /// <summary>The backup's bytes, if it was read. The repository's password is its passphrase.</summary>
+    public byte[]? Backup { get; init; }
 }

@@ -56,6 +56,12 @@ public sealed record SwarmSpec
     public SwarmDispatcherOptions Dispatcher { get => field ?? new(); init; } = new();
     [JsonPropertyName("CAConfig")] public SwarmCaOptions CaConfig { get => field ?? new(); init; } = new();
     public SwarmEncryptionOptions EncryptionConfig { get => field ?? new(); init; } = new();
+
+    /// <summary>
+    /// The swarm's own backups into a restic repository. Not in the Engine API. In an update, absent means unchanged, and an empty
+    /// repository ends them.
+    /// </summary>
+    public Volumes.VolumeBackupPolicy? Backup { get; init; }
 }
 
 /// <summary>The <c>EncryptionConfig</c> of the swarm's spec, which turns autolock on or off.</summary>

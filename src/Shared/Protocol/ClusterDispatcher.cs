@@ -91,6 +91,9 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     public Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop) =>
         Current().CallAsync((manager, ends) => manager.AttachAsync(request, ends), stop);
 
+    public Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
+        Current().CallAsync((manager, ends) => manager.LockRepositoriesAsync(request, ends), stop);
+
     public void Dispose()
     {
         foreach (var (_, link) in links.Values)

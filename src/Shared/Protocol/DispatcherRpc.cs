@@ -29,6 +29,9 @@ public static class DispatcherRpc
     private static readonly RpcMethod<AttachRequest, AttachReply> Attach = new(
         RpcKind.Unary, Service, "Attach", Codec<AttachRequest>(), Codec<AttachReply>()) { MaxMessageBytes = 64 << 20 };
 
+    private static readonly RpcMethod<RepositoryLockRequest, RepositoryLockReply> LockRepositories = new(
+        RpcKind.Unary, Service, "LockRepositories", Codec<RepositoryLockRequest>(), Codec<RepositoryLockReply>());
+
     /// <summary>
     /// Serves calls from the dispatcher that <paramref name="current"/> returns; null means that this node is not a manager. A node
     /// may only make calls for itself.
@@ -40,6 +43,8 @@ public static class DispatcherRpc
         .MapUnary(Report, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).ReportAsync(request, call.Stop))
         .MapUnary(FindNetwork, RpcAccess.Member,
             (request, call) => Require(current, request.NodeId, call).FindNetworkAsync(request, call.Stop))
+        .MapUnary(LockRepositories, RpcAccess.Member,
+            (request, call) => Require(current, request.NodeId, call).LockRepositoriesAsync(request, call.Stop))
         .MapUnary(Attach, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).AttachAsync(request, call.Stop));
 
     /// <summary>
@@ -104,6 +109,9 @@ public static class DispatcherRpc
 
         public Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop) =>
             channel.CallAsync(Attach, request, Short, stop);
+
+        public Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
+            channel.CallAsync(LockRepositories, request, Short, stop);
 
         /// <summary>Thousands of nodes that give up on a busy leader and connect again would keep it busy.</summary>
         private void ScaleTimeout(TimeSpan spread) => heartbeatOptions = new() { Timeout = HeartbeatTimeout + (spread / 2) };

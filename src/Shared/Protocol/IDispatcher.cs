@@ -28,4 +28,8 @@ public interface IDispatcher
     /// Sends the complete list of the node's containers that are attached by hand. Completes when each has its address or an error.
     /// </summary>
     Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop);
+
+    /// <summary>Takes or releases the cluster's lock for creating repositories for backups. It does not wait.</summary>
+    Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
+        throw new Rpc.RpcException(Rpc.RpcStatus.Unimplemented, "this dispatcher grants no locks");
 }

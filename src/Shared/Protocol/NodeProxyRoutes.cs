@@ -38,6 +38,7 @@ public static class NodeProxyRoutes
     public static IReadOnlyList<NodeProxyRoute> Node { get; } =
     [
         new("GET", "/system/df"), // nodes of release 0.1.0 respond with 404
+        new("POST", "/orch/snapshots/list"), // only the node that can reach the repository is asked
     ];
 
     /// <summary>

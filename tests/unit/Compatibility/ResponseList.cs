@@ -40,6 +40,7 @@ internal static class ResponseList
         ["POST /orch/services/{name}/rollback"] = typeof(ServiceUpdateReply),
         ["PUT /orch/secrets/{name}/data"] = typeof(StackReply),
         ["PUT /orch/configs/{name}/data"] = typeof(StackReply),
+        ["GET /orch/volumes/{name}/snapshots"] = typeof(Orchestrator.Shared.Model.Volumes.BackupSnapshotList),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
         ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),

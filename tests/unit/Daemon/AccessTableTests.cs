@@ -39,6 +39,7 @@ public sealed class AccessTableTests
                 "/orch.Dispatcher/Attach Member",
                 "/orch.Dispatcher/FindNetwork Member",
                 "/orch.Dispatcher/Heartbeat Member",
+                "/orch.Dispatcher/LockRepositories Member",
                 "/orch.Dispatcher/Report Member",
                 "/orch.Dispatcher/Session Member",
                 "/orch.TaskLogs/Read Manager",
@@ -74,6 +75,7 @@ public sealed class AccessTableTests
                 "POST /containers/{id}/wait",
                 "POST /exec/{id}/resize",
                 "POST /exec/{id}/start taken over",
+                "POST /orch/snapshots/list",
                 "PUT /containers/{id}/archive",
             ],
             table);

@@ -20,10 +20,12 @@ internal static class BackupCommands
     internal static Command Backup(Shell shell)
     {
         var secret = new BackupSecretFlags("Seal with this public key, so that only its private key opens the backup");
-        var file = Flags.One("FILE");
-        return new Command("backup", "Write everything that a new swarm needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output")
+        var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
+        return new Command("backup", "Write everything that a new swarm needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output; without FILE it goes to the swarm's repository")
             .WithAction(shell, [.. secret.All, file], async (call, stop) =>
         {
+            if (call.Get(file) is null)
+                return await SwarmSnapshots.SaveAsync(call, secret, stop);
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
@@ -46,12 +48,15 @@ internal static class BackupCommands
         var advertise = Flags.Text("--advertise-addr",
             "Advertised address (format: <ip|interface>[:port]). At the address of a former manager, the workers come back by themselves");
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
-        var file = Flags.One("FILE");
+        var repository = new SwarmSnapshots();
+        var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("restore", "Continue a swarm from a backup, with this host as its only manager. - means standard input")
-            .WithAction(shell, [.. secret.All, listen, advertise, dataPath, file], async (call, stop) =>
+            .WithAction(shell, [.. secret.All, .. repository.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
-            var backup = await ReadAsync(call, call.Get(file)!, stop);
+            var backup = repository.IsChosen(call, call.Get(file)) ? null : await ReadAsync(call, call.Get(file)!, stop);
             var (passphrase, key) = await secret.ReadAsync(call, repeated: false);
+            if (backup is null)
+                backup = await repository.ReadAsync(call, passphrase = passphrase?.Trim(), stop);
             var reply = await call.Client.SendAsync<SwarmRestoreRequest, SwarmRestoreReply>(HttpMethod.Post, "/orch/swarm/restore", new()
             {
                 Backup = backup,
@@ -100,6 +105,9 @@ internal static class BackupCommands
             lines.Add($"Former managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let new ones join: orch swarm join-token manager");
         if (reply.Workers > 0)
             lines.Add($"Workers come back by themselves if a manager of theirs had the address {reply.Addr}. On the others, run: orch swarm join {reply.Addr}");
+        if (reply.Volumes.Count > 0)
+            lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
+        lines.AddRange(reply.Volumes.Select(volume => $"    orch volume restore {ShellQuoting.Quote(volume)}"));
         return string.Join('\n', lines.Select(ControlCharacters.Escape));
     }
 }

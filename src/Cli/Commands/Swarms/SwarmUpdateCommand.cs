@@ -10,6 +10,7 @@ internal static class SwarmUpdateCommand
     internal static Command Create(Shell shell)
     {
         var more = new SwarmSpecFlags();
+        var backups = new SwarmBackupFlags();
         var locked = new Option<bool?>("--autolock")
         {
             Description = "Change manager autolocking setting (true|false)", Arity = ArgumentArity.ZeroOrOne,
@@ -23,7 +24,7 @@ internal static class SwarmUpdateCommand
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop);
             var before = swarm.Spec.EncryptionConfig.AutoLockManagers;
-            var spec = more.Apply(call, swarm.Spec);
+            var spec = backups.Apply(call, more.Apply(call, swarm.Spec));
             if (call.Has(locked))
                 spec = spec with { EncryptionConfig = new() { AutoLockManagers = call.Get(locked) ?? true } };
             if (FlagValues.Parse(call, expiry, Compose.Values.GoDurations.Parse) is { } validity)
@@ -40,7 +41,8 @@ internal static class SwarmUpdateCommand
             if (!before && spec.EncryptionConfig.AutoLockManagers)
                 await UnlockCommands.ExplainAsync(call, stop);
             await more.VerifyAsync(call, stop);
+            await backups.VerifyAsync(call, stop);
             return 0;
-        }).With(more.All);
+        }).With(more.All).With(backups.All);
     }
 }

@@ -12,7 +12,8 @@ internal static class VolumeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "volume", "Manage volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
-        Update(shell), VolumeMoveCommand.Create(shell), VolumeAbandonCommand.Create(shell));
+        Update(shell), VolumeMoveCommand.Create(shell), VolumeAbandonCommand.Create(shell),
+        VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell));
 
     private const string NoClusterVolumes =
         "it is for cluster volumes, which need a CSI plugin, and orch has none: every host has volumes of its own";

@@ -41,6 +41,19 @@ internal static class VolumeQueries
         }
     }
 
+    /// <summary>Null if the cluster has no record of the volume.</summary>
+    internal static async Task<VolumeOverview?> FindOwnedVolumeAsync(this EngineClient client, string volume, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<VolumeOverview>(PathOf(volume), stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The volumes of these services.</summary>
     /// <param name="readAll">Called only if one of the services mounts a volume.</param>
     internal static async Task<IReadOnlyList<VolumeOverview>> UsedByAsync(

@@ -20,7 +20,11 @@ internal static class Preflight
         var problems = command switch
         {
             InitSwarm init => SwarmValidation.Check(init.Swarm),
-            UpdateSwarm update => [.. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec)],
+            UpdateSwarm update =>
+            [
+                .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec),
+                .. SwarmBackupChecks.Check(state, update.Spec),
+            ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
             UpdateService { Rollback: false } update =>
@@ -31,7 +35,8 @@ internal static class Preflight
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
-            RemoveSecret remove => VolumeSettingChecks.CheckRemoval(state, remove.Id),
+            RemoveSecret remove =>
+                [.. VolumeSettingChecks.CheckRemoval(state, remove.Id), .. SwarmBackupChecks.CheckRemoval(state, remove.Id)],
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             DeployStack deploy => Stack(state, deploy),

@@ -165,6 +165,11 @@ public static class ClusterCapabilities
     /// <summary>An older leader removes every slot whose number is above the number of replicas.</summary>
     public static ClusterCapability SlotGaps { get; } = Add(new("the choice of the slots to remove", Release11, Managers));
 
+    public static ClusterCapability SwarmBackups { get; } = Add(new("a repository for the swarm's backups", Release11, Managers)
+    {
+        StoredMembers = ["Spec.Backup"],
+    });
+
     public static ClusterCapability NodePenalties { get; } = Add(new("the memory of nodes' failures", Release11, Managers)
     {
         StoredMembers = ["Penalties"],

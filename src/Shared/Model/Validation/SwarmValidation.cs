@@ -27,6 +27,7 @@ public static class SwarmValidation
 
         found.When(swarm.DataPathPort is < 1024 or > 49151, "DataPathPort",
             $"data path port {swarm.DataPathPort} is outside of 1024 to 49151");
+        found.When(swarm.Spec.Backup is not null, "Spec.Backup", "backups need a secret, so set them with an update of the swarm");
         Spec(swarm.Spec, "Spec.", found);
         found.When(
             swarm.Spec.CaConfig.SigningCaCert is { Length: > 0 } || swarm.Spec.CaConfig.SigningCaKey is { Length: > 0 },
@@ -40,6 +41,12 @@ public static class SwarmValidation
     {
         var found = new ProblemCollector();
         Spec(spec, "", found);
+        if (spec.Backup is { } backup)
+        {
+            found.Add(BackupPolicyValidation.Check(backup).Select(problem => problem with { Where = $"Backup.{problem.Where}" }));
+            found.When(backup.Before.Count > 0, "Backup.before", "the swarm has no task in which a command could run");
+        }
+
         return found.Problems;
     }
 

@@ -16,6 +16,15 @@ public static class BackupRepository
 
     public static bool IsSftp(string name) => name.StartsWith("sftp:", StringComparison.Ordinal);
 
+    /// <summary>The server of a valid SFTP repository.</summary>
+    public static (string User, string Host, string Port) SftpServer(string name)
+    {
+        var server = name.StartsWith("sftp://", StringComparison.Ordinal) ? name["sftp://".Length..].Split('/')[0] : name.Split(':')[1];
+        var (user, address) = SplitUser(server);
+        var (host, port) = SplitPort(address);
+        return (user, host.Trim('[', ']'), port ?? "22");
+    }
+
     /// <summary>The reason why the name is refused, or null. It does not repeat the name, which may hold a password.</summary>
     public static string? FindProblem(string name) => name switch
     {
@@ -36,7 +45,7 @@ public static class BackupRepository
         const string Expected = "expected sftp:USER@HOST:/PATH, or sftp://USER@HOST:PORT//PATH";
         if (parts is not [var server, { Length: > 0 } path])
             return $"the repository has no path: {Expected}";
-        var (user, host) = server.Split('@', 2) is [var before, var after] ? (before, after) : ("root", server);
+        var (user, host) = SplitUser(server);
         if (user.Contains(':', StringComparison.Ordinal) || (!server.Contains('@', StringComparison.Ordinal) && HasLogin(path)))
             return "the repository must not contain a password: put SSH_PRIVATE_KEY into the secret that 'env' names";
         if (!IsWord(user) || !IsServer(host))
@@ -56,12 +65,18 @@ public static class BackupRepository
 
     private static bool HasLogin(string address) => address.Split('/')[0].Contains('@', StringComparison.Ordinal);
 
+    private static (string User, string Address) SplitUser(string server) =>
+        server.Split('@', 2) is [var user, var address] ? (user, address) : ("root", server);
+
+    private static (string Host, string? Port) SplitPort(string address) =>
+        address.LastIndexOf(':') is var colon && colon > address.LastIndexOf(']')
+            ? (address[..colon], address[(colon + 1)..])
+            : (address, null);
+
     private static bool IsServer(string server)
     {
-        var colon = server.LastIndexOf(':');
-        var hasPort = colon > server.LastIndexOf(']');
-        var host = hasPort ? server[..colon] : server;
-        return (!hasPort || ushort.TryParse(server.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _))
+        var (host, port) = SplitPort(server);
+        return (port is null || ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out _))
             && (host is ['[', .. { Length: > 0 } address, ']'] ? address.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') : IsWord(host));
     }
 

@@ -64,6 +64,11 @@ public sealed record BackupStatus
 
     public string? Snapshot { get; init; }
 
+    /// <summary>The time at which the primary first saw the policy. The schedule counts from it until a backup has succeeded.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    public BackupHistory? History { get; init; }
+
     /// <summary>The primary's verdict: the schedule's last time has passed by more than a grace period without a backup.</summary>
     public bool IsOverdue { get; init; }
 

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using System.Text;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Cli.Commands.Swarms;
+
+/// <summary>The part of <c>swarm backup</c> and <c>swarm restore</c> that uses a restic repository. The daemon runs restic.</summary>
+internal sealed class SwarmSnapshots
+{
+    private readonly Option<string?> from = Flags.Text(
+        "--from", "Instead of FILE: the repository of \"swarm update --backup-to\". Its password is the passphrase", "repository");
+    private readonly Option<string?> envFile = Flags.Text("--env-file", "File with the keys of --from, as lines NAME=VALUE", "file");
+    private readonly Option<string?> snapshot = Flags.Text("--snapshot", "The snapshot in --from (default: the latest)", "id");
+
+    internal Symbol[] All => [from, envFile, snapshot];
+
+    internal static async Task<int> SaveAsync(Invocation call, BackupSecretFlags secret, CancellationToken stop)
+    {
+        if (secret.All.OfType<Option>().Any(call.Has))
+            throw new CommandException("name the FILE to write: a backup into the swarm's repository is sealed with that one's password");
+        var saved = await call.Client.SendRawAsync(
+            HttpMethod.Post, "/orch/swarm/snapshots", body: null, static body => ModelJson.Read<SwarmSnapshotReply>(body), stop);
+        await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"Saved snapshot {saved.Snapshot} of the swarm in {saved.Repository}."));
+        await WarnAsync(call, saved);
+        return 0;
+    }
+
+    /// <summary>Whether the backup comes from a repository, and not from the file.</summary>
+    internal bool IsChosen(Invocation call, string? file)
+    {
+        if (call.Has(from) == (file is not null))
+            throw new CommandException("name either a FILE, or a repository with --from");
+        if (call.Get(from) is not { } repository)
+            return call.Has(envFile) || call.Has(snapshot) ? throw new CommandException("--env-file and --snapshot need --from") : false;
+        return BackupRepository.FindProblem(repository) is { } problem ? throw new CommandException($"--from: {problem}") : true;
+    }
+
+    internal async Task<byte[]> ReadAsync(Invocation call, string? password, CancellationToken stop)
+    {
+        var access = new BackupAccess
+        {
+            Repository = call.Get(from)!,
+            Password = Encoding.UTF8.GetBytes(password ?? throw new CommandException("--from needs the repository's password, not --key")),
+            Env = call.Get(envFile) is { } path ? InputFile.Read(Path.GetFullPath(path, call.Shell.Folder)) : [],
+        };
+        var read = await call.Client.SendAsync<SwarmSnapshotRequest, SwarmSnapshotReply>(
+            HttpMethod.Post, "/orch/swarm/snapshots/read", new(access, call.Get(snapshot)), stop);
+        await WarnAsync(call, read);
+        return read.Backup ?? [];
+    }
+
+    private static Task WarnAsync(Invocation call, SwarmSnapshotReply reply) =>
+        call.WarnAsync(reply.Warning is { } warning ? [$"WARNING: {warning}"] : []);
+}

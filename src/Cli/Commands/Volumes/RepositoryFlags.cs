@@ -1,0 +1,38 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary>The flags that name another repository than the volume's own, and the node that reads it.</summary>
+internal sealed class RepositoryFlags(string nodeHelp)
+{
+    private readonly Option<string?> from = Flags.Text(
+        "--from", "Use this repository instead of the volume's own: a folder, sftp:… or s3:…", "repository");
+    private readonly Option<string?> password = Flags.Text("--password", "Name of the secret with the password of --from", "secret");
+    private readonly Option<string?> env = Flags.Text("--env", "Name of the secret with the keys of --from", "secret");
+
+    internal Option<string?> Node { get; } = Flags.Text("--node", nodeHelp, "node");
+
+    internal Symbol[] All => [Node, from, password, env];
+
+    /// <summary>Null without <c>--from</c>.</summary>
+    internal VolumeBackupPolicy? ReadPolicy(Invocation call)
+    {
+        if (call.Get(from) is not { } repository)
+            return call.Has(password) || call.Has(env) ? throw new CommandException("--password and --env only apply with --from") : null;
+        var policy = new VolumeBackupPolicy { To = repository, Password = call.Get(password) ?? "", Env = call.Get(env) };
+        return BackupPolicyValidation.Check(policy) is [_, ..] problems
+            ? throw new CommandException(string.Join("; ", problems.Select(p => $"--{(p.Where == "to" ? "from" : p.Where)}: {p.Message}")))
+            : policy;
+    }
+
+    internal Task<BackupSnapshotList> ListAsync(Invocation call, string volume, CancellationToken stop)
+    {
+        var policy = ReadPolicy(call);
+        var path = EngineClient.Query($"{VolumeQueries.PathOf(volume)}/snapshots",
+            ("node", call.Get(Node)), ("from", policy?.To), ("password", policy?.Password), ("env", policy?.Env));
+        return call.Client.GetAsync<BackupSnapshotList>(path, stop);
+    }
+}

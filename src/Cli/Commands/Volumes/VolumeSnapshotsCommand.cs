@@ -1,0 +1,43 @@
+using System.CommandLine;
+using System.Globalization;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary><c>orch volume snapshots</c></summary>
+internal static class VolumeSnapshotsCommand
+{
+    internal static Command Create(Shell shell)
+    {
+        var repository = new RepositoryFlags("Read the repository on this node (default: the volume's node)");
+        var (format, quiet, name) = (Flags.Format(), Flags.Quiet("Only display snapshot IDs"), Flags.One("VOLUME"));
+        return new Command("snapshots", "List the backups of a volume, the oldest first")
+            .WithAction(shell, [.. repository.All, format, quiet, name], async (call, stop) =>
+        {
+            var all = (await repository.ListAsync(call, call.Get(name), stop)).Snapshots;
+            var source = (await call.Client.FindOwnedVolumeAsync(call.Get(name), stop))?.Volume.Id;
+            var latest = SnapshotChoice.Make(all, SnapshotChoice.Latest, source).Snapshot;
+            await call.WriteAsync(Listing(latest, source), all, call.FormatOf(null, format, quiet));
+            return 0;
+        });
+    }
+
+    private static Listing<BackupSnapshot> Listing(BackupSnapshot? latest, string? source) => new(
+        [
+            new("ID", "ID", s => s.ShortId),
+            new("Time", "TIME", s => s.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)),
+            new("Size", "SIZE", s => Humanized.Size(s.SizeBytes)),
+            new("Node", "NODE", s => s.Node),
+            new("History", "HISTORY", s => s.History),
+            new("Remark", "REMARK", s => Remark(s, latest, source)),
+        ],
+        ["ID", "Time", "Size", "Node", "History", "Remark"]);
+
+    private static string Remark(BackupSnapshot snapshot, BackupSnapshot? latest, string? source) =>
+        snapshot == latest ? "latest"
+        : snapshot.IsIncomplete ? "incomplete"
+        : source is not null && snapshot.Source != source ? "of another cluster or an earlier volume"
+        : snapshot.BeganEmpty && snapshot.Time > latest?.Time ? "began empty"
+        : "";
+}

@@ -1,0 +1,17 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Shared.Protocol;
+
+/// <summary>Asks the leader for the right to create repositories for backups, which one holder has at a time.</summary>
+public sealed record RepositoryLockRequest
+{
+    public required NodeId NodeId { get; init; }
+
+    /// <summary>Tells apart the backups of one node.</summary>
+    public required string Holder { get; init; }
+
+    public bool IsRelease { get; init; }
+}
+
+/// <summary>The reply to a <see cref="RepositoryLockRequest"/>.</summary>
+public sealed record RepositoryLockReply(bool IsGranted);
