@@ -94,8 +94,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
         });
         Containers = new ContainerHost(services);
         OwnedVolumes = new VolumeAgent(new(
-            Volumes, Containers, new(shim), conditions, Path.Combine(agentRoot, "volumes"), BootTimer.Now, options.Time,
-            logs.CreateLogger<VolumeAgent>()));
+            Volumes, Containers, new(shim), conditions, Path.Combine(agentRoot, "volumes"), new(options.DataRoot, options.Time),
+            BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()));
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = () => Plugins.List().Where(plugin => plugin.Enabled).Select(plugin => plugin.Name);

@@ -65,6 +65,7 @@ internal sealed class ActiveVolume(
         FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
         FollowAsync("copying a volume to its standbys", StandbySender.KeyOf, new StandbySender(this).RunAsync, stop),
+        FollowAsync("backing up a volume", BackupSender.KeyOf, new BackupSender(this, local.Owner!.BeganEmpty).RunAsync, stop),
         FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
 
     internal void Report(Func<VolumeStatus, VolumeStatus> change)

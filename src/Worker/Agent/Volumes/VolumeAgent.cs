@@ -50,6 +50,7 @@ public sealed class VolumeAgent
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, VolumePeerConnect connect, CancellationToken stop)
     {
         var loops = new Dictionary<VolumeRunner, Task>();
+        services.RepositoryLock = new(dispatcher, node, services.Time);
         var reporting = services.Reporter.RunAsync(dispatcher, node, services.Work, stop);
         try
         {

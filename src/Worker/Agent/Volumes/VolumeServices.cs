@@ -3,6 +3,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Shim;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -11,13 +12,16 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// <param name="BootTime">The clock of leases, which the shim reads too.</param>
 internal sealed record VolumeServices(
     VolumeStore Store, ContainerHost Containers, FreezerShimClient Freezer, NodeConditions Conditions, string StateRoot,
-    Func<TimeSpan> BootTime, TimeProvider Time, ILogger Log)
+    ResticHost Restic, Func<TimeSpan> BootTime, TimeProvider Time, ILogger Log)
 {
     internal LoopWork Work { get; } = new("volumes", Time, Log);
 
     internal VolumeReporter Reporter { get; } = new(Time);
 
     internal LeaderLease Leader { get; } = new();
+
+    /// <summary>Set before the volumes' loops run, because it belongs to the node's membership in a cluster.</summary>
+    internal RepositoryLock? RepositoryLock { get; set; }
 
     /// <summary>Signalled when a task may be able to start.</summary>
     internal AsyncSignal Admissions { get; } = new();

@@ -50,7 +50,9 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             case VolumeStepKind.StageBackup:
                 await volume.Changed.RunWhileAsync(
                     () => facts.Role!.HasEpochOf(volume.Newest),
-                    ends => folder.StageAsync(async into => NewVolume(facts, await RestoreAsync(facts.Role!, into, ends), [])), stop);
+                    ends => folder.StageAsync(
+                        async into => NewVolume(facts, await BackupSender.RestoreAsync(services.Restic, facts.Role!, into, ends), [])),
+                    stop);
                 break;
             case VolumeStepKind.Install:
                 await store.InstallAsync(folder.Staging, facts.Staged!);
@@ -94,10 +96,6 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 throw new UnreachableException();
         }
     }
-
-    /// <summary>Fills an empty folder from the backup that the record's origin names, and returns the backup's instant.</summary>
-    private static Task<DateTimeOffset> RestoreAsync(VolumeRole role, string into, CancellationToken stop) =>
-        throw new IOException($"this node cannot restore snapshot {role.Record.Origin.Snapshot}");
 
     private static VolumeState WithRole(VolumeState state, VolumeRole role)
     {
