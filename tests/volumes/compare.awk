@@ -15,7 +15,7 @@ END {
     for (span = 1; span <= spans; span++) {
         printf "    reported missing: %4.1f s; lost: %3d rows", to[span] - from[span], lost[span]
         if (lost[span]) printf " from %.1f to %.1f s of it", first[span] - from[span], last[span] - from[span]
-        printf "; writable again after %d s\n", outage[span]
+        print outage[span] == "-" ? "" : "; writable again after " outage[span] " s"
     }
     printf "%s: %d rows acknowledged, %d lost, %d of them unreported; %d written beside a newer server; pg_amcheck clean\n",
         title, acknowledged, missing, lost[0], overlapping

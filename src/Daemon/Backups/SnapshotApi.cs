@@ -23,7 +23,8 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
 
     internal void Map(ApiRouter router)
     {
-        router.MapFault(failure => failure is ResticException ? new(StatusCodes.Status502BadGateway, failure.Message, inner: failure) : null);
+        router.MapFault(
+            failure => failure is ResticException ? new(StatusCodes.Status502BadGateway, failure.Message, inner: failure) : null);
         router.Map("POST", ListRoute, async request =>
             await request.ReplyAsync(await ListHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request.Stop)));
         router.Map("GET", "/orch/volumes/{name}/snapshots", ListAsync);
@@ -63,16 +64,21 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
         IReadOnlyList<BackupSnapshot> snapshots;
         try
         {
-            snapshots = node == manager.Self ? await ListHereAsync(wanted, request.Stop) : await AskAsync(state, node, wanted, request.Stop);
+            snapshots = node == manager.Self
+                ? await ListHereAsync(wanted, request.Stop)
+                : await AskAsync(state, node, wanted, request.Stop);
         }
         catch (NodeUnreachableException lost)
         {
-            node = named is null ? manager.Self : throw new ApiException(StatusCodes.Status503ServiceUnavailable, lost.Message, inner: lost);
+            node = named is null
+                ? manager.Self
+                : throw new ApiException(StatusCodes.Status503ServiceUnavailable, lost.Message, inner: lost);
             snapshots = await ListHereAsync(wanted, request.Stop);
         }
 
         var hostname = state.Nodes.GetValueOrDefault(node)?.Description?.Hostname ?? node.Value;
-        await request.ReplyAsync(new BackupSnapshotList { Repository = policy.To, NodeId = node, Hostname = hostname, Snapshots = snapshots });
+        await request.ReplyAsync(
+            new BackupSnapshotList { Repository = policy.To, NodeId = node, Hostname = hostname, Snapshots = snapshots });
     }
 
     private static VolumeBackupPolicy? ReadPolicy(ApiRequest request) => request.Query("from") is { } repository

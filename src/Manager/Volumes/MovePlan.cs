@@ -14,7 +14,9 @@ internal static class MovePlan
         if (moving.FindAll(volume => volume.Move!.IsCancelled) is [_, ..] cancelled)
         {
             // A task that is prepared on the target must not outlive the move: in Swarm's way it would start there, without the data.
+            // While the primary is away, the target's copy may be the last one.
             return VolumeDecision.Edit(cancelled
+                .Where(v => v.PrimaryIfUp(state) is not null || !v.Follows(state))
                 .Where(v => !v.Tasks(state).Any(t => t.IsLive && t.OccupiesNode && t.NodeId == v.Move!.Target))
                 .Select(VolumeEdits.EndMove));
         }

@@ -56,7 +56,8 @@ internal sealed class FreezerService(ContainerTable containers, LeaseTable lease
         try
         {
             var began = time.GetTimestamp();
-            while (found.Count(c => !Suspend(c!, request.Id)) > 0)
+            // Each round asks all containers, so that they freeze side by side.
+            while (found.Where(c => !Suspend(c!, request.Id)).ToList() is [_, ..])
             {
                 if (time.GetElapsedTime(began) > FreezeTimeout)
                     throw new ShimException($"the containers could not be frozen within {FreezeTimeout.TotalSeconds:0} s");

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary>Waits for the end of a backup or a restore. It prints the volume's problems meanwhile, which may be why it takes long.</summary>
+/// <summary>Waits for the end of a backup or a restore. It prints the volume's problems, which may explain a delay.</summary>
 internal static class VolumeFollower
 {
     /// <summary>The exit code after Ctrl-C.</summary>

@@ -54,6 +54,8 @@ internal static class VolumeRestoreCommand
         await call.Shell.Out.WriteLineAsync($"Volume {name} is restored.");
         foreach (var copy in ended.Volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.Epoch == epoch - 1))
             await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"{ended.NameOf(copy.Node)} keeps the former data as volume {copy.KeptAs}."));
+        if (ended.Volume.FormerCopies.Any(copy => copy is { KeptAs: null, Kind: FormerCopyKind.Diverged } && copy.Epoch == epoch - 1))
+            await call.Shell.Out.WriteLineAsync("Its former data, if any, is kept under another name: see \"orch volume inspect\".");
         return 0;
     }
 }

@@ -148,8 +148,8 @@ internal static class VolumeRequestSteps
     /// <summary>The leader stops only the tasks of users.</summary>
     private static string? CheckMounts(Draft draft, OwnedVolume volume) => draft.Tasks.OnNode(volume.Primary).FirstOrDefault(task =>
             task.IsLive && task.OccupiesNode && !draft.State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
-            && (task.Spec.ContainerSpec?.Mounts ?? []).Any(m => m is { Type: "volume", ReadOnly: false } && m.Source == volume.Name))
-        is { } writer
-        ? $"service {writer.ServiceName} writes a volume of that name on each of its nodes: run it with one replica"
+            && (task.Spec.ContainerSpec?.Mounts ?? []).Any(m => m is { Type: "volume" } && m.Source == volume.Name))
+        is { } other
+        ? $"service {other.ServiceName} mounts a volume of that name on each of its nodes: run it with one replica"
         : null;
 }

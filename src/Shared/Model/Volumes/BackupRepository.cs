@@ -77,7 +77,9 @@ public static class BackupRepository
     {
         var (host, port) = SplitPort(server);
         return (port is null || ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            && (host is ['[', .. { Length: > 0 } address, ']'] ? address.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') : IsWord(host));
+            && (host is ['[', .. { Length: > 0 } address, ']']
+                ? address.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.')
+                : IsWord(host));
     }
 
     /// <summary>ssh would take a leading dash for an option.</summary>

@@ -28,7 +28,8 @@ internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
     internal async Task RunAsync(CancellationToken stop)
     {
         // A record from the disk has no secrets, and an old status.
-        await volume.Context.Changed.UntilAsync(() => services.Reporter.HasSession, stop);
+        var context = volume.Context;
+        await context.Changed.UntilAsync(() => services.Reporter.HasSession && ReferenceEquals(context.Stored, context.Newest), stop);
         var record = volume.Role.Record;
         var known = volume.Observed.Backup ?? record.Status.Backup ?? new();
         var history = BackupSchedulePlan.ContinueHistory(

@@ -9,8 +9,9 @@ internal sealed class StandbySender(ActiveVolume volume)
 {
     private readonly VolumeServices services = volume.Context.Services;
 
-    internal static string? KeyOf(VolumeRole role) =>
-        Receivers(role) is [_, ..] nodes ? $"{role.Record.Policy.Every} {string.Join(' ', nodes)}" : null;
+    /// <summary>Also without receivers: the instant of a dropped standby must not be reported when that node is chosen again.</summary>
+    internal static string KeyOf(VolumeRole role) =>
+        $"{role.Record.Policy.Every} {string.Join(' ', Receivers(role))} / {string.Join(' ', role.Record.Standbys)}";
 
     internal Task RunAsync(CancellationToken stop)
     {

@@ -164,7 +164,7 @@ internal static class VolumeStepPlan
 
     /// <summary>Whether the leader has given the replica up, and the primary is known to have all of its writes.</summary>
     private static bool IsRedundant(CopyMark? mark, VolumeRole? role) => mark is null
-        || (role is { Record: var record } && mark.VolumeId == record.Id
+        || (role is { Record: { Reset: null, Loss: null, IsActive: true } record } && mark.VolumeId == record.Id
             && role.FormerCopies.Any(copy => copy.Kind == FormerCopyKind.Replica)
             && (mark.Epoch == record.Epoch || (mark.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move)));
 

@@ -25,7 +25,8 @@ internal static class ResticProcess
 
     /// <param name="start">Runs <c>setpriv --pdeathsig</c>, which has the kernel kill restic when its parent thread ends.</param>
     /// <param name="stallTimeout">The time for which restic may neither read data nor compute.</param>
-    internal static async Task<ResticExit> RunAsync(ProcessStartInfo start, TimeSpan stallTimeout, TimeProvider time, CancellationToken stop)
+    internal static async Task<ResticExit> RunAsync(
+        ProcessStartInfo start, TimeSpan stallTimeout, TimeProvider time, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;

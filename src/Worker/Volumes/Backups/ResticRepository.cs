@@ -104,7 +104,7 @@ public sealed class ResticRepository(ResticHost host, BackupAccess access, strin
             if (exit.Code is 0 or SomeFilesUnreadable || attempt == MaxLockAttempts || Describe(exit).Failure != ResticFailure.Locked)
                 return exit;
             var jitter = RandomNumberGenerator.GetInt32(1000) / 1000.0;
-            await Task.Delay(LockBackoff.Delay(attempt, jitter), host.Time, stop);
+            await Task.Delay(LockBackoff.Delay(attempt + 1, jitter), host.Time, stop);
             Check(await RunAsync(["unlock"], null, stop)); // removes only the locks of processes that have ended
         }
     }
