@@ -5,7 +5,6 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Backups;

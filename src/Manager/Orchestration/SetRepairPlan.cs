@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;

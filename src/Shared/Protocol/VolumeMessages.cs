@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Protocol;

@@ -1,5 +1,4 @@
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Supervision;
 
