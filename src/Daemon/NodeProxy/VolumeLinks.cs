@@ -33,9 +33,9 @@ internal static class VolumeLinks
         {
             return await UpgradeAsync(await connect(both.Token), both.Token);
         }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {
-            throw new IOException($"the other node does not answer within {ConnectTimeout.TotalSeconds:0} seconds");
+            throw new IOException($"the other node does not answer within {ConnectTimeout.TotalSeconds:0} seconds", e);
         }
         catch (Exception failure) when (failure is IOException or SocketException or AuthenticationException)
         {

@@ -84,7 +84,7 @@ internal sealed class VolumeFolder(string root, string name)
     {
         var record = Path.Combine(Folder, RecordName);
         Write(volume, record + ".new");
-        File.Move(record + ".new", record);
+        File.Move(record + ".new", record, overwrite: true);
         FileOps.SyncDirectory(Folder);
     }
 

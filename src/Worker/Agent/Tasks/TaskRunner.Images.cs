@@ -25,10 +25,10 @@ internal sealed partial class TaskRunner
 
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var lasts = Task.Delay(status.Err == reason ? Timeout.InfiniteTimeSpan : VolumeWaitReportDelay, services.Time, ends.Token);
-        var first = await Task.WhenAny(lasts, volumes.UntilOtherReasonAsync(assignment, reason, ends.Token), NextMessageAsync(ends.Token));
+        var ended = await Task.WhenAny(lasts, volumes.UntilOtherReasonAsync(assignment, reason, ends.Token), NextMessageAsync(ends.Token));
         ends.Cancel();
-        await first;
-        if (first == lasts)
+        await ended;
+        if (ended == lasts)
             await ReportAsync(Status(TaskState.Ready, "prepared") with { Err = reason }, stop);
     }
 

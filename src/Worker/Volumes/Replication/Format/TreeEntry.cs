@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Volumes.Replication.Format;
 internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)
 {
     /// <summary>The kind of a file's second and later names. Such an entry has only a <see cref="Target"/>.</summary>
-    internal const FileKind HardLink = 0;
+    internal const FileKind HardLink = default;
 
     internal uint Permissions { get; init; }
 

@@ -25,8 +25,8 @@ internal sealed class SubvolumeSnapshot : IDisposable
 
     internal static bool IsPossible(SourceVolume volume)
     {
-        using var data = FileSystems.OpenDirectory(volume.Data);
-        return FileSystems.IsSubvolume(data);
+        using var folder = FileSystems.OpenDirectory(volume.Data);
+        return FileSystems.IsSubvolume(folder);
     }
 
     /// <summary>A snapshot alone may miss a page that was changed again while it was being written.</summary>

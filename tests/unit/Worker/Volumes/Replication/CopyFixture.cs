@@ -56,7 +56,7 @@ internal sealed class CopyFixture : IDisposable
     {
         using var process = Process.Start(new ProcessStartInfo("bash", ["-eo", "pipefail", "-c", script])
         {
-            WorkingDirectory = folder, RedirectStandardOutput = true,
+            WorkingDirectory = folder, RedirectStandardOutput = true, UseShellExecute = false,
         })!;
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
