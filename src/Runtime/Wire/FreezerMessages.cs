@@ -18,7 +18,10 @@ public static class FreezerOperations
 }
 
 /// <summary>The daemon's request to freeze containers for one instant of their volume.</summary>
-public sealed record FreezeRequest(string Id, IReadOnlyList<string> Containers);
+public sealed record FreezeRequest(string Id, IReadOnlyList<string> Containers)
+{
+    public IReadOnlyList<string> Containers { get; init => field = value ?? []; } = Containers ?? [];
+}
 
 /// <summary>The shim's reply to a <see cref="FreezeRequest"/>.</summary>
 /// <param name="Missing">A container that is being started or removed. Nothing is frozen then.</param>
@@ -27,7 +30,10 @@ public sealed record FreezeReply(string? Missing);
 /// <summary>The time until which the containers of a volume may run. The shim freezes them then, until the lease is renewed.</summary>
 /// <param name="Term">Names the volume's record and epoch. A lease of the same term is never shortened.</param>
 /// <param name="Until">A value of CLOCK_BOOTTIME; null: the volume needs no lease.</param>
-public sealed record ContainerLease(string Volume, string Term, IReadOnlyList<string> Containers, TimeSpan? Until);
+public sealed record ContainerLease(string Volume, string Term, IReadOnlyList<string> Containers, TimeSpan? Until)
+{
+    public IReadOnlyList<string> Containers { get; init => field = value ?? []; } = Containers ?? [];
+}
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(FreezeRequest))]

@@ -89,10 +89,16 @@ public sealed class VolumeStepPlanTests
     }
 
     [Fact]
-    public void A_replica_is_deleted_on_the_leaders_order_and_kept_when_its_record_vanishes()
+    public void A_replica_is_deleted_on_the_leaders_order_and_kept_when_its_record_vanishes_or_the_primary_has_lost_the_data()
     {
-        var facts = Facts(Former(FormerCopyKind.Replica)) with { HasReplica = true, Replica = Mark(3, CopyKind.Instant) };
+        var record = Former(FormerCopyKind.Replica);
+        var facts = Facts(record with { Status = new() { ActiveEpoch = 3 } }) with
+        {
+            HasReplica = true, Replica = Mark(3, CopyKind.Instant),
+        };
+        var lost = Facts(record with { Status = new() { Error = "the volume has vanished" } }).Role;
         Assert.Equal(VolumeStepKind.DeleteReplica, VolumeStepPlan.Next(facts).Action);
+        Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = lost }).Action);
         Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = null }).Action);
     }
 
