@@ -116,8 +116,13 @@ public static partial class FileTree
                 {
                     foreach (var below in Names(inner).Where(b => !TryRemove(inner, b)))
                     {
-                        if (renameat(inner, below, top, $"{unique}-{moved++}") != 0)
+                        if (renameat(inner, below, top, $"{unique}-{moved++}") == 0)
+                            continue;
+                        // No directory can leave a btrfs subvolume. A mount does not get here: removing it has failed with EBUSY.
+                        if (Marshal.GetLastPInvokeError() != Errno.EXDEV)
                             throw LinuxException.Last($"move {below}");
+                        EnsureStackSpace(below);
+                        Delete(inner, below);
                     }
                 }
                 FileOps.RemoveDirectory(top, name);

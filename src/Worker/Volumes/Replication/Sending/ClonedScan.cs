@@ -11,8 +11,8 @@ namespace Orchestrator.Worker.Volumes.Replication.Sending;
 /// </summary>
 internal sealed class ClonedScan(SourceVolume volume) : IDisposable
 {
-    /// <summary>The largest block of xfs and btrfs.</summary>
-    private const long Alignment = 64 << 10;
+    /// <summary>More than a block, because xfs reserves 128 KiB around a clone's end, and reports those as data of the next one.</summary>
+    private const long Alignment = 1 << 20;
 
     private readonly SafeFileHandle entries = UnnamedFile.Create(volume.Work), clones = UnnamedFile.Create(volume.Work);
 
