@@ -10,6 +10,7 @@ using Orchestrator.Tests.Bench.Runtime;
 using Orchestrator.Tests.Bench.Scale;
 using Orchestrator.Tests.Bench.Scheduling;
 using Orchestrator.Tests.Bench.Services;
+using Orchestrator.Tests.Bench.Volumes;
 
 return args switch
 {
@@ -41,6 +42,7 @@ return args switch
     ["serving", .. var rest] => await ServingBench.RunAsync(rest),
     ["builds", .. var rest] => await BuildBench.RunAsync(rest),
     ["journal", .. var rest] => await JournalBench.RunAsync(rest),
+    ["volumes", .. var rest] => await VolumeBench.RunAsync(rest),
     _ => Usage(),
 };
 
@@ -72,6 +74,7 @@ static int Usage()
           idle [SECONDS]      processor time and memory of three idle managers and a worker
           serving [ROUNDS]    pulls by 1, 8 and 32 clients that only read: rate of a registry with one processor, and its time; beside docker-registry (packages: docker-registry openssl util-linux)
           builds [ROUNDS [FILES [0|1]]]  docker build of five kinds, beside Docker with BuildKit off (0) and on (1, needs buildx) (packages: docker.io iproute2)
+          volumes [MEGABYTES [FILES]]  the first and the next copy of a volume, beside rsync over ssh (packages: openssh-server rsync)
           journal [SECONDS [postgres://… | mysql://…]]   entries of 256 bytes through one journal, beside a plain fsync loop; with scripts/slow-sync 5 before it: on a slow disk
         """);
     return 1;
