@@ -41,7 +41,7 @@ internal sealed class SwarmRepository(ResticHost restic, TimeProvider time)
         var saved = await InScratchAsync(async folder =>
         {
             await File.WriteAllBytesAsync(Path.Combine(folder, FileName), backup, stop);
-            return await writer.SaveAsync(folder, now, stop);
+            return await writer.SaveAsync(folder, now, isClone: false, stop);
         });
         return await writer.FinishAsync(saved, policy.Keep, stop);
     }

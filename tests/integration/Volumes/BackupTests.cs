@@ -91,7 +91,7 @@ public sealed class BackupTests
         foreach (var (day, history) in new[] { (1, "earlier"), (2, "present"), (3, "present") })
         {
             var snapshot = new BackupSnapshot { Id = "", Time = new(2026, 1, day, 0, 0, 0, TimeSpan.Zero), History = history };
-            await repository.SaveAsync(data, snapshot, parent: null, stop);
+            await repository.SaveAsync(data, snapshot, parent: null, isClone: false, stop);
         }
 
         await repository.ApplyRetentionAsync("present", new Dictionary<string, string> { ["last"] = "1" }, stop);

@@ -65,7 +65,7 @@ internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
             await RunHookAsync(policy.Before, stop);
         BackupResult saved;
         await using (var instant = await volume.Sender.SnapshotAsync(stop))
-            saved = await writer.SaveAsync(instant.Folder, instant.Instant, stop);
+            saved = await writer.SaveAsync(instant.Folder, instant.Instant, isClone: !instant.KeepsInodes, stop);
         return await writer.FinishAsync(saved, policy.Keep, stop);
     }
 

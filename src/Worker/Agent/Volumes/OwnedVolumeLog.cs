@@ -27,6 +27,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(47, LogLevel.Information, "A call of node {Caller} for a volume has ended early: {Reason}")]
     public static partial void VolumeCallEnded(this ILogger log, NodeId caller, string reason);
 
+    [LoggerMessage(48, LogLevel.Warning, "The copy of volume {Name} on node {Node} was damaged, and is repaired: check that node's disk")]
+    public static partial void ReplicaRepaired(this ILogger log, string name, NodeId node);
+
     [LoggerMessage(46, LogLevel.Warning, "Refused a call of node {Caller} for volume {Name}: {Reason}")]
     public static partial void VolumeCallRefused(this ILogger log, NodeId caller, string name, string reason);
 }

@@ -27,7 +27,7 @@ public sealed class BackupWriter(ResticRepository repository, string source, Bac
     }
 
     /// <summary>Saves a folder that does not change.</summary>
-    public async Task<BackupResult> SaveAsync(string folder, DateTimeOffset instant, CancellationToken stop)
+    public async Task<BackupResult> SaveAsync(string folder, DateTimeOffset instant, bool isClone, CancellationToken stop)
     {
         if (FileTree.Names(folder).Count == 0)
         {
@@ -40,7 +40,7 @@ public sealed class BackupWriter(ResticRepository repository, string source, Bac
             Id = "", Time = instant, Source = source, History = history.Id, BeganEmpty = history.BeganEmpty, Node = Environment.MachineName,
             SizeBytes = await Task.Run(() => TreeSize.Measure(folder, stop), stop), Root = FolderAccess.Read(folder),
         };
-        var id = await repository.SaveAsync(folder, snapshot, known.LastOrDefault(s => s.History == history.Id), stop);
+        var id = await repository.SaveAsync(folder, snapshot, known.LastOrDefault(s => s.History == history.Id), isClone, stop);
         return new(instant, (snapshot with { Id = id }).ShortId);
     }
 

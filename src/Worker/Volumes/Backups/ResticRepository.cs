@@ -67,13 +67,15 @@ public sealed class ResticRepository(ResticHost host, BackupAccess access, strin
     /// <summary>Saves the content of a folder as the top of a snapshot, and returns the snapshot's id.</summary>
     /// <param name="snapshot">The time and the tags.</param>
     /// <param name="parent">Is named because restic would look for one with the same path, which differs from node to node.</param>
-    internal async Task<string> SaveAsync(string folder, BackupSnapshot snapshot, BackupSnapshot? parent, CancellationToken stop)
+    /// <param name="isClone">Every file has a new inode, so only mtime and size tell restic which ones it need not read.</param>
+    internal async Task<string> SaveAsync(
+        string folder, BackupSnapshot snapshot, BackupSnapshot? parent, bool isClone, CancellationToken stop)
     {
         var instant = snapshot.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fffffff", CultureInfo.InvariantCulture);
         string[] backup =
         [
             "backup", "--json", "--cleanup-cache", $"--host={name}", $"--tag={ResticOutput.Tags(snapshot)}", $"--time={instant}",
-            parent is null ? "--force" : $"--parent={parent.Id}", ".",
+            parent is null ? "--force" : $"--parent={parent.Id}", $"--ignore-inode={(isClone ? "true" : "false")}", ".",
         ];
         var exit = await RunLockedAsync(backup, folder, stop);
         if (exit.Code != SomeFilesUnreadable)
