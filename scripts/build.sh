@@ -1,6 +1,6 @@
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
-#   unfolded  the same without the folding of identical methods, which saves 5 % of the size and takes a quarter of the time: for tests
+#   unfolded  the same without the folding of identical methods, which saves a tenth of the size and takes a quarter of the time: for tests
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the same in one file for arm64 hosts, on any machine
