@@ -30,7 +30,13 @@ format_disk() {
     mkfs.ext4 -q -E lazy_itable_init=1,lazy_journal_init=1 "$work/$1.img"
 }
 
-mount_disk() { mount -o loop,noinit_itable "$work/$1.img" "$(data_root "$1")"; }
+# A new device each time: another mount namespace may still hold the file system that was shut down.
+mount_disk() {
+    local device
+    device=$(losetup --find --show "$work/$1.img")
+    mount -o noinit_itable "$device" "$(data_root "$1")"
+    losetup --detach "$device" # takes effect with the last unmount
+}
 
 start_hosts() {
     local host
