@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by prove: the database, its clients, and the comparison of the acknowledged rows with those that it has.
-export PGOPTIONS=--client-min-messages=warning PGUSER=app PGPASSWORD=proof PGDATABASE=postgres PGCONNECT_TIMEOUT=2 LC_ALL=C
+export PGOPTIONS=--client-min-messages=warning PGUSER=app PGPASSWORD=a-long-password PGDATABASE=postgres PGCONNECT_TIMEOUT=2 LC_ALL=C
 programs=/usr/lib/postgresql/15/bin
 clients=()
 

@@ -110,6 +110,7 @@ public static class ModelJson
     private static bool IsNullMeaningful(object owner, Func<object, object?> get) => owner switch
     {
         Protocol.HeartbeatRequest => true, // no conditions: all were cleared
+        Protocol.VolumeReport => true, // no former copies: all were deleted
         ContainerConfig config =>
             get(owner) is { } value && (ReferenceEquals(value, config.Entrypoint) || ReferenceEquals(value, config.Cmd)),
         Protocol.Assignments assignments =>
