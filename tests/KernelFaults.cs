@@ -28,7 +28,9 @@ internal static class KernelFaults
             nft list sets | awk '/set members/, /}/'
             cd /proc/sys/net/ipv4/conf
             grep . or??????b*/rp_filter or??????b*/route_localnet or??????b*/forwarding or*x001000/route_localnet or*x001000/src_valid_mark
-        } 2>&1 | sort
+        } 2>&1 |
+            grep -v 'Peer netns reference is invalid' | # from ip, while another test adds or deletes a named namespace
+            sort
         """;
 
     private const string Functions = """
