@@ -100,8 +100,9 @@ internal sealed class NodeApi(ClusterAccess access)
     private async Task RemoveAsync(ApiRequest request)
     {
         var node = ClusterLookup.Node(access.State, request.Argument("id"));
+        var following = access.State.Volumes.Values.Where(volume => volume.Follows(access.State));
         if (!request.Flag("force") && node.Status.State == NodeState.Down
-            && VolumeCopies.DescribeOnlyCopies(access.State.Volumes.Values, node.Id) is { } reason)
+            && VolumeCopies.DescribeOnlyCopies(following, node.Id) is { } reason)
             throw new ApiException(400, reason);
         await access.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = access.Now }, request);
         await request.ReplyAsync(200);

@@ -45,8 +45,14 @@ public sealed class VolumeReportingTests : AppliedApiScene
     }
 
     [Fact]
-    public async Task A_node_with_the_only_copy_of_volumes_is_removed_only_by_force()
+    public async Task A_volume_whose_data_does_not_follow_is_no_reason_to_keep_a_node() =>
+        Assert.DoesNotContain("only up-to-date copy", (await CallAsync("DELETE", "/nodes/node-2")).Text, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_node_with_the_only_copy_of_volumes_is_removed_only_by_force_if_their_data_follows()
     {
+        var following = Node.Current.Volumes["data"] with { Policy = new() { Data = VolumeDataMode.Follow } };
+        Node.Current = Node.Current with { Volumes = Node.Current.Volumes.SetItem("data", following) };
         Assert.Contains(
             "the only up-to-date copy of the volumes data, data-old", (await CallAsync("DELETE", "/nodes/node-2")).Text,
             StringComparison.Ordinal);
