@@ -32,7 +32,7 @@ public static unsafe partial class FileBlocks
             done += Counted(pwrite(file, bytes[done..], bytes.Length - done, offset + done), "write");
     }
 
-    /// <summary>The first offset from this one on that has data; null if there is none.</summary>
+    /// <summary>The first offset from this one on that has data; null if no data follows.</summary>
     public static long? FindData(SafeFileHandle file, long offset) => Seek(file, offset, SEEK_DATA);
 
     /// <summary>The first offset from this one on that is in a hole or at the file's end; null if the file ends before.</summary>

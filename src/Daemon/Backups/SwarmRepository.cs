@@ -46,7 +46,7 @@ internal sealed class SwarmRepository(ResticHost restic, TimeProvider time)
         return await writer.FinishAsync(saved, policy.Keep, stop);
     }
 
-    /// <summary>The time of this swarm's newest snapshot; null if there is none.</summary>
+    /// <summary>The time of this swarm's newest snapshot; null if the swarm has no snapshot.</summary>
     internal async Task<DateTimeOffset?> FindNewestAsync(ClusterState state, CancellationToken stop)
     {
         using var repository = new ResticRepository(restic, AccessOf(state, state.Swarm!.Spec.Backup!), Name);

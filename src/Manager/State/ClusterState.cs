@@ -137,7 +137,7 @@ public sealed record ClusterState
 
     internal Secret? SecretNamed(string name) => SecretNames.Find(name) is { } id ? Secrets[id] : null;
 
-    /// <summary>The content of the secret with this name; null if there is none.</summary>
+    /// <summary>The content of the secret with this name; null if the secret does not exist.</summary>
     public byte[]? SecretData(string? name) => name is null ? null : SecretNamed(name)?.Spec.Data;
 
     internal Config? ConfigNamed(string name) => ConfigNames.Find(name) is { } id ? Configs[id] : null;

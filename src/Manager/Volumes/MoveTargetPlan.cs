@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Volumes;
 
 /// <summary>
 /// Decides whether a move keeps its target. The leader's own move is cancelled when its reason is gone, and gets another target when this
-/// one fails. A move that keeps a failing target stalls: the primary goes on trying, and the tasks run there meanwhile if they can.
+/// one fails. A move that keeps a failing target stalls: the primary goes on trying, and runs the tasks if it may.
 /// An operator's move is cancelled when a later constraint excludes its target.
 /// </summary>
 internal static class MoveTargetPlan

@@ -35,7 +35,7 @@ internal static class VolumeBackupCommand
     /// <exception cref="CommandException">The backup has failed.</exception>
     private static string Describe(OwnedVolume volume) => (volume.Policy.Backup, volume.Status.Backup) switch
     {
-        (null, _) => throw new CommandException($"the backups of volume {volume.Name} were turned off meanwhile"),
+        (null, _) => throw new CommandException($"the backups of volume {volume.Name} were turned off during the wait"),
         (_, { Error: { } error }) => throw new CommandException($"backup of volume {volume.Name}: {error}"),
         ({ } policy, { Snapshot: { } snapshot }) => $"Saved snapshot {snapshot} of volume {volume.Name} in {policy.To}.",
         _ => $"Volume {volume.Name} has no files yet, so no snapshot was made.",

@@ -33,7 +33,7 @@ internal static class VolumeText
             : backup switch { { Error: not null } => $"{last} (failing)", { IsOverdue: true } => $"{last} (overdue)", _ => last };
     }
 
-    /// <summary>The step that keeps the volume's tasks waiting; null if there is none.</summary>
+    /// <summary>The step that keeps the volume's tasks waiting; null if no step does.</summary>
     internal static string? Progress(VolumeOverview overview)
     {
         var volume = overview.Volume;

@@ -51,7 +51,7 @@ internal static class VolumeConditions
         /// <summary>The node's standby copy; null if it has no complete one.</summary>
         internal StandbyStatus? CopyOn(NodeId node) => volume.Status.Standbys.FirstOrDefault(s => s.Node == node && s.Epoch > 0);
 
-        /// <summary>The primary's report on the present move; null if there is none yet.</summary>
+        /// <summary>The primary's report on the present move; null until the primary has reported.</summary>
         internal MoveProgress? Progress => volume.Status.Move is { } progress && progress.Number == volume.Move?.Number ? progress : null;
 
         /// <summary>A task has left this data behind in Swarm's way. It is still its node's volume of that name.</summary>

@@ -33,7 +33,7 @@ public sealed class CronSchedule
         }
     }
 
-    /// <summary>The first time after the given one; null if there is none.</summary>
+    /// <summary>The first time after the given one; null if the schedule has no later time.</summary>
     public DateTimeOffset? Next(DateTimeOffset after) => alternatives.Min(one => one.GetNextOccurrence(after, zone))?.ToUniversalTime();
 
     private static CronExpression[] Parse(string text)

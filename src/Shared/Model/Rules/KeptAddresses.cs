@@ -26,7 +26,7 @@ public static class KeptAddresses
     /// <summary>A slot's next task gets an address of the one before, so the two must not run at once.</summary>
     public static bool AreUsedBy(ServiceSpec spec) => AreStable(spec) || HasFixed(spec.TaskTemplate);
 
-    /// <summary>The setting that lets a slot's old and new task run at once, as a member of the spec; null if there is none.</summary>
+    /// <summary>The setting that lets a slot's old and new task run at once, as a member of the spec; null if no setting does.</summary>
     public static string? FindStartFirst(ServiceSpec spec) => spec.UpdateConfig?.Order == "start-first" ? nameof(spec.UpdateConfig)
         : spec.RollbackConfig?.Order == "start-first" ? nameof(spec.RollbackConfig)
         : null;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
-/// <summary>The snapshot that a restore uses, or the reason why there is none.</summary>
+/// <summary>The snapshot that a restore uses, or the reason why no snapshot fits.</summary>
 /// <param name="Notice">With a snapshot: a sentence about newer ones that were passed over, if any. Without: the reason.</param>
 public sealed record SnapshotChoice(BackupSnapshot? Snapshot, string? Notice)
 {

@@ -19,7 +19,7 @@ public static class VolumeCopies
             && (copy is { Kind: FormerCopyKind.Diverged, KeptAs: not null } || (copy.Kind == FormerCopyKind.Source && !volume.IsActive)))
         .Select(copy => copy.KeptAs ?? volume.Name).Concat(volume.Primary == node ? [volume.Name] : []);
 
-    /// <summary>The reason why the node should not be taken out of the cluster, with what to do; null if there is none.</summary>
+    /// <summary>The reason why the node should not be taken out of the cluster, with what to do; null if the node may go.</summary>
     public static string? DescribeOnlyCopies(IEnumerable<OwnedVolume> volumes, NodeId node)
     {
         const int MaxNames = 10;
