@@ -1,17 +1,15 @@
 using System.Text;
-using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Integration.Cli;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Volumes.Backups;
+using static Orchestrator.Tests.Integration.Volumes.BackupSteps;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 
 /// <summary>Backups of a volume on one host, with the real restic and a folder as the repository.</summary>
 public sealed class BackupTests
 {
-    private const string Password = "correct horse";
-    private const string Volume = "shop_data";
     private const string Replaced = "shop_data.diverged-1";
 
     /// <summary>Only leap days, so that the tests make all backups themselves.</summary>
@@ -21,7 +19,7 @@ public sealed class BackupTests
     public async Task A_restore_brings_the_backup_back_and_keeps_the_replaced_data_and_restic_alone_restores_the_same_files()
     {
         await using var host = await CliHost.StartAsync();
-        var first = await DeployAsync(host);
+        var first = await DeployWithHookAsync(host);
         await ExecAsync(host, first, "echo old >/data/row; chown 7:8 /data /data/row; chmod 750 /data");
 
         var saved = await OrchAsync(host, "volume", "backup", Volume);
@@ -48,7 +46,7 @@ public sealed class BackupTests
     {
         await using var host = await CliHost.StartAsync();
         await ResticAsync(host, "another password", "init");
-        var task = await DeployAsync(host);
+        var task = await DeployWithHookAsync(host);
         await ExecAsync(host, task, "echo precious >/data/row");
 
         foreach (var verb in new[] { "backup", "restore" })
@@ -67,7 +65,7 @@ public sealed class BackupTests
     public async Task A_failing_hook_fails_the_backup_with_its_output_and_adds_no_snapshot()
     {
         await using var host = await CliHost.StartAsync();
-        var task = await DeployAsync(host);
+        var task = await DeployWithHookAsync(host);
         await ExecAsync(host, task, "touch /data/other");
 
         var error = await FailAsync(host, "volume", "backup", Volume);
@@ -102,54 +100,8 @@ public sealed class BackupTests
     }
 
     /// <summary>Returns the task's container. The hook fails while the volume has no file <c>row</c>.</summary>
-    private static async Task<string> DeployAsync(OrchHost host)
-    {
-        (await host.ClientAsync("orch", Password, "secret", "create", "backup_password", "-")).Succeeded();
-        var file = await CliHost.WriteAsync(host, "shop.yml", $$"""
-            services:
-              db:
-                image: busybox:latest
-                command: [sleep, infinity]
-                stop_grace_period: 100ms
-                volumes: ["data:/data"]
-                deploy:
-                  restart_policy: {delay: 100ms}
-            volumes:
-              data:
-                x-orch:
-                  backup:
-                    to: {{host.Root}}/repository
-                    schedule: "{{Schedule}}"
-                    password: backup_password
-                    before: [cp, /data/row, /data/dump]
-            secrets:
-              backup_password: {external: true}
-            """);
-        await OrchAsync(host, "stack", "deploy", "--detach", "--resolve-image", "never", "-c", file, "shop");
-        await UntilAsync(host, "the volume is active", volume => volume.IsActive);
-        return await RunningAsync(host, except: "");
-    }
-
-    private static Task<string> RunningAsync(OrchHost host, string except) =>
-        Shell.EventuallyAsync("a running task", () => OrchAsync(host, "ps", "--quiet"), id => id.Length > 0 && id != except);
-
-    private static Task<string> UntilAsync(OrchHost host, string what, Func<OwnedVolume, bool> condition) => Shell.EventuallyAsync(
-        what, async () => (await host.GetAsync("/orch/volumes")).GetRawText(),
-        json => json.StartsWith('[') && ModelJson.Read<IReadOnlyList<VolumeOverview>>(Encoding.UTF8.GetBytes(json)) is [var one]
-            && condition(one.Volume));
-
-    private static Task<string> ExecAsync(OrchHost host, string container, string script) =>
-        OrchAsync(host, "exec", container, "sh", "-ec", script);
-
-    private static async Task<string> OrchAsync(OrchHost host, params string[] arguments) =>
-        (await host.OrchAsync(arguments)).Succeeded().Output.Trim();
-
-    private static async Task<string> FailAsync(OrchHost host, params string[] arguments)
-    {
-        var result = await host.OrchAsync(arguments);
-        Assert.NotEqual(0, result.ExitCode);
-        return result.Error;
-    }
+    private static Task<string> DeployWithHookAsync(OrchHost host) =>
+        DeployAsync(host, $"to: {host.Root}/repository, schedule: '{Schedule}', before: [cp, /data/row, /data/dump]");
 
     private static async Task ResticAsync(OrchHost host, string password, params string[] arguments) => (await Shell.RunAsync(
         "restic", ["--no-cache", "--repo", $"{host.Root}/repository", .. arguments],
