@@ -36,7 +36,7 @@ rabbitmq_list() {
     outside rabbitmq_api "$(address host1)" POST queues/%2F/proof/get '{"count": 100000, "ackmode": "ack_requeue_false", "encoding": "auto"}' |
         jq -r '.[].payload'
 }
-rabbitmq_count() { inside 1 rabbitmqctl cluster_status --formatter json 2>/dev/null | jq '.running_nodes | length'; }
+rabbitmq_count() { inside 1 rabbitmqctl cluster_status --formatter json 2>/dev/null | grep '^{' | jq '.running_nodes | length'; }
 
 # shellcheck disable=SC2034
 redis_settings() { file=redis-cluster.yml service=redis port=6379 keys=''; }
