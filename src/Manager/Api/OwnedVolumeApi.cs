@@ -26,7 +26,8 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
     {
         Volume = volume,
-        Names = volume.Nodes.Where(state.Nodes.ContainsKey).Select(node => (Id: node.Value, Name: VolumeReasons.Hostname(state, node)))
+        Names = volume.Nodes.Append(volume.Reset?.Node ?? volume.Primary).Where(state.Nodes.ContainsKey)
+            .Select(node => (Id: node.Value, Name: VolumeReasons.Hostname(state, node)))
             .Concat(volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
                 .Select(service => (Id: service.Id.Value, service.Spec.Name)))
             .Distinct().ToDictionary(named => named.Id, named => named.Name, StringComparer.Ordinal),

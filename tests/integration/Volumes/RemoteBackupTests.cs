@@ -32,9 +32,8 @@ public sealed class RemoteBackupTests
         await OrchAsync(
             host, "swarm", "restore", "--from", server.Repository, "--passphrase-file", await CliHost.WriteAsync(host, "password", Password),
             "--env-file", await CliHost.WriteAsync(host, "keys", server.Keys));
-        var restored = await OrchAsync(host, "volume", "restore", Volume);
+        await OrchAsync(host, "volume", "restore", Volume);
 
-        Assert.Contains($" on {Environment.MachineName}.", restored, StringComparison.Ordinal);
         Assert.Equal("precious", await ExecAsync(host, await RunningAsync(host, except: task), "cat /data/row"));
     }
 

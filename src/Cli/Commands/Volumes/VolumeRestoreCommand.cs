@@ -30,8 +30,9 @@ internal static class VolumeRestoreCommand
             };
             var begun = await call.Client.SendAsync<VolumeRestoreRequest, VolumeOverview>(
                 HttpMethod.Post, $"{VolumeQueries.PathOf(volume)}/restore", request, stop);
+            var node = begun.Volume.Reset is { } reset ? reset.Node : begun.Volume.Primary; // null until the leader has chosen one
             await shell.Out.WriteLineAsync(ControlCharacters.Escape(
-                $"Restoring snapshot {SnapshotChoice.Describe(snapshot)} on {begun.NameOf(begun.Volume.Reset?.Node ?? begun.Volume.Primary)}."));
+                $"Restoring snapshot {SnapshotChoice.Describe(snapshot)}{(node is { } chosen ? $" on {begun.NameOf(chosen)}" : "")}."));
             return call.Get(detach) ? 0 : await FollowAsync(call, begun, stop);
         });
     }
