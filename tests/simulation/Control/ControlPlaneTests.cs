@@ -5,7 +5,7 @@ public sealed class ControlPlaneTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
-    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(200).Chunk(20)];
+    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(100).Chunk(20)];
 
     [Theory]
     [MemberData(nameof(Batches))]

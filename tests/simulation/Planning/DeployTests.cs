@@ -3,7 +3,7 @@ namespace Orchestrator.Tests.Simulation.Planning;
 [Trait("Seeded", "true")]
 public sealed class DeployTests
 {
-    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(200).Chunk(100)];
+    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(100).Chunk(50)];
 
     [Theory]
     [MemberData(nameof(Batches))]

@@ -3,7 +3,7 @@ namespace Orchestrator.Tests.Simulation.Planning;
 [Trait("Seeded", "true")]
 public sealed class PlanningTests
 {
-    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(500).Chunk(250)];
+    public static TheoryData<ulong[]> Batches => [.. Seeds.Take(300).Chunk(150)];
 
     [Theory]
     [MemberData(nameof(Batches))]

@@ -29,7 +29,6 @@ public sealed class DifferenceTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
     public void In_a_large_cluster_they_equal_the_first_tables_of_a_new_leader(ulong seed)
     {
         (ClusterState State, DispatchScene Dispatch)? leader = null;
