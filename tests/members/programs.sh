@@ -32,8 +32,9 @@ rabbitmq_write() {
         "{\"properties\": {\"delivery_mode\": 2}, \"routing_key\": \"proof\", \"payload\": \"$2\", \"payload_encoding\": \"string\"}" |
         grep -q '"routed":true'
 }
+# The request removes the messages, also if its response comes too late. So each call takes only a few.
 rabbitmq_list() {
-    outside rabbitmq_api "$(address host1)" POST queues/%2F/proof/get '{"count": 100000, "ackmode": "ack_requeue_false", "encoding": "auto"}' |
+    outside rabbitmq_api "$(address host1)" POST queues/%2F/proof/get '{"count": 50, "ackmode": "ack_requeue_false", "encoding": "auto"}' |
         jq -r '.[].payload'
 }
 rabbitmq_count() { inside 1 rabbitmqctl cluster_status --formatter json 2>/dev/null | grep '^{' | jq '.running_nodes | length'; }
