@@ -21,8 +21,16 @@ internal sealed class BackupServer(OrchHost host, int port, string[] command) : 
     {
         var folder = Directory.CreateDirectory($"{host.Root}/server").FullName;
         var server = await (protocol == "s3" ? PrepareS3Async(host, folder) : PrepareSftpAsync(host, folder));
-        await server.StartAsync();
-        return server;
+        try
+        {
+            await server.StartAsync();
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
     }
 
     internal async Task StartAsync()

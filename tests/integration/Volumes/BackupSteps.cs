@@ -13,10 +13,11 @@ internal static class BackupSteps
     internal const string Volume = "shop_data";
 
     /// <summary>Returns the task's container.</summary>
-    /// <param name="keys">The keys of <c>backup</c> other than the password, in YAML's flow style.</param>
-    internal static async Task<string> DeployAsync(OrchHost host, string keys)
+    /// <param name="settings">The settings of <c>backup</c> other than the password, in YAML's flow style.</param>
+    /// <param name="secret">An external secret that the settings name.</param>
+    internal static async Task<string> DeployAsync(OrchHost host, string settings, string? secret = null)
     {
-        (await host.ClientAsync("orch", Password, "secret", "create", "backup_password", "-")).Succeeded();
+        await CreateSecretAsync(host, "backup_password", Password);
         var file = await CliHost.WriteAsync(host, "shop.yml", $$"""
             services:
               db:
@@ -29,15 +30,18 @@ internal static class BackupSteps
             volumes:
               data:
                 x-orch:
-                  backup: {password: backup_password, {{keys}} }
+                  backup: {password: backup_password, {{settings}} }
             secrets:
               backup_password: {external: true}
-              {{(keys.Contains("env: keys", StringComparison.Ordinal) ? "keys: {external: true}" : "")}}
+              {{(secret is null ? "" : secret + ": {external: true}")}}
             """);
         await OrchAsync(host, "stack", "deploy", "--detach", "--resolve-image", "never", "-c", file, "shop");
         await UntilAsync(host, "the volume is active", volume => volume.IsActive);
         return await RunningAsync(host, except: "");
     }
+
+    internal static async Task CreateSecretAsync(OrchHost host, string name, string content) =>
+        (await host.ClientAsync("orch", content, "secret", "create", name, "-")).Succeeded();
 
     internal static Task<string> RunningAsync(OrchHost host, string except) =>
         Shell.EventuallyAsync("a running task", () => OrchAsync(host, "ps", "--quiet"), id => id.Length > 0 && id != except);

@@ -16,7 +16,7 @@ public sealed class RemoteBackupTests
         await using var host = await CliHost.StartAsync();
         await using var server = await BackupServer.StartAsync(host, protocol);
         await CreateSecretAsync(host, "keys", server.Keys);
-        var task = await DeployAsync(host, $"to: '{server.Repository}', env: keys, schedule: '* * * * *', keep: {{last: 1}}");
+        var task = await DeployAsync(host, $"to: '{server.Repository}', env: keys, schedule: '* * * * *', keep: {{last: 1}}", "keys");
         await ExecAsync(host, task, "echo precious >/data/row");
         await OrchAsync(
             host, "swarm", "update", "--backup-to", server.Repository, "--backup-password", "backup_password", "--backup-env", "keys");
@@ -25,7 +25,7 @@ public sealed class RemoteBackupTests
         await UntilAsync(host, "a snapshot", volume => (first = volume.Status.Backup?.Snapshot) is not null);
         await UntilAsync(host, "the next snapshot", volume => volume.Status.Backup?.Snapshot != first);
         await Shell.EventuallyAsync(
-            "retention", () => OrchAsync(host, "volume", "snapshots", "--quiet", Volume), ids => !ids.Contains('\n', StringComparison.Ordinal));
+            "exactly one snapshot", () => OrchAsync(host, "volume", "snapshots", "--quiet", Volume), ids => ids.Split('\n') is [not ""]);
 
         await OrchAsync(host, "swarm", "leave", "--force");
         await Shell.EventuallyAsync("no volume", () => host.OrchAsync("volume", "rm", "--force", Volume), removed => removed.ExitCode == 0);
@@ -46,7 +46,7 @@ public sealed class RemoteBackupTests
         await using var server = await BackupServer.StartAsync(host, protocol);
         await CreateSecretAsync(host, "keys", server.Keys);
         await CreateSecretAsync(host, "wrong", server.WrongKeys);
-        await ExecAsync(host, await DeployAsync(host, $"to: '{server.Repository}', env: keys"), "echo precious >/data/row");
+        await ExecAsync(host, await DeployAsync(host, $"to: '{server.Repository}', env: keys", "keys"), "echo precious >/data/row");
         await OrchAsync(host, "volume", "backup", Volume);
 
         var refused = await FailAsync(
@@ -62,7 +62,4 @@ public sealed class RemoteBackupTests
         await Shell.EventuallyAsync("a backup", () => host.OrchAsync("volume", "backup", Volume), backup => backup.ExitCode == 0);
         Assert.Equal(2, (await OrchAsync(host, "volume", "snapshots", "--quiet", Volume)).Split('\n').Length);
     }
-
-    private static async Task CreateSecretAsync(OrchHost host, string name, string content) =>
-        (await host.ClientAsync("orch", content, "secret", "create", name, "-")).Succeeded();
 }
