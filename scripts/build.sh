@@ -1,6 +1,7 @@
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
-#   unfolded  the same without the folding of identical methods, which saves a tenth of the size and takes a quarter of the time: for tests
+#   unfolded  the same without the folding of identical methods, which saves a tenth of the size and takes a quarter of the time. It is
+#             for ./test, and is made from the assemblies that ./test has built
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the same in one file for arm64 hosts, on any machine
@@ -47,13 +48,16 @@ build_orch() {
 publish() {
     command -v dotnet >/dev/null || { say "the .NET 10 SDK is needed to build orch: no 'dotnet' on PATH"; exit 1; }
     need_packages libsqlite3-0
-    local log="$root/build/$1.log" stamp out options=()
+    local log="$root/build/$1.log" parts="$root/build/$1.parts" stamp out options=()
     stamp=$(fingerprint)
     out="$root/build/$1-${stamp:0:16}"
     if [ "$1" = release ] || [ "$1" = unfolded ]; then
         need_packages gcc libc6-dev
         options=(-p:NativeDebugSymbols=false) # they would be made, linked and removed again
-        [ "$1" = release ] || options+=(-p:IlcFoldIdenticalMethodBodies=false)
+        if [ "$1" = unfolded ]; then
+            parts="$root/build/solution.parts"
+            options+=(--no-build -p:IlcFoldIdenticalMethodBodies=false)
+        fi
         say "building the release binary, which takes some minutes…"
     elif [ "$1" = portable ]; then
         say "building, which takes some minutes…"
@@ -70,8 +74,8 @@ publish() {
     rm -rf "$out"
     # The analyzers are left to ./test.
     options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
-    # Each kind has its own folder for the compiler's files, so that both can be built at the same time.
-    if ! compile publish "$root/src/Cli/Cli.csproj" -o "$out" -p:ArtifactsPath="$root/build/$1.parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
+    # Each kind has its own folder for the compiler's files, so that several can be built at the same time.
+    if ! compile publish "$root/src/Cli/Cli.csproj" -o "$out" -p:ArtifactsPath="$parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
         cat "$log" >&2
         say "the build failed; its output is above and in $log"
         exit 1
