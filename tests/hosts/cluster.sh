@@ -51,10 +51,7 @@ part_upgrade() {
 }
 
 start_stack() { # [FILE]
-    require "debian12 starts a swarm" swarm_init &&
-        require "debian13 joins it" swarm_join &&
-        require "an image is imported" image_import &&
-        require "a stack with published ports and an encrypted network is deployed" stack_deploy "$@"
+    start_swarm && require "a stack with published ports and an encrypted network is deployed" stack_deploy "$@"
 }
 
 prove_socket() {

@@ -69,6 +69,10 @@ image_import() {
     tar -C "$tree" -c . | on_with_input 12 orch import - web:1
 }
 
+start_swarm() {
+    require "debian12 starts a swarm" swarm_init && require "debian13 joins it" swarm_join && require "an image is imported" image_import
+}
+
 stack_deploy() { on_with_input 12 orch stack deploy -c - shop <"${1:-$root/tests/hosts/stack.yml}"; }
 
 containers() { on 12 orch ps -q --no-trunc | sort && on 13 orch ps -q --no-trunc | sort; }
