@@ -266,12 +266,14 @@ public sealed class DaemonHost
         {
             Events = worker.Events,
         };
+        ClusterVolumeApi? clusterVolumes = null; // needs the node, which needs the engine's routes
         EngineApi.Map(router, new EngineDependencies
         {
             Containers = worker.Containers,
             Images = worker.Images,
             Builds = worker.Builds,
             Volumes = worker.Volumes,
+            ClusterVolumes = () => clusterVolumes,
             Networks = networks,
             Plugins = worker.Plugins,
             Events = worker.Events,
@@ -304,6 +306,7 @@ public sealed class DaemonHost
             },
             membership);
         ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
+        (clusterVolumes = new(node, time)).Map(router);
         new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
         new StorageApi(node, () => membership.ProxyClient, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);

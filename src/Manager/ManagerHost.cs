@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Certificates;
+using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Leadership;
@@ -36,6 +37,7 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly LoopWork work;
     private readonly Dispatcher dispatcher;
     private readonly ControlLoop control;
+    private readonly ClusterVolumeLoop? clusterVolumes;
     private readonly LeaderLoops leaderLoops;
     private readonly RpcPeerNetwork? rpc;
     private readonly PeerDirectory peers;
@@ -105,11 +107,14 @@ public sealed class ManagerHost : IAsyncDisposable
         dispatcher = new(
             cluster, new(LeaderAddress, ids, () => Fraction(options.Random)), options.Time, options.Logs.CreateLogger<Dispatcher>());
         control = new(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>()) { BeforeSleep = options.BeforeSleep };
+        if (options.Csi is { } csi)
+            clusterVolumes = new(cluster, csi, new(options.Time, options.Logs.CreateLogger<ClusterVolumeLoop>()));
         leaderLoops = new(
             raft,
             [
                 ("control plane", control.RunAsync),
                 ("dispatcher", dispatcher.RunAsync),
+                ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
                 ("rotation of the CA",
@@ -165,6 +170,8 @@ public sealed class ManagerHost : IAsyncDisposable
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
         foreach (var problem in control.Problems)
             yield return ("control plane", problem);
+        foreach (var problem in clusterVolumes?.Problems() ?? [])
+            yield return problem;
         if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");
         if (TaskAdmission.DescribeExcess(cluster.Current) is { } excess)

@@ -76,6 +76,9 @@ public sealed record ManagerOptions
     /// </summary>
     internal Func<Incarnation, IManagerGossip>? Gossip { get; init; }
 
+    /// <summary>Calls the CSI plugins of this host while this manager leads; null: it has none (the simulation).</summary>
+    public ICsiController? Csi { get; init; }
+
     public required ILoggerFactory Logs { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

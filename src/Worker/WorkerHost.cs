@@ -38,6 +38,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private readonly AttachedContainers attached;
     private readonly PullBackoff pulls;
     private readonly PluginHost plugins;
+    private readonly HostClusterVolumes clusterVolumes;
     private volatile EngineSettings settings;
     private bool watched; // used by the exit loop only
 
@@ -98,7 +99,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
             BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()));
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
-        plugins.ManagedNames = () => Plugins.List().Where(plugin => plugin.Enabled).Select(plugin => plugin.Name);
+        plugins.ManagedNames = Plugins.ListHttpPlugins;
+        clusterVolumes = new(options, Containers, services, Plugins);
         Id = EngineId.LoadOrCreate(options.DataRoot);
         BuildRunner = new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build"));
         TaskLogs = new HostTaskLogs(Containers, events);
@@ -115,6 +117,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public VolumeStore Volumes { get; }
     public VolumeAgent OwnedVolumes { get; }
     public InstalledPlugins Plugins { get; }
+    public ICsiController CsiController => new Csi.CsiController(clusterVolumes.Plugins);
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
     public AppArmorHost AppArmor { get; }
@@ -213,6 +216,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         UsedRanges = await UsedRangesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
+        CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
     /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
@@ -233,6 +237,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Labels = () => settings.LabelValues,
                 VolumeDrivers = VolumeDriversAsync,
                 Volumes = (OwnedVolumes, peers),
+                CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
+                ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
                 Conditions = Conditions,
@@ -261,6 +267,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             }),
             ("removing tasks", () => executor.RemoveStraysAsync(new HashSet<TaskId>(), stop)),
             ("releasing owned volumes", () => OwnedVolumes.LeaveAsync(stop)),
+            ("unmounting cluster volumes", () => clusterVolumes.UnmountAllAsync(stop)),
             ("disconnecting containers from the cluster's networks", () => Containers.LeaveClusterAsync(stop)),
             ("removing the tunnels to other nodes", () => networks.ApplyTunnelsAsync(TunnelTable.None, stop)),
             ("forgetting networks", () => executor.EnsureNetworksAsync([], stop)),
@@ -285,6 +292,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         await networks.DisposeAsync();
         plugins.Dispose();
         Plugins.Dispose();
+        clusterVolumes.Dispose();
         if (shimLink is not null)
             await shimLink.DisposeAsync();
     }
@@ -308,6 +316,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         bool Is(string driver) => Plugins.FindLocation(driver) is not null && Plugins.Find(driver).Name == plugin;
 
+        if (clusterVolumes.MountedBy(plugin) is { } mounted)
+            return $"cluster volume {mounted}";
         if (Volumes.List().FirstOrDefault(volume => Is(volume.Volume.Driver)) is { } used)
             return $"volume {used.Volume.Name}";
         return (await networks.ListNetworksAsync(CancellationToken.None))
@@ -324,7 +334,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         new TaskImages(new(Images.Has, (pullRequest, stop) =>
             Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
             pulls, log) { Tags = new(Images.Registries.IsPulledTag, Images.Registries.RefreshAsync, log) },
-        epoch, log) { NodeHostname = Environment.MachineName };
+        epoch, log) { NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts };
 
     private async Task<ulong> VersionInForceAsync(CancellationToken stop) =>
         (await networks.ApplyServicesAsync(new ServiceTable { Version = 0 }, stop)).Version;

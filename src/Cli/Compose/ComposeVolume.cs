@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Csi;
 
 namespace Orchestrator.Cli.Compose;
 
@@ -18,6 +19,8 @@ internal sealed record ComposeVolume
     public bool External { get; init; }
 
     public string? Driver { get; init; }
+    /// <summary>The settings with which a deploy creates it, if a mount of type <c>cluster</c> names it or its group.</summary>
+    public ClusterVolumeSpec? ClusterSpec { get; init; }
     public IReadOnlyDictionary<string, string> DriverOpts { get; init; } = new Dictionary<string, string>();
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 

@@ -42,7 +42,7 @@ internal sealed record RootLayout
         Marker = "orch-exec-root",
         Names =
         [
-            "bridges", "build", "containers", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
+            "bridges", "build", "containers", "csi", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
             "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid",
         ],
         LegacyMarkers = ["shim.lock", "orch.pid"],
@@ -112,11 +112,11 @@ internal sealed record RootLayout
 
     /// <summary>
     /// The names in a root, without those that exist before a first start: a new file system's <c>lost+found</c>, the file to which the
-    /// daemon's output is redirected, the path to the other root, and empty folders or disks for orch's own data.
+    /// daemon's output is redirected, the CSI plugins' folder, the path to the other root, and empty folders or disks for orch's data.
     /// </summary>
     private List<string> Content(string root, string otherRoot) => !Directory.Exists(root) ? [] :
     [
-        .. Entries(root).Where(name => name != "daemon.log"
+        .. Entries(root).Where(name => name is not ("daemon.log" or "csi")
             && !(otherRoot + "/").StartsWith(Path.Combine(root, name) + "/", StringComparison.Ordinal)
             && !(IsOwn(name) && Directory.Exists(Path.Combine(root, name)) && !Entries(Path.Combine(root, name)).Any())),
     ];

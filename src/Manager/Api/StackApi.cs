@@ -137,6 +137,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             At = access.Now,
             SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
             ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
+            ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
             Registries = Credentials(request, spec),
         };
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
@@ -183,7 +184,8 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             changes.Add(new StackChange("service", service.Spec.Name, service.Id.Value, StackAction.Removed));
         }
 
-        foreach (var payload in payloads)
+        // A cluster volume outlives its stack, and its plugin still needs its secrets.
+        foreach (var payload in payloads.Where(p => p is not Secret || !state.ClusterVolumeIndex.UsingSecret(p.Content.Name).Any()))
         {
             Command remove = payload is Secret
                 ? new RemoveSecret(payload.Id) { At = access.Now }

@@ -74,6 +74,8 @@ internal sealed class DispatchState
             FollowServices(before, state);
             foreach (var id in VolumeAssignments.ConcernedNodes(before, state))
                 nodes.Find(id)?.Mark(FeedParts.Volumes | FeedParts.Urgent);
+            foreach (var id in ClusterVolumeFeedPlan.Concerned(before, state))
+                nodes.Find(id)?.Mark(FeedParts.ClusterVolumes | FeedParts.Urgent);
             var (count, stopping) = (0, new List<ServiceTask>());
             foreach (var (_, old, task) in state.Tasks.ChangesSince(before.Tasks))
             {

@@ -131,6 +131,8 @@ internal sealed class Dispatcher : IDispatcher
             await reports.StoreAsync(own, stop);
         if (report.Volumes.Count > 0)
             await volumeReports.StoreAsync(report, stop);
+        if (report.Unpublished.Count > 0)
+            await reports.StoreUnpublishedAsync(report, stop);
         return new();
     }
 

@@ -23,7 +23,10 @@ internal enum FeedParts
     /// <summary>The owned volumes in which the node has a role.</summary>
     Volumes = 256,
 
-    All = Cluster | Payloads | Networks | Peers | Rows | Volumes,
+    /// <summary>The cluster volumes that are published on the node, or that its tasks wait for.</summary>
+    ClusterVolumes = 512,
+
+    All = Cluster | Payloads | Networks | Peers | Rows | Volumes | ClusterVolumes,
 
     /// <summary>Not a part: the message goes ahead of others in the <see cref="SendQueue"/>.</summary>
     Urgent = 32,

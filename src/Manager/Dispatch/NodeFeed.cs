@@ -4,6 +4,7 @@ using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -30,6 +31,9 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     /// <summary>The last list of volumes that was sent was empty.</summary>
     private bool hasNoVolumes;
+
+    /// <summary>The digest of the cluster volumes that the node was sent last; null: it has none.</summary>
+    private string? clusterVolumes;
 
     /// <summary>Null until the first message, which has everything and needs no marks.</summary>
     private NodeTables? tables;
@@ -89,15 +93,16 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             ? default
             : tables.Update(parts, pools ?? []);
         var volumes = parts.HasFlag(FeedParts.Volumes) && acceptsDifferences ? TakeVolumes(state) : null;
+        var published = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null;
         (parts, tasks, pools) = (FeedParts.None, null, null);
         var message = new Assignments
         {
             SessionId = session, Sequence = Sequence + 1, Complete = isFirst, Tasks = assigned, RemovedTasks = removed,
             Secrets = plan.Secrets, Configs = plan.Configs, Logins = plan.Logins, RemovedPayloads = plan.Removed,
             Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
-            EndpointChanges = endpoints, OverlayChanges = overlay, Volumes = volumes,
+            EndpointChanges = endpoints, OverlayChanges = overlay, Volumes = volumes, ClusterVolumes = published,
         };
-        var isEmpty = plan.IsEmpty && volumes is null
+        var isEmpty = plan.IsEmpty && volumes is null && published is null
             && message is { Tasks.Count: 0, RemovedTasks.Count: 0, Networks: null, EndpointChanges: null, OverlayChanges: null };
         var messages = (cluster.AddChanges(message) ?? (isEmpty ? null : message)) is { } due ? Split(due, state) : [];
         Sequence += (ulong)messages.Count;
@@ -145,6 +150,14 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         var volumes = VolumeAssignments.For(state, Node.Id);
         (var hadNone, hasNoVolumes) = (hasNoVolumes, volumes.Count == 0);
         return hadNone && hasNoVolumes ? null : volumes;
+    }
+
+    /// <summary>Null if the node has this table already.</summary>
+    private ClusterVolumeTable? TakeClusterVolumes(ClusterState state)
+    {
+        var (table, sent) = (ClusterVolumeFeedPlan.TableFor(state, Node.Id), clusterVolumes);
+        clusterVolumes = table.Volumes.Count == 0 ? null : ModelJson.Digest(table);
+        return clusterVolumes == sent ? null : table;
     }
 
     private bool IsStopHeld(ServiceTask task) =>

@@ -42,6 +42,21 @@ internal sealed class ReportWriter(Cluster cluster, Func<RpcException> notLeadin
         }
     }
 
+    /// <summary>Completes when the node's reports on its cluster volumes are stored.</summary>
+    internal async Task StoreUnpublishedAsync(TaskStatusReport report, CancellationToken stop)
+    {
+        var now = cluster.Clock.Now(time);
+        try
+        {
+            if (ClusterVolumeFeedPlan.Steps(cluster.Current, report, now) is [_, ..] steps)
+                await cluster.ProposeAsLeaderAsync(new Turn(steps) { At = now }, stop);
+        }
+        catch (ClusterUnavailableException failure)
+        {
+            throw new RpcException(RpcStatus.Unavailable, failure.Message, failure);
+        }
+    }
+
     private static ReportTasks Command(ImmutableArray<NodeUpdate> updates, DateTimeOffset at) =>
         new([.. updates.GroupBy(u => u.Node, u => u.Update).Select(node => new NodeReport(node.Key, [.. node]))]) { At = at };
 

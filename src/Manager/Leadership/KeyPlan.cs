@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
@@ -33,6 +34,8 @@ internal static class KeyPlan
             AddNode(keys, after, change.Key);
         foreach (var change in after.Networks.ChangesSince(before.Networks))
             AddNetwork(keys, after, change.Key);
+        foreach (var change in after.ClusterVolumes.ChangesSince(before.ClusterVolumes))
+            AddClusterVolume(keys, after, change);
         foreach (var dependent in Dependents(before, after).DistinctBy(s => s.Id))
             AddDependent(keys, before, after, dependent);
         VolumeKeyPlan.Add(keys, before, after);
@@ -91,7 +94,7 @@ internal static class KeyPlan
     /// <summary>A task that reserves nothing changes the order of the nodes, but not whether another task fits.</summary>
     private static bool ChangesCapacity(ClusterState state, ServiceTask task, ServiceTask? before, ServiceTask? after)
     {
-        if (task.Spec.ContainerSpec?.Mounts.Count > 0 && LocalVolumes.Names(task.Spec).Any())
+        if (task.Spec.ContainerSpec?.Mounts.Count > 0 && (LocalVolumes.Names(task.Spec).Any() || ClusterMounts.AreIn(task.Spec)))
             return true;
         if ((before?.RunningSince is null) != (after?.RunningSince is null) && KeepsConflictingNetwork(state, task))
             return true;
@@ -140,6 +143,14 @@ internal static class KeyPlan
         keys.AddRange(new ResourceKey(Resource.Nodes), Capacity, Addresses);
         keys.AddRange(state.Tasks.OnNode(node).Select(task => new SlotKey(task.ServiceId, SlotId.For(task))));
         keys.AddRange(state.ServiceIndex.Global.Keys.Select(service => new SlotKey(service, new(0, node))));
+    }
+
+    /// <summary>The order of a replacement depends on the volumes that exist. One is seldom created or deleted, so all services are read.</summary>
+    private static void AddClusterVolume(List<WorkKey> keys, ClusterState state, EntryChange<string, StoredClusterVolume> change)
+    {
+        keys.Add(Capacity);
+        if (change.Before is null || change.After is null)
+            keys.AddRange(state.Services.Values.Where(s => ClusterMounts.AreIn(s.Spec.TaskTemplate)).Select(s => new SlotRangeKey(s.Id)));
     }
 
     private static void AddNetwork(List<WorkKey> keys, ClusterState state, NetworkId network)

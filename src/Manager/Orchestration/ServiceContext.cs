@@ -35,7 +35,15 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     internal bool IsRollingBack => service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused;
 
-    internal Rollout Rollout => field ??= Rollout.From(IsRollingBack ? service.Spec.RollbackConfig : service.Spec.UpdateConfig);
+    internal Rollout Rollout => field ??= Rollout.From(
+        IsRollingBack ? service.Spec.RollbackConfig : service.Spec.UpdateConfig) switch
+    {
+        { StartFirst: true } stated when HasExclusiveVolume(service.Spec.TaskTemplate) => stated with { StartFirst = false },
+        var stated => stated,
+    };
+
+    /// <summary>A cluster volume of the template may keep a task from running beside its predecessor, whatever order is stated.</summary>
+    internal bool HasExclusiveVolume(TaskSpec template) => ClusterVolumeRules.AreExclusive(state, template);
 
     /// <summary>Null unless the service is a set of members.</summary>
     internal MemberSet? Members => field ??= MemberSet.Create(this);

@@ -55,7 +55,8 @@ internal sealed class Slot
     /// whose address the next one gets.
     /// </summary>
     internal bool IsExclusive(ServiceTask task) =>
-        WritesOwnedVolume(task.Spec) || KeepsAddresses(task) || Service.Spec.UpdateConfig?.Order switch
+        WritesOwnedVolume(task.Spec) || KeepsAddresses(task) || Context.HasExclusiveVolume(task.Spec)
+        || Service.Spec.UpdateConfig?.Order switch
         {
             "stop-first" => true,
             "start-first" => false,

@@ -26,6 +26,7 @@ internal sealed class CandidateSet
 
     internal ClusterState State { get; }
     internal NetworkFit Networks { get; }
+    internal ClusterVolumeFit ClusterVolumes => field ??= new(State);
     internal NodeCache Cache { get; } = new();
 
     /// <summary>In the order of the ids.</summary>

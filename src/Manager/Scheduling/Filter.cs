@@ -20,6 +20,9 @@ internal delegate bool NodeTest(Candidate node, int tasksOfService);
 internal sealed record Filter(
     Func<ServiceTask, CandidateSet, IEnumerable<NodeTest>> Prepare, Func<ServiceTask, IReadOnlyList<Node>, string> Explain)
 {
+    /// <summary>The rest of the message, if it depends on more than the task and the nodes.</summary>
+    internal Func<ServiceTask, IReadOnlyList<Node>, CandidateSet, string>? Details { get; init; }
+
     /// <summary>In the order of checking: a node is counted at the first filter that refuses it.</summary>
     internal static ImmutableArray<Filter> All { get; } =
     [
@@ -28,6 +31,10 @@ internal sealed record Filter(
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task)}"),
         new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}"),
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
+        new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
+        {
+            Details = (task, n, set) => $": {set.ClusterVolumes.Explain(task, n)}",
+        },
         new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}"),
         new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}"),
         new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),

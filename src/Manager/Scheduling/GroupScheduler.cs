@@ -51,6 +51,13 @@ internal sealed class GroupScheduler(ClusterState state)
     private void PlaceOnBest(NodeFilter filter, List<ServiceTask> left, DateTimeOffset now, List<TaskPlacement> placed)
     {
         var penalized = left[0].Penalties?.Where(p => p.Until > now).OrderBy(p => p.Until).Select(p => p.NodeId).ToList() ?? [];
+        if (candidates.ClusterVolumes.PreferredNode(left[0]) is { } id && candidates.Find(id) is { } near && IsSound(near)
+            && near.Passes(left[0]))
+        {
+            PlaceOnOne(id, filter, left, placed);
+            return;
+        }
+
         PlaceOnAny(filter, left, IsSound, placed);
         PlaceOnPredecessors(left, null, IsSound, placed);
         if (left.Count > 0 && Array.Exists(candidates.All, node => node.IsImpaired))
@@ -119,10 +126,10 @@ internal sealed class GroupScheduler(ClusterState state)
             return node is not null;
         });
 
-    private static void Assign(ServiceTask task, Candidate node, List<TaskPlacement> placed)
+    private void Assign(ServiceTask task, Candidate node, List<TaskPlacement> placed)
     {
         node.Add(task);
-        placed.Add(new(task.Id, node.Node.Id));
+        placed.Add(new(task.Id, node.Node.Id) { ClusterVolumeIds = candidates.ClusterVolumes.Attach(task, node.Node) });
     }
 
     /// <summary>Records the refusal if the node does not pass.</summary>
@@ -148,7 +155,8 @@ internal sealed class GroupScheduler(ClusterState state)
     private string Explain(ServiceTask task, VolumePin? pin)
     {
         var reasons = refusals.Select((nodes, i) => (nodes, i)).Where(r => r.nodes.Count > 0)
-            .OrderByDescending(r => r.nodes.Count).ThenBy(r => r.i).Select(r => Filter.All[r.i].Explain(task, r.nodes)).ToList();
+            .OrderByDescending(r => r.nodes.Count).ThenBy(r => r.i)
+            .Select(r => Filter.All[r.i].Explain(task, r.nodes) + Filter.All[r.i].Details?.Invoke(task, r.nodes, candidates)).ToList();
         if (pin is not null)
             reasons.Add(pin.Explanation);
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -29,8 +30,9 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
     internal static PlacementGroup For(ClusterState state, ServiceTask task, DateTimeOffset now) =>
         new(task, VolumeAffinity.Find(state, task, now));
 
-    /// <summary>Whether the filters treat the two tasks alike.</summary>
+    /// <summary>Whether the filters treat the two tasks alike. The choice of a cluster volume depends on the task's slot.</summary>
     internal static bool HaveSameNeeds(ServiceTask a, ServiceTask b) => ReferenceEquals(a.Spec, b.Spec)
+        && (a.Id == b.Id || !ClusterMounts.AreIn(a.Spec))
         && AreEqual(a.HostPorts, b.HostPorts, static (x, y) => x == y)
         && AreEqual(a.NetworksAttachments, b.NetworksAttachments, IsSameSubnet);
 
@@ -43,7 +45,8 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
 
     public override bool Equals(object? obj) => obj is PlacementGroup other && Equals(other);
 
-    public override int GetHashCode() => HashCode.Combine(RuntimeHelpers.GetHashCode(Task.Spec), Service, FixedNode);
+    public override int GetHashCode() =>
+        HashCode.Combine(RuntimeHelpers.GetHashCode(Task.Spec), Service, FixedNode, ClusterMounts.AreIn(Task.Spec) ? Task.Slot : 0);
 
     /// <summary>An explanation names the subnets of the task's addresses, and a network can have several.</summary>
     private static bool IsSameSubnet(NetworkAttachment a, NetworkAttachment b) => a.NetworkId == b.NetworkId

@@ -106,6 +106,16 @@ public sealed record ClusterState
     /// <summary>Follows <see cref="Volumes"/>.</summary>
     internal VolumeIndex VolumeIndex { get; private init; } = VolumeIndex.Empty;
 
+    /// <summary>The volumes of CSI plugins, by id.</summary>
+    internal BTreeMap<string, StoredClusterVolume> ClusterVolumes
+    {
+        get;
+        init => (field, ClusterVolumeIndex) = (value, value.ChangesSince(field).Aggregate(ClusterVolumeIndex, (index, c) => index.With(c)));
+    } = BTreeMap<string, StoredClusterVolume>.Empty;
+
+    /// <summary>Follows <see cref="ClusterVolumes"/>.</summary>
+    internal ClusterVolumeIndex ClusterVolumeIndex { get; private init; } = ClusterVolumeIndex.Empty;
+
     /// <summary>Earlier versions of secrets and configs that a spec, a history or a task still needs, by id.</summary>
     internal BTreeMap<string, RetiredPayload> RetiredPayloads { get; init; } = BTreeMap<string, RetiredPayload>.Empty;
 

@@ -24,6 +24,7 @@ internal static class StateDiff
         Service service => (service.Version, service.UpdatedAt),
         Node node => (node.Version, node.UpdatedAt),
         Network network => (network.Version, null),
+        StoredClusterVolume volume => (volume.Version, volume.UpdatedAt),
         StoredPayload payload => (payload.Version, payload.UpdatedAt),
         Swarm swarm => (swarm.Version, swarm.UpdatedAt),
         _ => throw new System.Diagnostics.UnreachableException($"no stamp for a {stored.GetType().Name}"),

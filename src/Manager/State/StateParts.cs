@@ -13,4 +13,7 @@ internal enum StateParts
     Work = 2,
 
     Secrets = 4,
+
+    /// <summary>The cluster volumes, which are also part of <see cref="Work"/>.</summary>
+    ClusterVolumes = 8,
 }

@@ -23,6 +23,7 @@ internal sealed record SnapshotRecord
     public Attachment? Attachment { get; init; }
     public Secret? Secret { get; init; }
     public Config? Config { get; init; }
+    public StoredClusterVolume? ClusterVolume { get; init; }
     public TaskSpec? Spec { get; init; }
     public Service? Service { get; init; }
     public RegistryLogin? RegistryLogin { get; init; }

@@ -76,6 +76,12 @@ public static class ConditionTypes
     /// <summary>An enabled managed plugin cannot be started.</summary>
     public const string PluginDown = "PluginDown";
 
+    /// <summary>A CSI plugin of the node does not respond, so the node gets no tasks with its volumes.</summary>
+    public const string CsiPluginDown = "CsiPluginDown";
+
+    /// <summary>A cluster volume that the node has to give up cannot be unmounted.</summary>
+    public const string VolumeStillMounted = "VolumeStillMounted";
+
     /// <summary>A receiver of metrics or of containers' logs does not take them.</summary>
     public const string ExportFailing = "ExportFailing";
 
@@ -93,6 +99,6 @@ public static class ConditionTypes
     [
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
-        RecordsUnreadable, RecoveryIncomplete, PluginDown, ExportFailing, VolumeStuck, RepeatedFailure,
+        RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, RepeatedFailure,
     ];
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
@@ -127,6 +128,9 @@ public sealed record NodeDescription
     /// it does not limit <see cref="Resources"/>. Not in Docker's API, and not reported by nodes before release 0.11.0.
     /// </summary>
     public long? HeapLimitBytes { get; init; }
+
+    /// <summary>The CSI plugins that can mount cluster volumes on the host. Not reported by nodes before release 0.11.0.</summary>
+    [JsonPropertyName("CSIInfo")] public IReadOnlyList<NodeCsiInfo> CsiInfo { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>An operating system and CPU architecture, which a node has or a task's placement requires.</summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Engine;
+
 namespace Orchestrator.Shared.Model;
 
 /// <summary>Body of <c>PUT /orch/stacks/{name}</c>: the whole stack, applied in one log entry or refused with every problem.</summary>
@@ -14,6 +16,8 @@ public sealed record StackSpec
     /// <summary>A secret without data must already exist. Services refer to secrets by name.</summary>
     public IReadOnlyList<SecretSpec> Secrets { get; init => field = value ?? []; } = [];
     public IReadOnlyList<ConfigSpec> Configs { get; init => field = value ?? []; } = [];
+    /// <summary>Created if they do not exist. They outlive the stack, like all volumes.</summary>
+    public IReadOnlyList<VolumeCreateRequest> ClusterVolumes { get; init => field = value ?? []; } = [];
     public IReadOnlyList<ServiceSpec> Services { get; init => field = value ?? []; } = [];
     /// <summary>Removes services, secrets and configs of the stack that the file no longer has.</summary>
     public bool Prune { get; init; }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
@@ -83,6 +84,9 @@ public sealed record ServiceTask
 
     /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null instead of an empty list.</summary>
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
+
+    /// <summary>The volumes of its mounts of type <c>cluster</c>, in their order, once it has a node; null instead of an empty list.</summary>
+    public IReadOnlyList<VolumeAttachment>? Volumes { get; init; }
 }
 
 /// <summary>

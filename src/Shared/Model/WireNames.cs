@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Shared.Model.Csi;
 
 namespace Orchestrator.Shared.Model;
 
@@ -14,6 +15,12 @@ public static class WireNames
     public static string ToWireName(this HealthStatus status) => SnakeCase(status.ToString());
 
     public static string ToWireName(this LocalNodeState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this VolumeScope scope) => scope == VolumeScope.OneNode ? "single" : "multi";
+
+    public static string ToWireName(this VolumeSharing sharing) => sharing.ToString().ToLowerInvariant();
+
+    public static string ToWireName(this VolumeAvailability availability) => SnakeCase(availability.ToString());
 
     private static string SnakeCase(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 }

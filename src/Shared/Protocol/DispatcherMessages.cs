@@ -96,6 +96,8 @@ public sealed record Assignments
     public RegistryTable? Registry { get; init; }
     /// <summary>All volumes in which the node has a role; null: unchanged. Releases before 0.11.0 do not read them.</summary>
     public IReadOnlyList<VolumeAssignment>? Volumes { get; init; }
+    /// <summary>Null: unchanged, or none in a complete message. Releases before 0.11.0 do not read them.</summary>
+    public ClusterVolumeTable? ClusterVolumes { get; init; }
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
 }
@@ -235,6 +237,7 @@ public sealed record TaskStatusReport
     public required NodeId NodeId { get; init; }
     public required string SessionId { get; init; }
     public IReadOnlyList<TaskStatusUpdate> Updates { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<UnpublishReport> Unpublished { get; init => field = value ?? []; } = [];
     public IReadOnlyList<VolumeReport> Volumes { get; init => field = value ?? []; } = [];
 }
 

@@ -1,5 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Network.Overlay;
 
@@ -29,6 +31,12 @@ internal sealed record AgentOptions
 
     /// <summary>The node's owned volumes, and the way to other nodes for their copies. Null: it has none (the simulation).</summary>
     public (VolumeAgent Agent, VolumePeerConnect Connect)? Volumes { get; init; }
+
+    /// <summary>Lists the CSI plugins that this host has now. Null: those of the description (the simulation).</summary>
+    public Func<Task<IReadOnlyList<NodeCsiInfo>>>? CsiPlugins { get; init; }
+
+    /// <summary>Null: the host mounts no cluster volumes (the simulation).</summary>
+    public ClusterVolumeAgent? ClusterVolumes { get; init; }
 
     public string Address { get; init; } = "";
 

@@ -48,6 +48,7 @@ internal static class AssignmentBacklog
         Networks = later.Networks ?? earlier.Networks,
         Volumes = later.Complete ? later.Volumes : later.Volumes ?? earlier.Volumes,
         Overlay = later.Overlay ?? earlier.Overlay,
+        ClusterVolumes = later.ClusterVolumes ?? (later.Complete ? null : earlier.ClusterVolumes),
         Endpoints = later.Endpoints is null || earlier.Endpoints?.Version > later.Endpoints.Version ? earlier.Endpoints : later.Endpoints,
         NeedsConfirmation = earlier.Endpoints is null ? later.NeedsConfirmation
             : later.Endpoints is null ? earlier.NeedsConfirmation

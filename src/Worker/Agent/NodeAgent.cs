@@ -50,6 +50,8 @@ internal sealed class NodeAgent(
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var reporting = work.UntilDoneAsync("reporting tasks", () => reporter.RunAsync(ends.Token), ends.Token);
         var offering = work.UntilDoneAsync("watching the host's address ranges", () => describer.WatchAsync(ends.Token), ends.Token);
+        var unpublishing = options.ClusterVolumes is not { } csi ? Task.CompletedTask
+            : work.UntilDoneAsync("releasing cluster volumes", () => csi.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
         var attaching = attached is null ? Task.CompletedTask
             : work.UntilDoneAsync("attaching containers to the cluster's networks",
                 () => attached.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
@@ -67,7 +69,7 @@ internal sealed class NodeAgent(
         finally
         {
             ends.Cancel();
-            await Task.WhenAll([reporting, offering, attaching, owning, repairing, .. runners.Values.Select(r => r.Loop)])
+            await Task.WhenAll([reporting, offering, unpublishing, attaching, owning, repairing, .. runners.Values.Select(r => r.Loop)])
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             conditions.Clear();
         }
@@ -178,6 +180,7 @@ internal sealed class NodeAgent(
         if (options.Volumes?.Agent.Apply(options.Node, assignments) == true)
             heartbeats.SendNow();
         executor.UsePayloads(payloads);
+        options.ClusterVolumes?.Use(assignments);
         if (assignments.Complete)
         {
             foreach (var task in assignments.Tasks.Where(t => runners.ContainsKey(t.Task.Id) && !t.Task.Status.State.IsTerminal()))

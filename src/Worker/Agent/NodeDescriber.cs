@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -40,6 +42,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                     known = known with { UsedRanges = found };
                 if (options.VolumeDrivers is { } drivers)
                     SetVolumeDrivers(await drivers());
+                if (options.CsiPlugins is { } plugins)
+                    SetCsiPlugins(await plugins());
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
@@ -55,6 +59,12 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
         var next = NodeFacts.WithVolumeDrivers(known, drivers);
         if (!next.Engine.Plugins.SequenceEqual(known.Engine.Plugins))
             known = next;
+    }
+
+    private void SetCsiPlugins(IReadOnlyList<NodeCsiInfo> plugins)
+    {
+        if (!plugins.Select(ModelJson.Digest).SequenceEqual(known.CsiInfo.Select(ModelJson.Digest), StringComparer.Ordinal))
+            known = known with { CsiInfo = plugins };
     }
 
     private static bool Same(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>

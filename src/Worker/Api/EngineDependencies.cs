@@ -31,6 +31,9 @@ public sealed record EngineDependencies
     /// <summary>The images of the cluster's services, if this node is a manager: other nodes may ask it for them.</summary>
     public Func<IReadOnlyCollection<string>> ServiceImages { get; init; } = () => [];
 
+    /// <summary>The cluster's part of the routes for volumes; null: this engine is in no cluster.</summary>
+    public Func<IClusterVolumes?> ClusterVolumes { get; init; } = () => null;
+
     /// <summary>Further warnings for <c>info</c>.</summary>
     public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];
 

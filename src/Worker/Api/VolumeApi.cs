@@ -1,13 +1,16 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Api;
 
-/// <summary><c>/volumes</c>: this host's volumes.</summary>
+/// <summary><c>/volumes</c>: this host's volumes and, on a manager, the cluster volumes. The host's are looked up first.</summary>
 internal sealed class VolumeApi(EngineDependencies parts)
 {
+    private IClusterVolumes Cluster => parts.ClusterVolumes() ?? throw new ApiException(503, "cluster volumes need a manager of a swarm");
+
     internal void Map(ApiRouter router)
     {
         router.MapFault(Translate);
@@ -16,8 +19,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         router.Map("POST", "/volumes/prune", PruneAsync);
         router.Map("GET", "/volumes/{name}", InspectAsync);
         router.Map("DELETE", "/volumes/{name}", RemoveAsync);
-        router.Map("PUT", "/volumes/{name}",
-            r => throw new ApiException(501, "only cluster volumes can be changed, and orch does not support cluster volumes"));
+        router.Map("PUT", "/volumes/{name}", UpdateAsync);
     }
 
     internal static Volume Show(VolumeView view) => new()
@@ -49,26 +51,48 @@ internal sealed class VolumeApi(EngineDependencies parts)
             Dangling = filters.Boolean("dangling"), Names = filters["name"], Drivers = filters["driver"], Labels = filters["label"],
         };
         var (volumes, warnings) = await parts.Volumes.ListAllAsync(request.Stop);
-        await request.ReplyAsync(new VolumeListReply { Volumes = [.. volumes.Where(wanted.Fits).Select(Show)], Warnings = warnings });
+        var ofCluster = parts.ClusterVolumes() is { } cluster ? await cluster.ListAsync(filters, request.Stop) : [];
+        await request.ReplyAsync(
+            new VolumeListReply { Volumes = [.. volumes.Where(wanted.Fits).Select(Show), .. ofCluster], Warnings = warnings });
     }
 
     private async Task CreateAsync(ApiRequest request)
     {
         var wanted = await request.BodyAsync<VolumeCreateRequest>();
-        await request.ReplyAsync(Show(await parts.Volumes.CreateAsync(wanted, request.Stop)), 201);
+        if (wanted.ClusterVolumeSpec is null)
+            await request.ReplyAsync(Show(await parts.Volumes.CreateAsync(wanted, request.Stop)), 201);
+        else if (parts.Volumes.Find(wanted.Name) is null)
+            await request.ReplyAsync(await Cluster.CreateAsync(wanted, request), 201);
+        else
+            throw new ApiException(409, $"this host has a volume {wanted.Name} of its own: give the cluster volume another name");
+    }
+
+    private async Task UpdateAsync(ApiRequest request)
+    {
+        var name = request.Argument("name");
+        if (parts.Volumes.Find(name) is not null)
+            throw new ApiException(501, $"only cluster volumes can be changed, and {name} is a volume of this host");
+        await Cluster.UpdateAsync(name, request);
+        await request.ReplyAsync(200);
     }
 
     private async Task InspectAsync(ApiRequest request)
     {
         var name = request.Argument("name");
-        await request.ReplyAsync(Show(await parts.Volumes.FindAsync(name, request.Stop) ?? throw VolumeException.NotFound(name)));
+        var volume = await parts.Volumes.FindAsync(name, request.Stop) is { } own ? Show(own)
+            : parts.ClusterVolumes() is { } cluster ? await cluster.FindAsync(name, request.Stop)
+            : null;
+        await request.ReplyAsync(volume ?? throw VolumeException.NotFound(name));
     }
 
     private async Task RemoveAsync(ApiRequest request)
     {
         try
         {
-            await parts.Volumes.RemoveAsync(request.Argument("name"), request.Stop);
+            var name = request.Argument("name");
+            if (parts.Volumes.Find(name) is not null || parts.ClusterVolumes() is not { } cluster
+                || !await cluster.TryRemoveAsync(name, request))
+                await parts.Volumes.RemoveAsync(name, request.Stop);
         }
         catch (VolumeException e) when (e.Fault != VolumeFault.Conflict && request.Flag("force"))
         {

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Csi;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.ManagedPlugins;
@@ -26,6 +27,9 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     private const string NewVersion = ".new";
 
     private const string OldVersion = ".old";
+
+    private const string CsiNode = "docker.csinode/1.0";
+    private const string CsiControllerType = "docker.csicontroller/1.0";
 
     private readonly PluginPrograms programs = new(services, execRoot);
 
@@ -48,6 +52,23 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
             Root = new(FolderOf(plugin).RootFs, plugin.Config.PropagatedMount, FolderOf(plugin).Propagated),
         }
         : null;
+
+    /// <summary>The enabled plugins that speak CSI. They mount volumes in their <c>PropagatedMount</c>.</summary>
+    internal IEnumerable<CsiPlugin> ListCsiPlugins() =>
+        from plugin in plugins
+        let types = plugin.Config.Interface.Types
+        where plugin.Enabled && types.Any(IsCsi)
+        let socket = programs.SocketOf(plugin)
+        select new CsiPlugin(
+            plugin.Name, types.Contains(CsiNode) ? socket : null, types.Contains(CsiControllerType) ? socket : null,
+            plugin.Config.PropagatedMount, FolderOf(plugin).Propagated);
+
+    /// <summary>The names of the enabled plugins that speak Docker's own protocols.</summary>
+    internal IEnumerable<string> ListHttpPlugins() => plugins
+        .Where(plugin => plugin.Enabled && plugin.Config.Interface.Types is var types && (types.Count == 0 || !types.All(IsCsi)))
+        .Select(plugin => plugin.Name);
+
+    private static bool IsCsi(string type) => type is CsiNode or CsiControllerType;
 
     /// <summary>Creates a plugin from an archive with its <c>config.json</c> and <c>rootfs</c>.</summary>
     internal Task CreateAsync(string name, Stream archive, CancellationToken stop) => AddAsync(

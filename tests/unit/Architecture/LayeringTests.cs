@@ -30,7 +30,7 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Worker.Plugins")]
     [InlineData("Orchestrator.Worker.Volumes", "Orchestrator.Worker.Plugins")]
     [InlineData("Orchestrator.Worker.Agent", "Orchestrator.Worker.Containers", "Orchestrator.Worker.Network", "Orchestrator.Worker.Images",
-        "Orchestrator.Worker.Events", "Orchestrator.Worker.Volumes", "Orchestrator.Worker.Shim")]
+        "Orchestrator.Worker.Events", "Orchestrator.Worker.Volumes", "Orchestrator.Worker.Shim", "Orchestrator.Worker.Csi")]
     public void A_worker_module_depends_only_on(string module, params string[] known) =>
         Knows(Worker, "Orchestrator.Worker", module, known);
 

@@ -101,7 +101,9 @@ internal static class MountFlag
             "tmpfs" when mount.Source is null => mount with { TmpfsOptions = tmpfs == new TmpfsOptions() ? null : tmpfs },
             "tmpfs" => throw Bad("a tmpfs has no source"),
             "volume" => mount with { VolumeOptions = ofVolume ? volume : null },
-            _ => throw Bad($"unsupported mount type '{mount.Type}': use type=bind, type=volume or type=tmpfs"),
+            "cluster" when bind == new BindOptions() && tmpfs == new TmpfsOptions() => mount,
+            "cluster" => throw Bad("cannot mix 'bind-*' or 'tmpfs-*' options with mount type 'cluster'"),
+            _ => throw Bad($"unsupported mount type '{mount.Type}': use type=bind, type=volume, type=tmpfs or type=cluster"),
         };
 
         static void Pair(Dictionary<string, string> into, string text)

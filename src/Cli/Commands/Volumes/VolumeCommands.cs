@@ -12,11 +12,9 @@ internal static class VolumeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "volume", "Manage volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
-        Update(shell), VolumeMoveCommand.Create(shell), VolumeAbandonCommand.Create(shell),
+        ClusterVolumeCommands.Update(shell), ClusterVolumeCommands.Release(shell),
+        VolumeMoveCommand.Create(shell), VolumeAbandonCommand.Create(shell),
         VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell));
-
-    private const string NoClusterVolumes =
-        "it is for cluster volumes, which need a CSI plugin, and orch has none: every host has volumes of its own";
 
     private static Listing<Volume> Listing() => new(
         [
@@ -27,28 +25,30 @@ internal static class VolumeCommands
             new("Labels", "LABELS", v => CellFormat.Labels(v.Labels)),
             new("Links", "LINKS", _ => "N/A"),
             new("Size", "SIZE", _ => "N/A"),
-            new("Availability", "AVAILABILITY", _ => "N/A"),
-            new("Group", "GROUP", _ => "N/A"),
-            new("Status", "STATUS", _ => "N/A"),
+            new("Availability", "AVAILABILITY", ClusterVolumeCommands.Availability),
+            new("Group", "GROUP", ClusterVolumeCommands.Group),
+            new("Status", "STATUS", ClusterVolumeCommands.Status),
         ],
         ["Driver", "Name"]);
 
     private static Command List(Shell shell)
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
-        var refused = new RefusedFlags(("--cluster!", NoClusterVolumes));
+        var cluster = Flags.Switch("--cluster", "Display only cluster volumes, and use cluster volume list formatting");
         var owned = Flags.Switch("--owned", "List the volumes that belong to slots, on all nodes (on a manager)");
         return new Command("ls", "List volumes").Also("list")
-            .WithAction(shell, [filter, format, quiet, owned, .. refused.All], async (call, stop) =>
+            .WithAction(shell, [filter, format, quiet, owned, cluster], async (call, stop) =>
         {
-            refused.Refuse(call);
             var filters = Flags.Filters(call.Get(filter));
             if (call.Get(owned))
                 return await OwnedVolumeList.RunAsync(call, filters, call.FormatOf(null, format, quiet, brief: "{{.Name}}"), stop);
             var reply = await call.Client.GetAsync<VolumeListReply>(
                 EngineClient.Query("/volumes", ("filters", EngineClient.Filters(filters))), stop);
-            Volume[] volumes = [.. reply.Volumes.OrderBy(v => v.Name, StringComparer.Ordinal)];
+            Volume[] volumes =
+                [.. reply.Volumes.Where(v => v.ClusterVolume is not null || !call.Get(cluster)).OrderBy(v => v.Name, StringComparer.Ordinal)];
             var chosen = call.FormatOf("volumesFormat", format, quiet, brief: "{{.Name}}");
+            if (call.Get(cluster) && chosen is null or "" or "table")
+                chosen = ClusterVolumeCommands.TableFormat;
             if (chosen is not (null or "" or "table") || !await OwnedVolumeList.TryWriteTableAsync(call, volumes, filters, stop))
                 await call.WriteAsync(Listing(), volumes, chosen);
             return 0;
@@ -60,18 +60,13 @@ internal static class VolumeCommands
         var driver = Flags.Text("--driver", "Specify volume driver name (default local)", "string", "-d");
         var label = Flags.List("--label", "Set metadata for a volume", "list");
         var option = Flags.List("--opt", "Set driver specific options (type, device and o, as in mount(8))", "map", "-o");
-        var refused = new RefusedFlags([.. new[]
-        {
-            "--availability", "--group", "--limit-bytes", "--required-bytes", "--scope", "--secret", "--sharing", "--topology-preferred",
-            "--topology-required", "--type",
-        }.Select(flag => (flag, NoClusterVolumes))]);
+        var cluster = new ClusterVolumeFlags();
         var old = Flags.Text("--name", "Specify volume name");
         old.Hidden = true;
         var name = new Argument<string?>("VOLUME") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("create", "Create a volume")
-            .WithAction(shell, [driver, label, option, .. refused.All, old, name], async (call, stop) =>
+            .WithAction(shell, [driver, label, option, .. cluster.All, old, name], async (call, stop) =>
         {
-            refused.Refuse(call);
             if (call.Get(old) is { Length: > 0 } && call.Get(name) is { Length: > 0 })
                 throw new CommandException("conflicting options: cannot specify a volume-name through both --name and as a positional arg");
             var request = new VolumeCreateRequest
@@ -80,21 +75,12 @@ internal static class VolumeCommands
                 Driver = call.Get(driver) ?? "local",
                 DriverOpts = FlagValues.Pairs(new Dictionary<string, string>(), call.Get(option)),
                 Labels = FlagValues.Pairs(new Dictionary<string, string>(), call.Get(label)),
+                ClusterVolumeSpec = cluster.Read(call),
             };
             var made = await call.Client.SendAsync<VolumeCreateRequest, Volume>(HttpMethod.Post, "/volumes/create", request, stop);
             await call.Shell.Out.WriteLineAsync(made.Name);
-            return 0;
-        });
-    }
-
-    /// <summary>The daemon's response says why no volume can be changed.</summary>
-    private static Command Update(Shell shell)
-    {
-        var availability = Flags.Text("--availability", "Cluster Volume availability (active, pause, drain)");
-        var name = Flags.One("VOLUME");
-        return new Command("update", "Update a volume (cluster volumes only)").WithAction(shell, [availability, name], async (call, stop) =>
-        {
-            await call.Client.SendAsync(HttpMethod.Put, $"/volumes/{EngineClient.Name(call.Get(name))}", stop);
+            if (made.ClusterVolume?.Error is { } error)
+                await call.WarnAsync([$"WARNING: {error}. The leader tries again until the volume is removed."]);
             return 0;
         });
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
@@ -149,7 +150,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
 
     private ComposeNode Mount(Mount mount)
     {
-        var source = mount.Type == "volume" && !string.IsNullOrEmpty(mount.Source) ? file.Volume(mount) : mount.Source;
+        var isNamed = mount is { Type: "volume" or ClusterMounts.Type, Source.Length: > 0 } && ClusterMounts.GroupOf(mount.Source) is null;
+        var source = isNamed ? file.Volume(mount) : mount.Source;
         var (bind, volume, memory) = (mount.BindOptions, mount.VolumeOptions, mount.TmpfsOptions);
         var isPlain = mount.Type == "volume" && source is not null && volume is not { NoCopy: true } and not { Subpath.Length: > 0 }
             && mount.Consistency is null

@@ -1,4 +1,6 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 
@@ -34,6 +36,7 @@ internal static class StackConversion
             })],
             Services = [.. file.Services.OrderBy(s => s.Name, StringComparer.Ordinal)
                 .Select(s => Service(s, stack, networks, volumes, payloads))],
+            ClusterVolumes = [.. ClusterVolumes(file, stack, payloads)],
             Prune = prune,
         };
     }
@@ -140,9 +143,31 @@ internal static class StackConversion
 
     /// <summary>A secret that the file does not declare keeps its key. That is reported, and the spec is only checked.</summary>
     private static Mount Mount(Mount mount, string stack, Dictionary<string, ComposeVolume> volumes, PayloadNames payloads) =>
-        mount.Type == "volume" && volumes.TryGetValue(mount.Source ?? "", out var volume)
+        mount.Type is "volume" or ClusterMounts.Type && volumes.TryGetValue(mount.Source ?? "", out var volume)
             ? VolumeConversion.Convert(mount, volume, stack, key => payloads.Secrets.GetValueOrDefault(key, key))
             : mount;
+
+    /// <summary>The stack's own volumes that a mount of type <c>cluster</c> names, or whose group it names.</summary>
+    private static IEnumerable<VolumeCreateRequest> ClusterVolumes(ComposeFile file, string stack, PayloadNames payloads)
+    {
+        var sources = file.Services.SelectMany(s => s.Container.Mounts).Where(m => m.Type == ClusterMounts.Type).Select(m => m.Source)
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var volume in file.Volumes.Where(v => !v.External).OrderBy(v => v.Key, StringComparer.Ordinal))
+        {
+            var spec = volume.ClusterSpec ?? new();
+            if (!sources.Contains(volume.Key) && (volume.ClusterSpec is null || !sources.Contains(ClusterMounts.GroupPrefix + spec.Group)))
+                continue;
+            yield return new()
+            {
+                Name = volume.Name ?? $"{stack}_{volume.Key}", Driver = volume.Driver ?? "", DriverOpts = volume.DriverOpts,
+                Labels = Labelled(volume.Labels, stack),
+                ClusterVolumeSpec = spec with
+                {
+                    Secrets = [.. spec.Secrets.Select(s => s with { Secret = payloads.Secrets.GetValueOrDefault(s.Secret, s.Secret) })],
+                },
+            };
+        }
+    }
 
     internal static SortedDictionary<string, string> Labelled(
         IReadOnlyDictionary<string, string> labels, string stack, params ReadOnlySpan<(string Key, string Value)> more)

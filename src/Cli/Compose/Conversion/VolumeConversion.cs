@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Conversion;
@@ -16,7 +17,7 @@ internal static class VolumeConversion
         var labels = volume.External ? new(StringComparer.Ordinal) : StackConversion.Labelled(volume.Labels, stack);
         foreach (var (label, setting) in volume.Settings)
             labels[label] = VolumeLabels.NamesSecret(label) ? secretName(setting.Text) : setting.Text;
-        return labels.Count == 0 ? named : named with
+        return labels.Count == 0 || mount.Type == ClusterMounts.Type ? named : named with
         {
             VolumeOptions = (named.VolumeOptions ?? new()) with
             {

@@ -23,6 +23,7 @@ internal static class VolumeParser
             Driver = body.Text("driver"),
             DriverOpts = body.Labels("driver_opts"),
             Labels = body.Labels("labels"),
+            ClusterSpec = body.Map(ClusterSpecParser.Key) is { } spec ? ClusterSpecParser.Read(spec) : null,
         };
         body.Close();
         if (volume.Driver is not (null or "" or "local"))

@@ -180,6 +180,7 @@ internal sealed class LocalManager(
             Renew = renew,
             StoredManagers = () => managers.Known,
             Release = Release.Version,
+            Csi = parts.Worker.CsiController,
             Logs = parts.Logs,
             Time = parts.Time,
         };

@@ -30,6 +30,7 @@ internal static class AuditPlan
         Service s => ("service", Action(change), s.Id.Value, s.Spec.Name),
         Node n => ("node", Action(change), n.Id.Value, n.Description?.Hostname ?? ""),
         Network n => ("network", Action(change), n.Id.Value, n.Name),
+        StoredClusterVolume v => ("volume", v.PendingDelete ? "remove" : Action(change), v.Id, v.Name),
         StoredPayload p => (p.Noun, Action(change), p.Id, p.Content.Name),
         RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
         VolumeAction v => ("volume", v.Action, v.Name, v.Name),

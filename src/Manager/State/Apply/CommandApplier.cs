@@ -146,6 +146,15 @@ internal static class CommandApplier
             case RestoreVolume restore: VolumeRequestSteps.Restore(draft, restore); break;
             case EditVolumes edit: VolumeSteps.Edit(draft, edit); break;
             case ReportVolumes report: VolumeSteps.Report(draft, report); break;
+            case CreateClusterVolume create: ClusterVolumeSteps.Create(draft, create.Id, create.Request); break;
+            case UpdateClusterVolume update: ClusterVolumeSteps.Update(draft, update); break;
+            case RemoveClusterVolume remove: ClusterVolumeSteps.Remove(draft, remove); break;
+            case ReleaseClusterVolume release: ClusterVolumeSteps.Release(draft, release); break;
+            case RecordClusterVolume record: PublicationSteps.Record(draft, record); break;
+            case DeleteClusterVolume delete: PublicationSteps.Delete(draft, delete); break;
+            case HoldClusterVolume hold: PublicationSteps.Hold(draft, hold); break;
+            case BeginPublication begin: PublicationSteps.Begin(draft, begin); break;
+            case AdvancePublication advance: PublicationSteps.Advance(draft, advance); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;

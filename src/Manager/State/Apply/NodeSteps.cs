@@ -75,6 +75,7 @@ internal static class NodeSteps
             {
                 TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
+                CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
             };
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
             draft.Record(node with

@@ -75,6 +75,12 @@ internal static class PayloadSteps
             return;
         }
 
+        if (ClusterVolumeSteps.UsersOf(draft, stored) is [var volume, ..])
+        {
+            draft.Refuse(RefusalKind.Invalid, $"secret '{stored.Content.Name}' is in use by cluster volume {volume}");
+            return;
+        }
+
         foreach (var version in IdsWithRetired(draft, stored))
             draft.Remove(StoredKinds.RetiredPayloads, version);
         draft.Remove(stored);

@@ -43,7 +43,7 @@ internal static class StackPayloads
         [
             .. draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)
                 .Where(p => StackSteps.InStack(p.Content.Labels, stack) && !kept.Contains((p.Noun, p.Content.Name))
-                    && PayloadSteps.Users(draft, p).Count == 0),
+                    && PayloadSteps.Users(draft, p).Count == 0 && ClusterVolumeSteps.UsersOf(draft, p).Count == 0),
         ];
         foreach (var payload in gone)
         {

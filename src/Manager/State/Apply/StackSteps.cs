@@ -11,7 +11,8 @@ internal static class StackSteps
     {
         var spec = command.Spec;
         if (command.NetworkIds.Count != spec.Networks.Count || command.ServiceIds.Count != spec.Services.Count
-            || command.SecretIds.Count != spec.Secrets.Count || command.ConfigIds.Count != spec.Configs.Count)
+            || command.SecretIds.Count != spec.Secrets.Count || command.ConfigIds.Count != spec.Configs.Count
+            || command.ClusterVolumeIds.Count != spec.ClusterVolumes.Count)
         {
             draft.Refuse(RefusalKind.Invalid, "a stack needs one id for each network, secret, config and service");
             return null;
@@ -24,6 +25,8 @@ internal static class StackSteps
             changes.Add(StackPayloads.Put(draft, command.Name, new Secret { Id = command.SecretIds[i], Spec = spec.Secrets[i] }));
         for (var i = 0; i < spec.Configs.Count; i++)
             changes.Add(StackPayloads.Put(draft, command.Name, new Config { Id = command.ConfigIds[i], Spec = spec.Configs[i] }));
+        foreach (var (volume, id) in spec.ClusterVolumes.Zip(command.ClusterVolumeIds))
+            changes.Add(ClusterVolumeSteps.Deploy(draft, command.Name, id, volume));
         if (spec.Prune)
             changes.AddRange(Prune(draft, command.Name, spec.Services.Select(s => s.Name)));
 

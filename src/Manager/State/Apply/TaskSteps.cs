@@ -77,11 +77,12 @@ internal static class TaskSteps
         foreach (var plan in command.Tasks)
         {
             if (draft.FindTask(plan.Id) is { } task && task.Status.State == TaskState.Pending
-                && draft.Nodes.TryGetValue(plan.NodeId, out var node))
+                && draft.Nodes.TryGetValue(plan.NodeId, out var node) && PublicationSteps.MayAttach(draft, plan))
             {
                 draft.Put(task, task with
                 {
                     NodeId = node.Id,
+                    Volumes = PublicationSteps.Attach(task, plan),
                     Status = new() { Timestamp = draft.At, State = TaskState.Assigned, Message = "scheduler assigned task to node" },
                 });
             }

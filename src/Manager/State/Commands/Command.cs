@@ -38,6 +38,15 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RestoreVolume), "volume-restore")]
 [JsonDerivedType(typeof(EditVolumes), "volumes-edit")]
 [JsonDerivedType(typeof(ReportVolumes), "volumes-report")]
+[JsonDerivedType(typeof(CreateClusterVolume), "csi-create")]
+[JsonDerivedType(typeof(UpdateClusterVolume), "csi-update")]
+[JsonDerivedType(typeof(RemoveClusterVolume), "csi-remove")]
+[JsonDerivedType(typeof(ReleaseClusterVolume), "csi-release")]
+[JsonDerivedType(typeof(RecordClusterVolume), "csi-record")]
+[JsonDerivedType(typeof(DeleteClusterVolume), "csi-delete")]
+[JsonDerivedType(typeof(HoldClusterVolume), "csi-hold")]
+[JsonDerivedType(typeof(BeginPublication), "csi-begin")]
+[JsonDerivedType(typeof(AdvancePublication), "csi-advance")]
 [JsonDerivedType(typeof(AddPart), "part-add")]
 [JsonDerivedType(typeof(ApplyParts), "parts-apply")]
 [JsonDerivedType(typeof(DiscardParts), "parts-discard")]
@@ -174,6 +183,7 @@ internal sealed record DeployStack(
     public IReadOnlyList<ServiceId> ServiceIds { get; init => field = value ?? []; } = ServiceIds ?? [];
     public IReadOnlyList<string> SecretIds { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> ConfigIds { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<string> ClusterVolumeIds { get; init => field = value ?? []; } = [];
 
     /// <summary>Registry credentials, by the name of the service whose image needs them.</summary>
     public IReadOnlyDictionary<string, RegistryAuth> Registries { get; init => field = value ?? NoRegistries; } = NoRegistries;

@@ -67,7 +67,11 @@ internal sealed record PlaceTasks(IReadOnlyList<TaskPlacement> Tasks) : Command
 }
 
 /// <summary>The node that the scheduler chose for one task, as an item of <c>PlaceTasks</c>.</summary>
-internal sealed record TaskPlacement(TaskId Id, NodeId NodeId);
+internal sealed record TaskPlacement(TaskId Id, NodeId NodeId)
+{
+    /// <summary>The id of a volume for each of the task's mounts of type <c>cluster</c>; null if it has none.</summary>
+    public IReadOnlyList<string>? ClusterVolumeIds { get; init; }
+}
 
 /// <summary>Records why tasks wait.</summary>
 internal sealed record ExplainTasks(IReadOnlyList<TaskExplanation> Tasks) : Command

@@ -2,6 +2,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
@@ -39,6 +40,7 @@ internal static class Preflight
                 [.. VolumeSettingChecks.CheckRemoval(state, remove.Id), .. SwarmBackupChecks.CheckRemoval(state, remove.Id)],
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
+            CreateClusterVolume create => ClusterVolume(state, create.Request),
             DeployStack deploy => Stack(state, deploy),
             RestoreService or RestoreStack => ClusterCapabilities.History.Check(state.NodeIndex.Outdated.Values),
             ReplacePayload replace =>
@@ -79,6 +81,9 @@ internal static class Preflight
         return [.. NetworkValidation.Check(spec), .. HostRanges.Refuse(state, spec),
             .. settings.Where(s => s.IsUsed).SelectMany(s => s.Capability.Check(state.NodeIndex.Outdated.Values, s.Where))];
     }
+
+    private static IReadOnlyList<Problem> ClusterVolume(ClusterState state, VolumeCreateRequest volume) =>
+        [.. ClusterCapabilities.ClusterVolumes.Check(state.NodeIndex.Outdated.Values), .. ClusterVolumeValidation.Check(volume)];
 
     /// <summary>An older manager could not read the entry, and would remember another outcome for it.</summary>
     private static IReadOnlyList<Problem> Registry(ClusterState state, IReadOnlyList<Problem> others) =>
@@ -121,6 +126,9 @@ internal static class Preflight
         }
 
         var volumes = new VolumeSettingChecks(state, deploy.Spec, deploy.Name);
+        foreach (var volume in deploy.Spec.ClusterVolumes)
+            problems.AddRange(ClusterVolume(state, volume).Select(p => p with { Where = $"volumes.{volume.Name}.{p.Where}".TrimEnd('.') }));
+
         foreach (var service in deploy.Spec.Services)
         {
             problems.AddRange(Service(state, service, state.ServiceIndex.Named(service.Name), volumes)

@@ -49,6 +49,13 @@ internal static class StoredKinds
         ToRecord = s => new() { Secret = s }, FromRecord = record => record.Secret, Part = StateParts.Secrets, IsWatched = true,
     };
 
+    internal static readonly StoredKind<string, StoredClusterVolume> ClusterVolumes = new()
+    {
+        Key = v => v.Id, Get = state => state.ClusterVolumes, Set = (state, table) => state with { ClusterVolumes = table },
+        ToRecord = v => new() { ClusterVolume = v }, FromRecord = record => record.ClusterVolume,
+        Part = StateParts.Work | StateParts.ClusterVolumes, IsWatched = true,
+    };
+
     internal static readonly StoredKind<string, Config> Configs = new()
     {
         Key = c => c.Id, Get = state => state.Configs, Set = (state, table) => state with { Configs = table },
@@ -101,6 +108,6 @@ internal static class StoredKinds
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
-        RetiredPayloads, ServiceHistories, StackHistories, Volumes,
+        RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes,
     ];
 }

@@ -23,6 +23,9 @@ public sealed record TaskTable
     internal BTreeMap<NodeId, NodeTasks> ByNode { get; private init; } = BTreeMap<NodeId, NodeTasks>.Empty;
     internal BTreeMap<NetworkId, NetworkTasks> ByNetwork { get; private init; } = BTreeMap<NetworkId, NetworkTasks>.Empty;
 
+    /// <summary>The tasks that occupy a node, under each of their cluster volumes.</summary>
+    internal BTreeMap<VolumeUserKey, ServiceTask> ByVolume { get; private init; } = BTreeMap<VolumeUserKey, ServiceTask>.Empty;
+
     /// <summary>The number of tasks in each observed state, by the number of the <see cref="TaskState"/>.</summary>
     internal BTreeMap<int, int> ByState { get; private init; } = BTreeMap<int, int>.Empty;
 
@@ -66,6 +69,9 @@ public sealed record TaskTable
 
     internal IEnumerable<ServiceTask> WithHostPortsOn(NodeId node) => Counted(IndexFor(node).WithHostPorts.Values);
 
+    internal IEnumerable<ServiceTask> UsersOf(string clusterVolume) => Counted(
+        ByVolume.From(new(clusterVolume, new(""))).TakeWhile(entry => entry.Key.Volume == clusterVolume).Select(entry => entry.Value));
+
     internal ServiceTasks IndexFor(ServiceId service) => ByService.GetValueOrDefault(service) ?? ServiceTasks.Empty;
 
     internal NodeTasks IndexFor(NodeId node) => ByNode.GetValueOrDefault(node) ?? NodeTasks.Empty;
@@ -81,7 +87,7 @@ public sealed record TaskTable
     internal TaskTable Edit(IEnumerable<KeyValuePair<TaskId, ServiceTask?>> edits)
     {
         var batch = new EditBatch();
-        var (byId, byService, byNode, byNetwork, byState) = (ById, ByService, ByNode, ByNetwork, ByState);
+        var (byId, byService, byNode, byNetwork, byVolume, byState) = (ById, ByService, ByNode, ByNetwork, ByVolume, ByState);
         foreach (var (id, after) in edits)
         {
             var before = byId.GetValueOrDefault(id);
@@ -99,13 +105,15 @@ public sealed record TaskTable
 
             if (!ReferenceEquals(before?.NetworksAttachments, after?.NetworksAttachments) || before?.IsGone != after?.IsGone)
                 byNetwork = Attach(Attach(byNetwork, before, -1, batch), after, 1, batch);
+            for (var i = 0; i < task.Volumes?.Count; i++)
+                byVolume = byVolume.SetOrRemove(new(task.Volumes[i].Id, id), after is { OccupiesNode: true } ? after : null, batch);
             byState = before is null ? byState : byState.AddCount((int)before.Status.State, -1, batch);
             byState = after is null ? byState : byState.AddCount((int)after.Status.State, 1, batch);
         }
 
         return byId == ById
             ? this
-            : this with { ById = byId, ByService = byService, ByNode = byNode, ByNetwork = byNetwork, ByState = byState };
+            : this with { ById = byId, ByService = byService, ByNode = byNode, ByNetwork = byNetwork, ByVolume = byVolume, ByState = byState };
     }
 
     private static bool HasNode([NotNullWhen(true)] ServiceTask? task) => task?.NodeId.Value is { Length: > 0 };

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Http.Json;
@@ -97,8 +98,8 @@ internal sealed class MemberRules
         [typeof(NetworkCreateRequest)] = "-ConfigFrom",
         [typeof(Ipam)] = "* Options=null",
         [typeof(NetworkPruneReply)] = "NetworksDeleted=null",
-        [typeof(Volume)] = "* -UsageData",
-        [typeof(VolumeCreateRequest)] = "-ClusterVolumeSpec",
+        [typeof(Volume)] = "* -UsageData -ClusterVolume",
+        [typeof(VolumeAccessMode)] = "-Secrets -AccessibilityRequirements -CapacityRange -Availability",
         [typeof(VolumeListReply)] = "*",
         [typeof(VolumePruneReply)] = "*",
 

@@ -10,10 +10,13 @@ namespace Orchestrator.Shared.Http.Json;
 /// </summary>
 public static class UnknownMembers
 {
+    /// <summary>The Engine API's description of a cluster volume shows these members one level too deep.</summary>
+    private const string BesideAccessMode = "put it beside AccessMode, not into it, as Docker's own clients do";
+
     /// <summary>The alternatives to suggest, for members that people use.</summary>
     private static readonly Dictionary<string, string> Reasons = new(StringComparer.OrdinalIgnoreCase)
     {
-        ["ClusterVolumeSpec"] = "orch has no cluster volumes, which need a CSI plugin: every host has volumes of its own",
+        ["AccessibilityRequirements"] = BesideAccessMode, ["Availability"] = BesideAccessMode, ["CapacityRange"] = BesideAccessMode,
         ["DeviceRequests"] = "orch has no GPU support: give the device files in Devices (docker run --device)",
     };
 

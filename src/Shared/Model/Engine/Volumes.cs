@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Csi;
+
 namespace Orchestrator.Shared.Model.Engine;
 
 /// <summary>A volume of a host.</summary>
@@ -12,6 +14,8 @@ public sealed record Volume
     public string Scope { get => field ?? "local"; init; } = "local";
     /// <summary>Only in <c>system df</c>.</summary>
     public VolumeUsage? UsageData { get; init; }
+    /// <summary>Only for a volume of a CSI plugin.</summary>
+    public ClusterVolume? ClusterVolume { get; init; }
 }
 
 /// <summary>A volume's <c>UsageData</c>, as <c>GET /system/df</c> reports it.</summary>
@@ -28,6 +32,8 @@ public sealed record VolumeCreateRequest
     /// <summary>For the local driver: <c>type</c>, <c>device</c> and <c>o</c>, as in mount(8), and <c>size</c>.</summary>
     public IReadOnlyDictionary<string, string> DriverOpts { get; init => field = value ?? Empty.Map; } = Empty.Map;
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
+    /// <summary>Makes it a cluster volume, whose driver is a CSI plugin.</summary>
+    public ClusterVolumeSpec? ClusterVolumeSpec { get; init; }
 }
 
 /// <summary>Response of <c>GET /volumes</c>.</summary>

@@ -195,6 +195,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(IReadOnlyList<PluginPrivilege>))]
 [JsonSerializable(typeof(Volume))]
 [JsonSerializable(typeof(VolumeCreateRequest))]
+[JsonSerializable(typeof(Csi.VolumeUpdateRequest))]
 [JsonSerializable(typeof(VolumeListReply))]
 [JsonSerializable(typeof(VolumePruneReply))]
 [JsonSerializable(typeof(VolumeOverview))]

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Rules;
@@ -231,6 +232,18 @@ public static class ClusterCapabilities
 
     /// <summary>An older node uses any login of a service for all tasks of that service, whatever their registry.</summary>
     public static ClusterCapability LoginsPerRegistry { get; } = Add(new("a login for one registry", Release11, OneNode));
+
+    /// <summary>An older node reports no CSI plugin, and so gets no task with such a volume.</summary>
+    public static ClusterCapability ClusterVolumes { get; } = Add(new("a cluster volume", Release11, Managers)
+    {
+        IsUsedBy = spec => ClusterMounts.AreIn(spec.TaskTemplate),
+        StoredMembers =
+        [
+            "(kind=csi-create)", "(kind=csi-update)", "(kind=csi-remove)", "(kind=csi-release)", "(kind=csi-record)", "(kind=csi-delete)",
+            "(kind=csi-hold)", "(kind=csi-begin)", "(kind=csi-advance)", "snapshot.ClusterVolume", "Description.CSIInfo", "Task.Volumes",
+            "ClusterVolumes", "ClusterVolumeIds",
+        ],
+    });
 
     public static ClusterCapability TunnelProbes { get; } = Add(new("a response to tunnel probes", Release11, OneNode));
 

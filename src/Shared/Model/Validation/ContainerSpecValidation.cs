@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
@@ -118,8 +119,11 @@ internal static class ContainerSpecValidation
             case "volume":
                 VolumeMountValidation.Check(found, mount, where);
                 break;
+            case ClusterMounts.Type:
+                ClusterVolumeValidation.CheckMount(found, mount, where);
+                break;
             default:
-                found.Add(where, $"mount type '{mount.Type}' is not supported: use bind, volume or tmpfs");
+                found.Add(where, $"mount type '{mount.Type}' is not supported: use bind, volume, tmpfs or cluster");
                 break;
         }
     }

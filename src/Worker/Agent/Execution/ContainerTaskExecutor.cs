@@ -6,9 +6,11 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Containers.Payloads;
+using Orchestrator.Worker.Csi;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent.Execution;
@@ -34,6 +36,7 @@ internal sealed class ContainerTaskExecutor(
     private volatile NodePayloads payloads = NodePayloads.None;
 
     internal required string NodeHostname { get; init; }
+    internal CsiMounts? ClusterVolumes { get; init; }
 
     public void UsePayloads(NodePayloads now)
     {
@@ -118,7 +121,7 @@ internal sealed class ContainerTaskExecutor(
         var name = TaskContainerPlan.NameOf(task.Task);
         if (containers.TryFind(name) is not null)
             return;
-        var request = TaskContainerPlan.Build(task, NodeHostname);
+        var request = ClusterMountPlan.Resolve(TaskContainerPlan.Build(task, NodeHostname), task.Task, ClusterVolumes?.All);
         var files = await FilesAsync(task, stop);
         try
         {

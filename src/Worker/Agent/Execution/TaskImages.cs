@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Agent.Execution;
 /// <summary>A pull backoff: a task waits because its image could not be downloaded a short time ago.</summary>
 /// <param name="Reason">The message that <c>service ps</c> shows.</param>
 /// <param name="Until">The time of the next attempt.</param>
-internal sealed record ImageWait(string Reason, DateTimeOffset Until);
+internal sealed record ImageWait(string Reason, DateTimeOffset? Until);
 
 /// <summary>Downloads the images of tasks.</summary>
 internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger log)

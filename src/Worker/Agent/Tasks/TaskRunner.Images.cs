@@ -33,25 +33,54 @@ internal sealed partial class TaskRunner
     }
 
     /// <summary>Returns whether this host has the image; if not, the task was rejected or has to stop.</summary>
-    private async Task<bool> FetchImageAsync(CancellationToken stop)
+    private Task<bool> FetchImageAsync(CancellationToken stop) =>
+        WaitForAsync((notify, ends) => services.Executor.FetchImageAsync(assignment, notify, ends), stop);
+
+    /// <summary>
+    /// Mounts the task's cluster volumes and creates its container; false if the task has failed or has to stop. This is not part of its
+    /// preparation, because the task that it replaces keeps the volumes until this one is prepared.
+    /// </summary>
+    private async Task<bool> CreateOnClusterVolumesAsync(CancellationToken stop)
     {
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var fetching = services.Executor.FetchImageAsync(assignment, NotifyAsync, ends.Token);
         try
         {
-            while (!fetching.IsCompleted)
+            if (!await WaitForAsync(MountAsync, stop) || !await FetchImageAsync(stop))
+                return false;
+            await AttemptAsync(() => services.Executor.PrepareAsync(assignment, stop), stop);
+            return !status.State.IsTerminal();
+        }
+        finally
+        {
+            services.Executor.EndClaim(assignment);
+        }
+
+        async Task MountAsync(Func<ImageWait?, ValueTask> notify, CancellationToken ends)
+        {
+            var volumes = services.Options.ClusterVolumes ?? throw new TaskFailedException("this node cannot mount cluster volumes");
+            await volumes.MountAsync(assignment.Task, reason => notify(reason is null ? null : new(reason, null)), ends);
+        }
+    }
+
+    /// <summary>Runs a long step, and reports why it waits. Returns false if the task has failed or has to stop.</summary>
+    private async Task<bool> WaitForAsync(Func<Func<ImageWait?, ValueTask>, CancellationToken, Task> step, CancellationToken stop)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var running = step(NotifyAsync, ends.Token);
+        try
+        {
+            while (!running.IsCompleted)
             {
-                await Task.WhenAny(fetching, NextMessageAsync(ends.Token));
+                await Task.WhenAny(running, NextMessageAsync(ends.Token));
                 var reported = imageWait;
                 Drain();
                 if (desired >= TaskState.Shutdown)
                     return false;
                 if (imageWait != reported)
                     await ReportAsync(
-                        Status(TaskState.Preparing, "preparing") with { Err = imageWait?.Reason, NextAttempt = imageWait?.Until }, stop);
+                        status with { Timestamp = services.Time.GetUtcNow(), Err = imageWait?.Reason, NextAttempt = imageWait?.Until }, stop);
             }
 
-            await fetching;
+            await running;
             return true;
         }
         catch (TaskFailedException e)
@@ -62,7 +91,7 @@ internal sealed partial class TaskRunner
         finally
         {
             ends.Cancel();
-            await fetching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
 
         async ValueTask NotifyAsync(ImageWait? wait) =>
@@ -77,7 +106,8 @@ internal sealed partial class TaskRunner
                 return;
             await AttemptAsync(async () =>
             {
-                await services.Executor.PrepareAsync(assignment, stop);
+                if (assignment.Task.Volumes is null)
+                    await services.Executor.PrepareAsync(assignment, stop);
                 await ReportAsync(TaskState.Ready, "prepared", stop);
             }, stop);
         }

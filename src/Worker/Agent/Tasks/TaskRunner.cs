@@ -127,6 +127,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 await BeginStartingAsync(stop);
                 break;
             case TaskAction.Start:
+                if (assignment.Task.Volumes is not null && !await CreateOnClusterVolumesAsync(stop))
+                    break;
                 if (mismatch is { IsWrongPort: true }) // the last daemon has held it back, and only the table can tell whether to go on
                     await services.Targets.WaitForFirstTableAsync(stop);
                 await AttemptAsync(async () =>

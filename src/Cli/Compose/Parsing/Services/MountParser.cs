@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
@@ -99,7 +100,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         map.Close();
         if (type is null || map.IsRefused("source", "src", "target", "dst", "destination"))
             return null;
-        if (type is not ("bind" or "tmpfs" or "volume"))
+        if (type is not ("bind" or "tmpfs" or "volume" or ClusterMounts.Type))
             return Fail(map.At, $"{subject}: mounts of type {type} do not work");
         if (target is null || !target.StartsWith('/'))
             return Fail(map.At, $"{subject} needs a 'target', an absolute path of the container");
@@ -114,6 +115,9 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         {
             ("volume", null) => mount with { VolumeOptions = volume },
             ("volume", _) => Named(map.At, source, mount with { Source = source, VolumeOptions = volume }),
+            (ClusterMounts.Type, null) => Fail(map.At, $"{subject} needs a 'source', a volume or group:NAME"),
+            (ClusterMounts.Type, _) when ClusterMounts.GroupOf(source) is not null => mount with { Source = source },
+            (ClusterMounts.Type, _) => Named(map.At, source, mount with { Source = source }),
             ("tmpfs", null) => mount with { TmpfsOptions = tmpfs },
             ("tmpfs", _) => Fail(map.At, $"{subject}: a tmpfs has no 'source'"),
             (_, null) => Fail(map.At, $"{subject} needs a 'source', a path of the host"),

@@ -1,0 +1,144 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Csi;
+
+namespace Orchestrator.Worker.Agent.ClusterVolumes;
+
+/// <summary>
+/// The agent's part in cluster volumes. It mounts a volume when a task that the leader has admitted to it starts. It unmounts every volume
+/// that is no longer published on this node, and confirms that to the leader, which only then lets another node have it.
+/// </summary>
+/// <param name="hasStarted">Whether the task's container has been started, by this daemon or by an earlier one.</param>
+internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, bool> hasStarted, NodeConditions conditions, LoopServices loop)
+{
+    private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(250), Max = TimeSpan.FromSeconds(15) };
+
+    private readonly AsyncSignal changed = new();
+
+    /// <summary>Null until the leader has sent the volumes. Nothing is unmounted before that.</summary>
+    private volatile AssignedVolumes? assigned;
+
+    internal void Use(Assignments message)
+    {
+        if (message is { ClusterVolumes: null, Complete: false })
+            return;
+        assigned = new(message.SessionId, (message.ClusterVolumes?.Volumes ?? []).ToDictionary(one => one.Volume.Id, StringComparer.Ordinal));
+        changed.NotifyAll();
+    }
+
+    /// <summary>Completes when all of the task's volumes are mounted. It waits for the leader, and repeats calls that fail.</summary>
+    /// <param name="report">Receives the reason for which the task waits, and null when there is none.</param>
+    internal async Task MountAsync(ServiceTask task, Func<string?, ValueTask> report, CancellationToken stop)
+    {
+        foreach (var attached in hasStarted(task) ? [] : task.Volumes ?? [])
+        {
+            for (var attempt = 1; await TryMountAsync(await AdmittedAsync(task, attached.Id, report, stop), stop) is { } problem; attempt++)
+            {
+                await report(problem);
+                await Task.Delay(Retry.Delay(attempt, loop.Jitter()), loop.Time, stop);
+            }
+        }
+    }
+
+    /// <summary>Releases volumes until cancelled, each by itself, so that a plugin that hangs delays only its own.</summary>
+    internal async Task RunAsync(IDispatcher dispatcher, NodeId node, CancellationToken stop)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var releases = new Dictionary<(string Volume, ulong Publication), Task>();
+        try
+        {
+            while (true)
+            {
+                var next = changed.NextAsync(stop);
+                var due = DueReleases().ToHashSet();
+                foreach (var done in releases.Where(one => one.Value.IsCompleted && !due.Contains(one.Key)).Select(one => one.Key).ToList())
+                    releases.Remove(done);
+                foreach (var key in due.Where(key => releases.GetValueOrDefault(key) is not { IsCompleted: false }).ToList())
+                    releases[key] = ReleaseAsync(key.Volume, key.Publication, dispatcher, node, ends.Token);
+                await next;
+            }
+        }
+        finally
+        {
+            ends.Cancel();
+            await Task.WhenAll(releases.Values)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    private async Task<ClusterVolumeAssignment> AdmittedAsync(
+        ServiceTask task, string volume, Func<string?, ValueTask> report, CancellationToken stop)
+    {
+        while (true)
+        {
+            var seen = assigned;
+            var assignment = seen?.Volumes.GetValueOrDefault(volume);
+            if (assignment is not null && assignment.Admitted.Contains(task.Id))
+                return assignment;
+            await report(assignment?.WaitReason);
+            await changed.UntilAsync(() => assigned is var now && !ReferenceEquals(now, seen) ? now : null, stop);
+        }
+    }
+
+    /// <summary>Returns the reason why the volume is not mounted; null if it is.</summary>
+    private async Task<string?> TryMountAsync(ClusterVolumeAssignment assignment, CancellationToken stop)
+    {
+        try
+        {
+            await mounts.MountAsync(assignment, stop);
+            return null;
+        }
+        catch (CsiException failure)
+        {
+            return $"cluster volume {assignment.Volume.Name} cannot be mounted: {failure.Message}";
+        }
+        finally
+        {
+            changed.NotifyAll(); // the publication may have ended during the call
+        }
+    }
+
+    /// <summary>The publications that the leader asks this node to end, and those of mounts that the leader no longer knows.</summary>
+    private IEnumerable<(string Volume, ulong Publication)> DueReleases() => assigned is not { } now ? [] : mounts.All.Values
+        .Where(mount => now.Volumes.GetValueOrDefault(mount.Id) is not { Status.State: PublishState.Published } kept
+            || kept.Publication != mount.Publication)
+        .Select(mount => (mount.Id, mount.Publication))
+        .Concat(now.Volumes.Values.Where(one => one.Status?.State == PublishState.PendingNodeUnpublish)
+            .Select(one => (one.Volume.Id, one.Publication)));
+
+    private async Task ReleaseAsync(string volume, ulong publication, IDispatcher dispatcher, NodeId node, CancellationToken stop)
+    {
+        var work = new LoopWork("cluster volumes", loop.Time, loop.Log);
+        for (var attempt = 1; ; attempt++)
+        {
+            // Also a mount of an earlier publication: the confirmation says that nothing of the volume is left here.
+            var mount = mounts.All.GetValueOrDefault(volume) is { } found && found.Publication <= publication ? found : null;
+            string? error = null;
+            if (mount is not null)
+            {
+                await work.TryAsync($"unmounting {mount.Name}", () => mounts.UnmountAsync(mount, stop), stop, e => error = e.Message);
+                conditions.Set(
+                    ConditionTypes.VolumeStillMounted, mount.Name,
+                    error is null ? null : $"cluster volume {mount.Name} cannot be unmounted: {error}");
+            }
+
+            var isReported = await work.TryAsync($"reporting on volume {volume}", () => ReportAsync(error), stop);
+            if (error is null && isReported)
+                return;
+            await Task.Delay(Retry.Delay(attempt, loop.Jitter()), loop.Time, stop);
+        }
+
+        Task ReportAsync(string? error) => assigned is { } now
+            && now.Volumes.GetValueOrDefault(volume) is { Status.State: PublishState.PendingNodeUnpublish } asked
+            && asked.Publication == publication
+            ? dispatcher.ReportAsync(
+                new() { NodeId = node, SessionId = now.Session, Unpublished = [new() { VolumeId = volume, Publication = publication, Error = error }] },
+                stop)
+            : Task.CompletedTask;
+    }
+
+    /// <param name="Volumes">By their ids.</param>
+    private sealed record AssignedVolumes(string Session, Dictionary<string, ClusterVolumeAssignment> Volumes);
+}
