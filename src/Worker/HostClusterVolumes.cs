@@ -32,7 +32,8 @@ internal sealed class HostClusterVolumes : IDisposable
         Mounts.All.Values.FirstOrDefault(mount => ClusterMounts.IsSamePlugin(mount.Driver, plugin))?.Name;
 
     /// <summary>For a node that leaves its cluster, after its tasks.</summary>
-    internal Task UnmountAllAsync(CancellationToken stop) => Task.WhenAll(Mounts.All.Values.Select(mount => Mounts.UnmountAsync(mount, stop)));
+    internal Task UnmountAllAsync(CancellationToken stop) =>
+        Task.WhenAll(Mounts.All.Values.Select(mount => Mounts.UnmountAsync(mount, stop)));
 
     public void Dispose() => Plugins.Dispose();
 

@@ -44,7 +44,7 @@ internal static class ReferenceChecks
     {
         var made = ClusterState.Empty with
         {
-            Nodes = state.Nodes, Services = state.Services, Volumes = state.Volumes,
+            Nodes = state.Nodes, Services = state.Services, Volumes = state.Volumes, ClusterVolumes = state.ClusterVolumes,
             Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan()),
         };
         var (kept, fresh) = (state.Tasks, made.Tasks);
@@ -52,10 +52,12 @@ internal static class ReferenceChecks
         Compare("tasks by node", kept.ByNode, fresh.ByNode, (a, b) =>
             (a.Usage, a.LiveUsage) == (b.Usage, b.LiveUsage) && CompareMaps(a, b));
         Compare("tasks by network", kept.ByNetwork, fresh.ByNetwork, (a, b) => a.Count == b.Count && CompareMaps(a, b));
+        Compare("tasks by cluster volume", kept.ByVolume, fresh.ByVolume, (a, b) => a == b);
         Compare("tasks by state", kept.ByState, fresh.ByState, (a, b) => a == b);
         CompareMaps(state.NodeIndex, made.NodeIndex);
         CompareMaps(state.ServiceIndex, made.ServiceIndex);
         CompareMaps(state.VolumeIndex, made.VolumeIndex);
+        CompareMaps(state.ClusterVolumeIndex, made.ClusterVolumeIndex);
     }
 
     internal static string Describe(IEnumerable<Command> commands) =>

@@ -4,14 +4,13 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
 /// <summary>The cluster volumes below <c>/volumes</c>, and <c>POST /orch/cluster-volumes/{name}/release</c>.</summary>
 public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClusterVolumes
 {
-    /// <summary>A request waits this long for the plugin, so that its client gets the plugin's error. The leader goes on after it.</summary>
+    /// <summary>A request waits this long for the plugin, so that its client gets the plugin's error. The leader goes on.</summary>
     private static readonly TimeSpan PluginTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ClusterAccess access = new(node, time);
@@ -70,7 +69,8 @@ public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClus
         await access.ProposeAsync(new RemoveClusterVolume(volume.Id, request.Flag("force")) { At = access.Now }, request);
         var state = await WaitAsync(
             volume.Id, left => left is null || ClusterVolumeRules.DescribeProblem(access.State, left) is not null, request.Stop);
-        return state.ClusterVolumes.GetValueOrDefault(volume.Id) is { } kept && ClusterVolumeRules.DescribeProblem(state, kept) is { } problem
+        return state.ClusterVolumes.GetValueOrDefault(volume.Id) is { } kept
+            && ClusterVolumeRules.DescribeProblem(state, kept) is { } problem
             ? throw new ApiException(500, $"{problem}. Its removal goes on; with --force the cluster forgets it, and its data stays")
             : true;
     }
@@ -85,7 +85,10 @@ public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClus
             Info = volume.Info, PendingDelete = volume.PendingDelete, Error = ClusterVolumeRules.DescribeProblem(state, volume),
             PublishStatus =
             [
-                .. volume.Publications.Select(p => new VolumePublishStatus { NodeId = p.NodeId, State = p.State, PublishContext = p.Context! }),
+                .. volume.Publications.Select(p => new VolumePublishStatus
+                {
+                    NodeId = p.NodeId, State = p.State, PublishContext = p.Context!,
+                }),
             ],
         },
     };

@@ -22,7 +22,7 @@ internal sealed class ClusterVolumeLoop(Cluster cluster, ICsiController controll
         return (from volume in state.ClusterVolumes.Values
                 let problem = ClusterVolumeRules.DescribeProblem(state, volume)
                 where problem is not null
-                select ($"cluster volume {volume.Name}", problem)).Take(MaxProblems);
+                select ($"cluster volume {volume.Name}", problem!)).Take(MaxProblems);
     }
 
     internal async Task RunAsync(CancellationToken stop)

@@ -45,8 +45,9 @@ internal static class ClusterVolumePlan
         { PendingDelete: true, Publications.Count: 0 } => [new(ControllerMethod.Delete)],
         _ =>
         [
-            .. volume.Publications.Where(p => p.State is PublishState.PendingPublish or PublishState.PendingControllerUnpublish).Select(p =>
-                new ControllerCall(p.State == PublishState.PendingPublish ? ControllerMethod.Publish : ControllerMethod.Unpublish, p.NodeId)),
+            .. volume.Publications.Where(p => p.State is PublishState.PendingPublish or PublishState.PendingControllerUnpublish)
+                .Select(p => new ControllerCall(
+                    p.State == PublishState.PendingPublish ? ControllerMethod.Publish : ControllerMethod.Unpublish, p.NodeId)),
         ],
     };
 
@@ -68,7 +69,8 @@ internal static class ClusterVolumePlan
                 || (!volume.IsForOneNode && (p.NodeId != volume.Holder?.NodeId || usedOn.Contains(p.NodeId)))));
 
     /// <summary>A node mounts nothing before the state is <c>published</c>, and a removed node confirms nothing.</summary>
-    private static IEnumerable<Command> Unpublish(ClusterState state, StoredClusterVolume volume, HashSet<NodeId> usedOn, DateTimeOffset now)
+    private static IEnumerable<Command> Unpublish(
+        ClusterState state, StoredClusterVolume volume, HashSet<NodeId> usedOn, DateTimeOffset now)
     {
         foreach (var publication in volume.Publications.Where(p => p.State != PublishState.PendingControllerUnpublish))
         {
@@ -82,7 +84,8 @@ internal static class ClusterVolumePlan
         }
     }
 
-    private static IEnumerable<Command> Publish(ClusterState state, StoredClusterVolume volume, List<ServiceTask> starting, DateTimeOffset now)
+    private static IEnumerable<Command> Publish(
+        ClusterState state, StoredClusterVolume volume, List<ServiceTask> starting, DateTimeOffset now)
     {
         if (volume.PendingDelete || volume is { IsForOneNode: true, Publications.Count: > 0 })
             return [];
@@ -92,7 +95,7 @@ internal static class ClusterVolumePlan
                 .Except(volume.Publications.Select(publication => publication.NodeId))
             let plugin = ClusterVolumeRules.PluginOn(state.Nodes.GetValueOrDefault(node), volume)
             where plugin is not null
-            select new BeginPublication(volume.Id, node, plugin.NodeId) { At = now };
+            select new BeginPublication(volume.Id, node, plugin!.NodeId) { At = now };
         return volume.IsForOneNode ? begun.Take(1) : begun;
     }
 }

@@ -67,13 +67,13 @@ internal static class ClusterVolumeFeedPlan
         var mustWaitForHolder = !ClusterVolumeRules.MayUse(volume, task);
         var awaited = volume.Publications
             .Where(p => p.NodeId == task.NodeId || volume.IsForOneNode || (mustWaitForHolder && p.NodeId == volume.Holder?.NodeId));
-        if (awaited.Select(p => ClusterVolumeRules.DescribeProblem(state, volume, p)).FirstOrDefault(text => text is not null) is { } problem)
+        if (awaited.Select(p => ClusterVolumeRules.DescribeProblem(state, volume, p)).OfType<string>().FirstOrDefault() is { } problem)
             return problem;
         if (ClusterVolumeRules.PluginOn(state.Nodes.GetValueOrDefault(task.NodeId), volume) is null)
             return $"cluster volume {volume.Name} needs the CSI plugin {volume.Request.Driver}, which this node no longer reports";
         return mustWaitForHolder && ClusterVolumeRules.ActiveHolder(state.Tasks, volume) is { } holder
             && ClusterVolumeRules.StaysBeside(holder, task)
-            ? $"cluster volume {volume.Name} is in use by task {holder.Name}"
+            ? $"cluster volume {volume.Name} is in use by task {ClusterVolumeRules.NameOf(holder)}"
             : null;
     }
 }

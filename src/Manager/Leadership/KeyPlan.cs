@@ -145,7 +145,7 @@ internal static class KeyPlan
         keys.AddRange(state.ServiceIndex.Global.Keys.Select(service => new SlotKey(service, new(0, node))));
     }
 
-    /// <summary>The order of a replacement depends on the volumes that exist. One is seldom created or deleted, so all services are read.</summary>
+    /// <summary>The order of replacements depends on which volumes exist. That seldom changes, so all services are read.</summary>
     private static void AddClusterVolume(List<WorkKey> keys, ClusterState state, EntryChange<string, StoredClusterVolume> change)
     {
         keys.Add(Capacity);

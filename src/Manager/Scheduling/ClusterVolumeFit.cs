@@ -96,7 +96,9 @@ internal sealed class ClusterVolumeFit(ClusterState state)
             return known.Mounts;
         var mounts = ClusterMounts.In(task.Spec).Select(mount => new MountChoices(
             mount, [.. Candidates(task, mount).Select(volume => new Choice(volume, Refuse(task, mount, volume), KeptOn(task, volume)))]));
-        return (last = (task, [.. mounts])).Value.Mounts;
+        var listed = mounts.ToList();
+        last = (task, listed);
+        return listed;
     }
 
     /// <summary>
@@ -133,7 +135,8 @@ internal sealed class ClusterVolumeFit(ClusterState state)
             { Spec.Availability: VolumeAvailability.Pause } => "is paused",
             { Spec.Availability: VolumeAvailability.Drain } => "is drained",
             { Access.Sharing: VolumeSharing.ReadOnly } when !mount.ReadOnly => "can only be mounted read-only",
-            _ when mustHold && Rival(task, mount, volume) is { } rival => $"is in use by task {rival.Name}",
+            _ when mustHold && Rival(task, mount, volume) is { } rival =>
+                $"is in use by task {ClusterVolumeRules.NameOf(rival)}",
             _ => null,
         };
         if (reason is not null)
@@ -143,7 +146,7 @@ internal sealed class ClusterVolumeFit(ClusterState state)
         return lost is null ? null : ClusterVolumeRules.DescribeProblem(state, volume, lost);
     }
 
-    /// <summary>The task of another slot that holds the volume or is going to. In a group that includes the last holder's successor.</summary>
+    /// <summary>The task of another slot that holds the volume or is going to. In a group, also the last holder's successor.</summary>
     private ServiceTask? Rival(ServiceTask task, Mount mount, StoredClusterVolume volume) =>
         UsersOf(volume).FirstOrDefault(user => ClusterVolumeRules.StaysBeside(user, task) && ClusterVolumeRules.MustHold(volume, user))
         ?? (ClusterMounts.GroupOf(mount.Source) is not null && volume.Holder is { } holder && !holder.HasSlotOf(task)

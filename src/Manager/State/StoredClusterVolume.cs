@@ -25,7 +25,7 @@ internal sealed record StoredClusterVolume
     /// <summary>At most one for each node, and at most one in all if the volume <see cref="IsForOneNode"/>.</summary>
     public IReadOnlyList<Publication> Publications { get; init => field = value ?? []; } = [];
 
-    /// <summary>The newest task that was given the volume for itself, or as its one writer. It stays here after the task has ended.</summary>
+    /// <summary>The newest task that was given the volume for itself, or as its one writer. It stays here after its end.</summary>
     public ClusterVolumeHolder? Holder { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool PendingDelete { get; init; }
@@ -34,8 +34,8 @@ internal sealed record StoredClusterVolume
     public string? Error { get; init; }
 
     internal string Name => Request.Name;
-    internal ClusterVolumeSpec Spec => Request.ClusterVolumeSpec!;
-    internal VolumeAccessMode Access => Spec.AccessMode!;
+    internal ClusterVolumeSpec Spec => Request.ClusterVolumeSpec ?? new();
+    internal VolumeAccessMode Access => Spec.AccessMode ?? new();
     internal bool IsForOneNode => Access is { Scope: VolumeScope.OneNode } or { Sharing: VolumeSharing.None };
 
     internal Publication? PublicationOn(NodeId node) => Publications.FirstOrDefault(publication => publication.NodeId == node);

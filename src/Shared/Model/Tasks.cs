@@ -85,7 +85,7 @@ public sealed record ServiceTask
     /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null instead of an empty list.</summary>
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
 
-    /// <summary>The volumes of its mounts of type <c>cluster</c>, in their order, once it has a node; null instead of an empty list.</summary>
+    /// <summary>The volumes of its mounts of type <c>cluster</c>, in their order, once it has a node; null if it has none.</summary>
     public IReadOnlyList<VolumeAttachment>? Volumes { get; init; }
 }
 

@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
 

@@ -56,7 +56,10 @@ internal sealed class CsiController(CsiPlugins plugins) : ICsiController
     public async Task UnpublishAsync(CsiVolume volume, string node, CancellationToken stop)
     {
         var (client, _, controller) = await OpenAsync(volume, stop);
-        var request = new ControllerUnpublishVolumeRequest { VolumeId = volume.Info!.VolumeId, NodeId = node, Secrets = { Map(volume.Secrets) } };
+        var request = new ControllerUnpublishVolumeRequest
+        {
+            VolumeId = volume.Info!.VolumeId, NodeId = node, Secrets = { Map(volume.Secrets) },
+        };
         if (controller.Contains((int)ControllerFeature.PublishUnpublishVolume))
             await client.CallAsync(CsiMethods.ControllerUnpublishVolume, request, stop);
     }

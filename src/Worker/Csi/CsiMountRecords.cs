@@ -39,7 +39,8 @@ internal sealed class CsiMountRecords
         {
             try
             {
-                var mount = JsonSerializer.Deserialize(File.ReadAllBytes(path), CsiJson.Default.CsiMount) ?? throw new JsonException("null");
+                var mount = JsonSerializer.Deserialize(File.ReadAllBytes(path), CsiJson.Default.CsiMount)
+                    ?? throw new JsonException("null");
                 mounts = mounts.SetItem(mount.Id, mount);
             }
             catch (Exception damage) when (damage is JsonException or IOException)
@@ -69,6 +70,6 @@ internal sealed class CsiMountRecords
     private string PathOf(CsiMount mount) => Path.Combine(folder, mount.Id + ".json");
 }
 
-[JsonSourceGenerationOptions(RespectNullableAnnotations = true)]
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(CsiMount))]
 internal sealed partial class CsiJson : JsonSerializerContext;

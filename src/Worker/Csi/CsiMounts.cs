@@ -36,7 +36,9 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
     /// <summary>Does nothing if the volume has been mounted for another publication in the meantime.</summary>
     /// <exception cref="CsiException">The volume may still be mounted.</exception>
     internal Task UnmountAsync(CsiMount mount, CancellationToken stop) => LockedAsync(
-        mount.Id, () => All.GetValueOrDefault(mount.Id)?.Publication == mount.Publication ? UndoAsync(mount, stop) : Task.CompletedTask, stop);
+        mount.Id,
+        () => All.GetValueOrDefault(mount.Id)?.Publication == mount.Publication ? UndoAsync(mount, stop) : Task.CompletedTask,
+        stop);
 
     private async Task StageAndPublishAsync(ClusterVolumeAssignment assignment, CancellationToken stop)
     {
@@ -118,7 +120,7 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
         {
             await work();
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or LinuxException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new CsiException(failure.Message, failure);
         }

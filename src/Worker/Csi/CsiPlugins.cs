@@ -43,7 +43,8 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
     internal async Task<IReadOnlyList<NodeCsiInfo>> DescribeAsync()
     {
         var found = await Task.WhenAll(List().Where(plugin => plugin.NodeSocket is not null).Select(DescribeAsync));
-        conditions.SetAll(ConditionTypes.CsiPluginDown, found.Where(one => one.Problem is not null).Select(one => (one.Name, one.Problem!)));
+        conditions.SetAll(
+            ConditionTypes.CsiPluginDown, found.Where(one => one.Problem is not null).Select(one => (one.Name, one.Problem!)));
         return [.. found.Select(one => one.Info).OfType<NodeCsiInfo>()];
     }
 
@@ -111,5 +112,6 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
         new RpcChannel(new() { Connect = RpcConnects.Unix(path), Time = clock, KeepAlive = TimeSpan.FromMinutes(6) })), time).Value;
 
     private CsiException Missing(string name, string host) => new(
-        $"there is no CSI plugin {name} on {host}: enable a managed plugin of this name, or have the driver listen on {folder}/{name}/csi.sock");
+        $"there is no CSI plugin {name} on {host}: enable a managed plugin of this name, "
+        + $"or have the driver listen on {folder}/{name}/csi.sock");
 }

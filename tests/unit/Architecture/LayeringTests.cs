@@ -28,6 +28,7 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Worker.BuildKit", "Orchestrator.Worker.Build", "Orchestrator.Worker.Images")]
     [InlineData("Orchestrator.Worker.ClusterRegistry", "Orchestrator.Worker.Images")]
     [InlineData("Orchestrator.Worker.Plugins")]
+    [InlineData("Orchestrator.Worker.Csi")]
     [InlineData("Orchestrator.Worker.Volumes", "Orchestrator.Worker.Plugins")]
     [InlineData("Orchestrator.Worker.Agent", "Orchestrator.Worker.Containers", "Orchestrator.Worker.Network", "Orchestrator.Worker.Images",
         "Orchestrator.Worker.Events", "Orchestrator.Worker.Volumes", "Orchestrator.Worker.Shim", "Orchestrator.Worker.Csi")]
@@ -60,6 +61,7 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.Allocation", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Scheduling", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Volumes", "Orchestrator.Manager.State", "Orchestrator.Manager.Scheduling")]
+    [InlineData("Orchestrator.Manager.Csi", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
@@ -115,6 +117,7 @@ public sealed class LayeringTests
     [InlineData("Allocation")]
     [InlineData("Scheduling")]
     [InlineData("Volumes")]
+    [InlineData("Csi")]
     [InlineData("State/Apply")]
     public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
         Directory.GetFiles(Checkout.At($"src/Manager/{folder}")),

@@ -34,6 +34,7 @@ public sealed partial class LimitTableTests
         ["VolumeLabelValidation.MaxEvery"],
         ["CopyLimits.DefaultMaxFreeze"],
         ["CopyLimits.DefaultMaxSpoolBytes"],
+        ["ClusterVolumeValidation.MaxNameLength"],
         ["SpecLimit.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "StackHistory.MaxBytes"],

@@ -39,6 +39,7 @@ internal static class RouteList
             Builds = null!, Swarm = null!, Id = "", DataRoot = "", ExecRoot = "", Version = "",
         });
         ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
+        new ClusterVolumeApi(null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
         new RegistryNodesApi(null!, time).Map(router);
         new MonitoringRoutes(null!, null!).Map(router);

@@ -9,6 +9,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Csi;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Volumes;
@@ -30,6 +31,7 @@ internal static class StoredTypes
         ("build-cache-step", BuildJson.Default.CachedStep),
         ("container-config", ContainerJson.Default.StoredContainer),
         ("container-state", ContainerJson.Default.StoredState),
+        ("csi-mount", CsiJson.Default.CsiMount),
         ("host-network-notes", HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata),
         ("image-index", OciContentJson.Default.OciIndex),
         ("journal-keys", JournalKeysJson.Default.StoredKeys),

@@ -34,7 +34,8 @@ internal static class ClusterVolumeCommands
         var (availability, name) = (ClusterVolumeFlags.Availability(), Flags.One("VOLUME"));
         return new Command("update", "Update a volume (cluster volumes only)").WithAction(shell, [availability, name], async (call, stop) =>
         {
-            var wanted = new VolumeUpdateRequest { Spec = new() { Availability = ClusterVolumeFlags.ReadAvailability(call, availability) } };
+            var spec = new ClusterVolumeSpec { Availability = ClusterVolumeFlags.ReadAvailability(call, availability) };
+            var wanted = new VolumeUpdateRequest { Spec = spec };
             var volume = (await call.Client.GetAsync<Volume>($"/volumes/{EngineClient.Name(call.Get(name))}", stop)).ClusterVolume
                 ?? throw new CommandException($"only cluster volumes can be changed, and {call.Get(name)} is a volume of this host");
             var version = FormattableString.Invariant($"{volume.Version.Index}");

@@ -44,8 +44,8 @@ internal static class VolumeCommands
                 return await OwnedVolumeList.RunAsync(call, filters, call.FormatOf(null, format, quiet, brief: "{{.Name}}"), stop);
             var reply = await call.Client.GetAsync<VolumeListReply>(
                 EngineClient.Query("/volumes", ("filters", EngineClient.Filters(filters))), stop);
-            Volume[] volumes =
-                [.. reply.Volumes.Where(v => v.ClusterVolume is not null || !call.Get(cluster)).OrderBy(v => v.Name, StringComparer.Ordinal)];
+            var listed = reply.Volumes.Where(v => v.ClusterVolume is not null || !call.Get(cluster));
+            Volume[] volumes = [.. listed.OrderBy(v => v.Name, StringComparer.Ordinal)];
             var chosen = call.FormatOf("volumesFormat", format, quiet, brief: "{{.Name}}");
             if (call.Get(cluster) && chosen is null or "" or "table")
                 chosen = ClusterVolumeCommands.TableFormat;

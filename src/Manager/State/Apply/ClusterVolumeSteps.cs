@@ -66,7 +66,8 @@ internal static class ClusterVolumeSteps
             var lost = volume.PublicationOn(task.NodeId) is { } publication && ClusterVolumeRules.IsOnDownNode(draft.State, publication)
                 ? $"; {ClusterVolumeRules.DescribeProblem(draft.State, volume, publication)}"
                 : "";
-            draft.Refuse(RefusalKind.Conflict, $"cluster volume {volume.Name} is in use by task {task.Name}{lost}");
+            draft.Refuse(
+                RefusalKind.Conflict, $"cluster volume {volume.Name} is in use by task {ClusterVolumeRules.NameOf(task)}{lost}");
         }
         else if (command.Force)
         {

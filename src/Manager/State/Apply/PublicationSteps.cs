@@ -55,14 +55,16 @@ internal static class PublicationSteps
         if (!draft.State.ClusterVolumes.TryGetValue(command.Id, out var volume) || volume.PublicationOn(command.NodeId) is not { } old
             || old.Number != command.Number || old.State != command.From || !IsAllowed(draft, command))
             return;
-        var next = command.To is { } state ? old with { State = state, Context = command.Context ?? old.Context, Error = command.Error } : null;
+        var next = command.To is { } state
+            ? old with { State = state, Context = command.Context ?? old.Context, Error = command.Error }
+            : null;
         Put(draft, volume with
         {
             Publications = [.. volume.Publications.Select(p => p.NodeId == old.NodeId ? next : p).OfType<Publication>()],
         });
     }
 
-    /// <summary>A node that may have mounted the volume has to unmount it, unless the node was removed. No task may be left on it.</summary>
+    /// <summary>A node that may have mounted the volume has to unmount it, unless it was removed. No task may be left on it.</summary>
     private static bool IsAllowed(Draft draft, AdvancePublication command) => (command.From, command.To) switch
     {
         var (from, to) when from == to => true,

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
@@ -33,7 +34,8 @@ internal static class ClusterVolumeRules
         (task.Volumes ?? []).Zip(ClusterMounts.In(task.Spec)).Any(pair => pair.First.Id == volume.Id && !pair.Second.ReadOnly));
 
     /// <summary>Whether the volume's sharing lets the task mount it, once it is published on the task's node.</summary>
-    internal static bool MayUse(StoredClusterVolume volume, ServiceTask task) => volume.Holder?.TaskId == task.Id || !MustHold(volume, task);
+    internal static bool MayUse(StoredClusterVolume volume, ServiceTask task) =>
+        volume.Holder?.TaskId == task.Id || !MustHold(volume, task);
 
     /// <summary>The holder, until its node has reported its end. A node that is silent may still run it.</summary>
     internal static ServiceTask? ActiveHolder(TaskTable tasks, StoredClusterVolume volume) =>
@@ -71,6 +73,9 @@ internal static class ClusterVolumeRules
 
     internal static string NameOf(ClusterState state, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Description?.Hostname is { Length: > 0 } name ? name : node.Value;
+
+    internal static string NameOf(ServiceTask task) =>
+        $"{task.ServiceName}.{(task.Slot > 0 ? task.Slot.ToString(CultureInfo.InvariantCulture) : task.NodeId.Value)}";
 
     /// <summary>The volume for a call of its plugin, with the present data of its secrets.</summary>
     internal static CsiVolume ForPlugin(ClusterState state, StoredClusterVolume volume) => new()

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tables;
 
-/// <summary>The ids of the cluster volumes by their names, their groups, their secrets, and the nodes on which they are published.</summary>
+/// <summary>The ids of the cluster volumes by their names, groups and secrets, and by the nodes on which they are published.</summary>
 internal sealed record ClusterVolumeIndex
 {
     private enum KeyKind
@@ -51,8 +51,8 @@ internal sealed record ClusterVolumeIndex
 }
 
 /// <summary>A cluster volume, and a task that has it and has not ended.</summary>
-internal readonly record struct VolumeUserKey(string Volume, TaskId Task) : IComparable<VolumeUserKey>
+internal readonly record struct AttachedTaskKey(string Volume, TaskId Task) : IComparable<AttachedTaskKey>
 {
-    public int CompareTo(VolumeUserKey other) =>
+    public int CompareTo(AttachedTaskKey other) =>
         string.CompareOrdinal(Volume, other.Volume) is var order and not 0 ? order : Task.CompareTo(other.Task);
 }

@@ -24,7 +24,7 @@ public sealed record TaskTable
     internal BTreeMap<NetworkId, NetworkTasks> ByNetwork { get; private init; } = BTreeMap<NetworkId, NetworkTasks>.Empty;
 
     /// <summary>The tasks that occupy a node, under each of their cluster volumes.</summary>
-    internal BTreeMap<VolumeUserKey, ServiceTask> ByVolume { get; private init; } = BTreeMap<VolumeUserKey, ServiceTask>.Empty;
+    internal BTreeMap<AttachedTaskKey, ServiceTask> ByVolume { get; private init; } = BTreeMap<AttachedTaskKey, ServiceTask>.Empty;
 
     /// <summary>The number of tasks in each observed state, by the number of the <see cref="TaskState"/>.</summary>
     internal BTreeMap<int, int> ByState { get; private init; } = BTreeMap<int, int>.Empty;
@@ -111,9 +111,10 @@ public sealed record TaskTable
             byState = after is null ? byState : byState.AddCount((int)after.Status.State, 1, batch);
         }
 
-        return byId == ById
-            ? this
-            : this with { ById = byId, ByService = byService, ByNode = byNode, ByNetwork = byNetwork, ByVolume = byVolume, ByState = byState };
+        return byId == ById ? this : this with
+        {
+            ById = byId, ByService = byService, ByNode = byNode, ByNetwork = byNetwork, ByVolume = byVolume, ByState = byState,
+        };
     }
 
     private static bool HasNode([NotNullWhen(true)] ServiceTask? task) => task?.NodeId.Value is { Length: > 0 };

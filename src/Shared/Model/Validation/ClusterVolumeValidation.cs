@@ -59,16 +59,17 @@ public static class ClusterVolumeValidation
 
     private static void CheckTopologies(ProblemCollector found, AccessibilityRequirements topologies)
     {
-        const string where = Spec + ".AccessibilityRequirements";
+        const string Where = Spec + ".AccessibilityRequirements";
         found.When(
             topologies.Requisite.Concat(topologies.Preferred)
                 .Any(t => t.Segments.Count == 0 || t.Segments.Any(s => s.Key.Length == 0 || string.IsNullOrEmpty(s.Value))),
-            where, "a topology needs at least one segment, each with a key and a value");
+            Where, "a topology needs at least one segment, each with a key and a value");
         found.When(
             topologies.Requisite.Count > 0 && topologies.Preferred.Any(preferred => !topologies.Requisite.Any(t => IsSame(t, preferred))),
-            where + ".Preferred", "a preferred topology must be one of the required ones");
+            Where + ".Preferred", "a preferred topology must be one of the required ones");
 
-        static bool IsSame(VolumeTopology a, VolumeTopology b) => a.Segments.Count == b.Segments.Count && a.Segments.All(b.Segments.Contains);
+        static bool IsSame(VolumeTopology a, VolumeTopology b) =>
+            a.Segments.Count == b.Segments.Count && a.Segments.All(b.Segments.Contains);
     }
 
     private static bool IsName(string name) => name.Length <= MaxNameLength && VolumeMountValidation.IsName(name);

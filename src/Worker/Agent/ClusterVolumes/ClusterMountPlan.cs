@@ -28,7 +28,8 @@ internal static class ClusterMountPlan
                 Mounts =
                 [
                     .. host.Mounts.Where(mount => mount.Type != ClusterMounts.Type),
-                    .. volumes.Where(one => !one.Volume.IsBlock).Select(one => one.Mount with { Type = "bind", Source = one.Volume.HostPath }),
+                    .. volumes.Where(one => !one.Volume.IsBlock)
+                        .Select(one => one.Mount with { Type = "bind", Source = one.Volume.HostPath }),
                 ],
                 Devices =
                 [

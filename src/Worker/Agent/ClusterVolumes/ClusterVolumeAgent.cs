@@ -24,7 +24,8 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
     {
         if (message is { ClusterVolumes: null, Complete: false })
             return;
-        assigned = new(message.SessionId, (message.ClusterVolumes?.Volumes ?? []).ToDictionary(one => one.Volume.Id, StringComparer.Ordinal));
+        var volumes = message.ClusterVolumes?.Volumes ?? [];
+        assigned = new(message.SessionId, volumes.ToDictionary(one => one.Volume.Id, StringComparer.Ordinal));
         changed.NotifyAll();
     }
 
@@ -134,7 +135,11 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
             && now.Volumes.GetValueOrDefault(volume) is { Status.State: PublishState.PendingNodeUnpublish } asked
             && asked.Publication == publication
             ? dispatcher.ReportAsync(
-                new() { NodeId = node, SessionId = now.Session, Unpublished = [new() { VolumeId = volume, Publication = publication, Error = error }] },
+                new()
+                {
+                    NodeId = node, SessionId = now.Session,
+                    Unpublished = [new() { VolumeId = volume, Publication = publication, Error = error }],
+                },
                 stop)
             : Task.CompletedTask;
     }

@@ -77,7 +77,8 @@ internal sealed partial class TaskRunner
                     return false;
                 if (imageWait != reported)
                     await ReportAsync(
-                        status with { Timestamp = services.Time.GetUtcNow(), Err = imageWait?.Reason, NextAttempt = imageWait?.Until }, stop);
+                        status with { Timestamp = services.Time.GetUtcNow(), Err = imageWait?.Reason, NextAttempt = imageWait?.Until },
+                        stop);
             }
 
             await running;

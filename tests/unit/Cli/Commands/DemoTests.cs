@@ -51,6 +51,7 @@ public sealed class DemoTests
     [InlineData("agent")]
     [InlineData("limits")]
     [InlineData("hooks")]
+    [InlineData("cluster-volume")]
     public async Task Every_example_is_a_stack_without_problems(string name)
     {
         var ran = await Run.OrchAsync(["stack", "config", "-c", Checkout.At($"examples/stacks/{name}.yml")]);

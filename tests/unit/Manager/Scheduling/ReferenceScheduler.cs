@@ -50,6 +50,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             Fits(r => r.NanoCpus) && Fits(r => r.MemoryBytes),
             PlacementConstraint.AllHold(task.Spec.Placement, node),
             VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Description, plugin)),
+            true, // these tasks have no cluster volumes
             NodeFit.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),
             networks.TrueForAll(n => n.Ipam.Config.Count < 2 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node)),

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 
@@ -76,6 +77,7 @@ public sealed class SpecMembersTests
         ["POST /containers/{id}/exec"] = typeof(ExecCreateRequest),
         ["POST /exec/{id}/start"] = typeof(ExecStartRequest),
         ["POST /volumes/create"] = typeof(VolumeCreateRequest),
+        ["PUT /volumes/{name}"] = typeof(VolumeUpdateRequest),
         ["POST /networks/create"] = typeof(NetworkCreateRequest),
         ["POST /networks/{id}/connect"] = typeof(NetworkConnectRequest),
         ["POST /networks/{id}/disconnect"] = typeof(NetworkDisconnectRequest),
@@ -107,7 +109,7 @@ public sealed class SpecMembersTests
         "InfoReply.DefaultAddressPools", "InfoReply.DiscoveredDevices", "InfoReply.FirewallBackend", "InfoReply.KernelMemoryTCP",
         "InfoReply.ProductLicense",
         "InfoRuntime.runtimeArgs", "InfoRuntime.status", "ServiceTask.AssignedGenericResources", "VersionReply.Experimental",
-        "Volume.ClusterVolume", "Volume.Status",
+        "Volume.Status",
         "ContainerSpec.HealthCheck", // Docker writes Healthcheck
     ];
 

@@ -12,12 +12,6 @@ namespace Orchestrator.Tests.Unit.Shared.Http;
 /// <summary>Walks every route of the Engine API's own description.</summary>
 public sealed class SpecRoutesTests
 {
-    /// <summary>The routes that orch refuses, each with words of the reason that it gives.</summary>
-    private static readonly Dictionary<string, string> Refused = new()
-    {
-        ["PUT /volumes/{name}"] = "does not support cluster volumes",
-    };
-
     /// <summary>Statuses that are documented and cannot come, each with the reason.</summary>
     private static readonly Dictionary<string, string> Impossible = new()
     {
@@ -64,7 +58,7 @@ public sealed class SpecRoutesTests
     }
 
     [Fact]
-    public async Task Every_documented_route_is_answered_or_refused_with_its_reason()
+    public async Task Every_documented_route_is_answered()
     {
         var router = ApiCall.Router();
         // No part of the host is there: a handler that is reached fails on it, which is enough to know that it was reached.
@@ -80,9 +74,7 @@ public sealed class SpecRoutesTests
         foreach (var route in ApiSpec.Routes.Where(r => r.Method != "HEAD"))
         {
             var call = await ApiCall.SendAsync(router, route.Method, Path(route, "x1"));
-            var refused = Refused.TryGetValue(route.ToString(), out var reason);
-            if (call.Text.Contains("page not found", StringComparison.Ordinal) || refused != (call.Status == 501)
-                || !call.Text.Contains(reason ?? "", StringComparison.Ordinal))
+            if (call.Text.Contains("page not found", StringComparison.Ordinal) || call.Status == 501)
                 wrong.Add($"{route}: {call.Status} {call.Text}");
         }
 

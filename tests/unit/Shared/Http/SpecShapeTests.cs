@@ -13,12 +13,12 @@ public sealed class SpecShapeTests
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),
-        "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief Handover Penalties")]
+        "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief Handover Penalties Volumes")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
         "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
-    [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey HeapLimitBytes")]
+    [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey HeapLimitBytes CSIInfo")]
     [InlineData("Network", typeof(Network), "Version Services")]
     [InlineData("NetworkContainer", typeof(NetworkContainer), "")]
     [InlineData("ImageSummary", typeof(ImageSummary), "VirtualSize")]

@@ -1,7 +1,6 @@
-using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 
-namespace Orchestrator.Shared.Protocol;
+namespace Orchestrator.Shared.Http;
 
 /// <summary>The cluster's part of the routes below <c>/volumes</c>. A node that is not a manager knows no cluster volumes.</summary>
 public interface IClusterVolumes
