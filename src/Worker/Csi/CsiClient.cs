@@ -1,17 +1,15 @@
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Csi.Messages;
 
 namespace Orchestrator.Worker.Csi;
 
 /// <summary>Calls one socket of a CSI plugin, and turns its failures into messages for the operator.</summary>
-internal sealed class CsiClient(string plugin, string socket, RpcChannel channel)
+/// <param name="secrets">The data of the secrets that the calls carry. A plugin may repeat them in an error, which is shown.</param>
+internal sealed class CsiClient(string plugin, string socket, RpcChannel channel, IEnumerable<string> secrets, TimeSpan timeout)
 {
     /// <summary>A plugin's message is stored in the cluster's log.</summary>
     private const int MaxDetailLength = 768;
-
-    /// <summary>A cloud takes a minute to create or attach a disk. A call that takes longer is repeated.</summary>
-    internal TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Whether the call failed because the plugin responded with this status.</summary>
     internal static bool HasStatus(CsiException failure, RpcStatus status) => (failure.InnerException as RpcException)?.Status == status;
@@ -22,20 +20,28 @@ internal sealed class CsiClient(string plugin, string socket, RpcChannel channel
     {
         try
         {
-            return await channel.CallAsync(method, request, new() { Timeout = Timeout }, stop);
+            return await channel.CallAsync(method, request, new() { Timeout = timeout }, stop);
         }
         catch (RpcException failure)
         {
-            var detail = failure.Detail[..Math.Min(failure.Detail.Length, MaxDetailLength)];
-            throw new CsiException(
-                failure.Status == RpcStatus.Unavailable
-                    ? $"CSI plugin {plugin} is not available at {socket}: {detail}"
-                    : $"{method.Name} of CSI plugin {plugin} failed ({failure.Status}): {detail}",
-                failure);
+            var detail = Printable(failure.Detail);
+            var message = failure.Status switch
+            {
+                RpcStatus.Unavailable => $"CSI plugin {plugin} is not available at {socket}: {detail}",
+                RpcStatus.DeadlineExceeded => $"{method.Name} of CSI plugin {plugin} has not responded in time",
+                _ => $"{method.Name} of CSI plugin {plugin} failed ({failure.Status}): {detail}",
+            };
+
+            // Logs print inner exceptions, so the original one is not kept.
+            throw new CsiException(message, new RpcException(failure.Status, detail));
         }
     }
 
-    /// <summary>The numbers of the features that one of the plugin's services has.</summary>
-    internal async Task<IReadOnlyList<int>> FeaturesAsync(RpcMethod<NoFields, CapabilitiesResponse> method, CancellationToken stop) =>
-        [.. (await CallAsync(method, new NoFields(), stop)).Capabilities.Select(capability => capability.Feature?.Type ?? 0)];
+    /// <summary>The longest secret is masked first, because it may contain another one.</summary>
+    private string Printable(string detail)
+    {
+        var masked = secrets.Select(secret => secret.Trim()).Where(secret => secret.Length > 0).OrderByDescending(secret => secret.Length)
+            .Aggregate(detail, (text, secret) => text.Replace(secret, "***", StringComparison.Ordinal));
+        return ControlCharacters.Escape(masked[..Math.Min(masked.Length, MaxDetailLength)]);
+    }
 }

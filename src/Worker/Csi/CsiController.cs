@@ -1,8 +1,10 @@
+using Csi.V1;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Csi.Messages;
 using static Orchestrator.Worker.Csi.CsiRequests;
+using ControllerFeature = Csi.V1.ControllerServiceCapability.Types.RPC.Types.Type;
+using PluginFeature = Csi.V1.PluginCapability.Types.Service.Types.Type;
 
 namespace Orchestrator.Worker.Csi;
 
@@ -14,9 +16,9 @@ internal sealed class CsiController(CsiPlugins plugins) : ICsiController
     {
         var (client, plugin, controller) = await OpenAsync(volume, stop);
         var (topologies, range) = (volume.Spec.AccessibilityRequirements, volume.Spec.CapacityRange);
-        if (!controller.Contains((int)ControllerFeature.CreateDeleteVolume))
+        if (!controller.Contains(ControllerFeature.CreateDeleteVolume))
             return new() { VolumeId = volume.Name, VolumeContext = volume.Options, AccessibleTopology = topologies?.Requisite ?? [] };
-        if (topologies is not null && !plugin.Contains((int)PluginFeature.VolumeAccessibilityConstraints))
+        if (topologies is not null && !plugin.Contains(PluginFeature.VolumeAccessibilityConstraints))
             throw new CsiException($"CSI plugin {volume.Driver} has no topology: remove the volume, and create it without one");
         var request = new CreateVolumeRequest
         {
@@ -41,12 +43,12 @@ internal sealed class CsiController(CsiPlugins plugins) : ICsiController
     public async Task<IReadOnlyDictionary<string, string>> PublishAsync(CsiVolume volume, string node, CancellationToken stop)
     {
         var (client, _, controller) = await OpenAsync(volume, stop);
-        if (!controller.Contains((int)ControllerFeature.PublishUnpublishVolume))
+        if (!controller.Contains(ControllerFeature.PublishUnpublishVolume))
             return Map(null);
         var request = new ControllerPublishVolumeRequest
         {
             VolumeId = volume.Info!.VolumeId, NodeId = node, VolumeCapability = Capability(volume),
-            Readonly = IsReadOnly(volume) && controller.Contains((int)ControllerFeature.PublishReadonly),
+            Readonly = IsReadOnly(volume) && controller.Contains(ControllerFeature.PublishReadonly),
             Secrets = { Map(volume.Secrets) }, VolumeContext = { Map(volume.Info.VolumeContext) },
         };
         return Sorted((await client.CallAsync(CsiMethods.ControllerPublishVolume, request, stop)).PublishContext);
@@ -60,7 +62,7 @@ internal sealed class CsiController(CsiPlugins plugins) : ICsiController
         {
             VolumeId = volume.Info!.VolumeId, NodeId = node, Secrets = { Map(volume.Secrets) },
         };
-        if (controller.Contains((int)ControllerFeature.PublishUnpublishVolume))
+        if (controller.Contains(ControllerFeature.PublishUnpublishVolume))
             await client.CallAsync(CsiMethods.ControllerUnpublishVolume, request, stop);
     }
 
@@ -70,7 +72,7 @@ internal sealed class CsiController(CsiPlugins plugins) : ICsiController
         var request = new DeleteVolumeRequest { VolumeId = volume.Info!.VolumeId, Secrets = { Map(volume.Secrets) } };
         try
         {
-            if (controller.Contains((int)ControllerFeature.CreateDeleteVolume))
+            if (controller.Contains(ControllerFeature.CreateDeleteVolume))
                 await client.CallAsync(CsiMethods.DeleteVolume, request, stop);
         }
         catch (CsiException failure) when (CsiClient.HasStatus(failure, RpcStatus.NotFound))
@@ -80,13 +82,15 @@ internal sealed class CsiController(CsiPlugins plugins) : ICsiController
     }
 
     /// <summary>The features are read for each step, because the plugin may have been upgraded since the last one.</summary>
-    private async Task<(CsiClient Client, IReadOnlyList<int> Plugin, IReadOnlyList<int> Controller)> OpenAsync(
+    private async Task<(CsiClient Client, List<PluginFeature> Plugin, List<ControllerFeature> Controller)> OpenAsync(
         CsiVolume volume, CancellationToken stop)
     {
-        var client = plugins.FindController(volume.Driver);
-        var plugin = await client.FeaturesAsync(CsiMethods.GetPluginCapabilities, stop);
-        return plugin.Contains((int)PluginFeature.ControllerService)
-            ? (client, plugin, await client.FeaturesAsync(CsiMethods.ControllerGetCapabilities, stop))
-            : (client, plugin, []);
+        var client = plugins.FindController(volume.Driver, volume.Secrets.Values);
+        var plugin = (await client.CallAsync(CsiMethods.GetPluginCapabilities, new(), stop)).Capabilities
+            .Select(capability => capability.Service?.Type ?? PluginFeature.Unknown).ToList();
+        if (!plugin.Contains(PluginFeature.ControllerService))
+            return (client, plugin, []);
+        var controller = await client.CallAsync(CsiMethods.ControllerGetCapabilities, new(), stop);
+        return (client, plugin, [.. controller.Capabilities.Select(capability => capability.Rpc?.Type ?? ControllerFeature.Unknown)]);
     }
 }

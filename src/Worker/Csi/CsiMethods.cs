@@ -1,6 +1,6 @@
+using Csi.V1;
 using Google.Protobuf;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Csi.Messages;
 
 namespace Orchestrator.Worker.Csi;
 
@@ -11,43 +11,48 @@ internal static class CsiMethods
     private const string Controller = "csi.v1.Controller";
     private const string Node = "csi.v1.Node";
 
-    internal static RpcMethod<NoFields, NoFields> Probe { get; } = Unary(Identity, nameof(Probe), NoFields.Parser, NoFields.Parser);
+    internal static RpcMethod<ProbeRequest, ProbeResponse> Probe { get; } =
+        Unary(Identity, nameof(Probe), ProbeRequest.Parser, ProbeResponse.Parser);
 
-    internal static RpcMethod<NoFields, CapabilitiesResponse> GetPluginCapabilities { get; } =
-        Unary(Identity, nameof(GetPluginCapabilities), NoFields.Parser, CapabilitiesResponse.Parser);
+    internal static RpcMethod<GetPluginCapabilitiesRequest, GetPluginCapabilitiesResponse> GetPluginCapabilities { get; } =
+        Unary(Identity, nameof(GetPluginCapabilities), GetPluginCapabilitiesRequest.Parser, GetPluginCapabilitiesResponse.Parser);
 
-    internal static RpcMethod<NoFields, CapabilitiesResponse> ControllerGetCapabilities { get; } =
-        Unary(Controller, nameof(ControllerGetCapabilities), NoFields.Parser, CapabilitiesResponse.Parser);
+    internal static RpcMethod<ControllerGetCapabilitiesRequest, ControllerGetCapabilitiesResponse> ControllerGetCapabilities { get; } =
+        Unary(
+            Controller, nameof(ControllerGetCapabilities),
+            ControllerGetCapabilitiesRequest.Parser, ControllerGetCapabilitiesResponse.Parser);
 
     internal static RpcMethod<CreateVolumeRequest, CreateVolumeResponse> CreateVolume { get; } =
         Unary(Controller, nameof(CreateVolume), CreateVolumeRequest.Parser, CreateVolumeResponse.Parser);
 
-    internal static RpcMethod<DeleteVolumeRequest, NoFields> DeleteVolume { get; } =
-        Unary(Controller, nameof(DeleteVolume), DeleteVolumeRequest.Parser, NoFields.Parser);
+    internal static RpcMethod<DeleteVolumeRequest, DeleteVolumeResponse> DeleteVolume { get; } =
+        Unary(Controller, nameof(DeleteVolume), DeleteVolumeRequest.Parser, DeleteVolumeResponse.Parser);
 
     internal static RpcMethod<ControllerPublishVolumeRequest, ControllerPublishVolumeResponse> ControllerPublishVolume { get; } =
         Unary(Controller, nameof(ControllerPublishVolume), ControllerPublishVolumeRequest.Parser, ControllerPublishVolumeResponse.Parser);
 
-    internal static RpcMethod<ControllerUnpublishVolumeRequest, NoFields> ControllerUnpublishVolume { get; } =
-        Unary(Controller, nameof(ControllerUnpublishVolume), ControllerUnpublishVolumeRequest.Parser, NoFields.Parser);
+    internal static RpcMethod<ControllerUnpublishVolumeRequest, ControllerUnpublishVolumeResponse> ControllerUnpublishVolume { get; } =
+        Unary(
+            Controller, nameof(ControllerUnpublishVolume),
+            ControllerUnpublishVolumeRequest.Parser, ControllerUnpublishVolumeResponse.Parser);
 
-    internal static RpcMethod<NoFields, CapabilitiesResponse> NodeGetCapabilities { get; } =
-        Unary(Node, nameof(NodeGetCapabilities), NoFields.Parser, CapabilitiesResponse.Parser);
+    internal static RpcMethod<NodeGetCapabilitiesRequest, NodeGetCapabilitiesResponse> NodeGetCapabilities { get; } =
+        Unary(Node, nameof(NodeGetCapabilities), NodeGetCapabilitiesRequest.Parser, NodeGetCapabilitiesResponse.Parser);
 
-    internal static RpcMethod<NoFields, NodeGetInfoResponse> NodeGetInfo { get; } =
-        Unary(Node, nameof(NodeGetInfo), NoFields.Parser, NodeGetInfoResponse.Parser);
+    internal static RpcMethod<NodeGetInfoRequest, NodeGetInfoResponse> NodeGetInfo { get; } =
+        Unary(Node, nameof(NodeGetInfo), NodeGetInfoRequest.Parser, NodeGetInfoResponse.Parser);
 
-    internal static RpcMethod<NodeStageVolumeRequest, NoFields> NodeStageVolume { get; } =
-        Unary(Node, nameof(NodeStageVolume), NodeStageVolumeRequest.Parser, NoFields.Parser);
+    internal static RpcMethod<NodeStageVolumeRequest, NodeStageVolumeResponse> NodeStageVolume { get; } =
+        Unary(Node, nameof(NodeStageVolume), NodeStageVolumeRequest.Parser, NodeStageVolumeResponse.Parser);
 
-    internal static RpcMethod<NodePublishVolumeRequest, NoFields> NodePublishVolume { get; } =
-        Unary(Node, nameof(NodePublishVolume), NodePublishVolumeRequest.Parser, NoFields.Parser);
+    internal static RpcMethod<NodePublishVolumeRequest, NodePublishVolumeResponse> NodePublishVolume { get; } =
+        Unary(Node, nameof(NodePublishVolume), NodePublishVolumeRequest.Parser, NodePublishVolumeResponse.Parser);
 
-    internal static RpcMethod<NodePathRequest, NoFields> NodeUnpublishVolume { get; } =
-        Unary(Node, nameof(NodeUnpublishVolume), NodePathRequest.Parser, NoFields.Parser);
+    internal static RpcMethod<NodeUnpublishVolumeRequest, NodeUnpublishVolumeResponse> NodeUnpublishVolume { get; } =
+        Unary(Node, nameof(NodeUnpublishVolume), NodeUnpublishVolumeRequest.Parser, NodeUnpublishVolumeResponse.Parser);
 
-    internal static RpcMethod<NodePathRequest, NoFields> NodeUnstageVolume { get; } =
-        Unary(Node, nameof(NodeUnstageVolume), NodePathRequest.Parser, NoFields.Parser);
+    internal static RpcMethod<NodeUnstageVolumeRequest, NodeUnstageVolumeResponse> NodeUnstageVolume { get; } =
+        Unary(Node, nameof(NodeUnstageVolume), NodeUnstageVolumeRequest.Parser, NodeUnstageVolumeResponse.Parser);
 
     private static RpcMethod<TRequest, TResponse> Unary<TRequest, TResponse>(
         string service, string name, MessageParser<TRequest> request, MessageParser<TResponse> response)

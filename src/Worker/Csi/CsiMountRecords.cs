@@ -14,8 +14,10 @@ internal sealed record CsiMount
     public required string Driver { get; init; }
     public required string PluginVolumeId { get; init; }
     public required ulong Publication { get; init; }
-    public required bool IsBlock { get; init; }
     public required bool IsStaged { get; init; }
+
+    /// <summary>The plugin has published a block device. Many plugins publish a folder, whatever type they are asked for.</summary>
+    public bool IsDevice { get; init; }
 
     /// <summary>The path at which the plugin publishes the volume, as the plugin sees it.</summary>
     public required string Target { get; init; }

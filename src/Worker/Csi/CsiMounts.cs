@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Csi.V1;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Csi.Messages;
 using static Orchestrator.Worker.Csi.CsiRequests;
+using NodeFeature = Csi.V1.NodeServiceCapability.Types.RPC.Types.Type;
 
 namespace Orchestrator.Worker.Csi;
 
@@ -43,15 +44,15 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
     private async Task StageAndPublishAsync(ClusterVolumeAssignment assignment, CancellationToken stop)
     {
         var (volume, info, context) = (assignment.Volume, assignment.Volume.Info!, assignment.Status!.PublishContext);
-        var (plugin, client) = plugins.FindNode(volume.Driver);
+        var (plugin, client) = plugins.FindNode(volume.Driver, volume.Secrets.Values);
         if (All.GetValueOrDefault(volume.Id) is not { } mount)
         {
-            var features = await client.FeaturesAsync(CsiMethods.NodeGetCapabilities, stop);
+            var features = (await client.CallAsync(CsiMethods.NodeGetCapabilities, new(), stop)).Capabilities;
             records.Save(mount = new()
             {
                 Id = volume.Id, Name = volume.Name, Driver = volume.Driver, PluginVolumeId = info.VolumeId,
-                Publication = assignment.Publication, IsBlock = volume.Spec.AccessMode?.BlockVolume is not null,
-                IsStaged = features.Contains((int)NodeFeature.StageUnstageVolume),
+                Publication = assignment.Publication,
+                IsStaged = features.Any(feature => feature.Rpc?.Type == NodeFeature.StageUnstageVolume),
                 Target = Path.Combine(plugin.Folder, volume.Id), HostPath = Path.Combine(plugin.HostFolder, volume.Id),
             });
         }
@@ -75,8 +76,12 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
             PublishContext = { Map(context) }, Secrets = { Map(volume.Secrets) }, VolumeContext = { Map(info.VolumeContext) },
         }, stop);
 
+        var isDevice = FileOps.Status(mount.HostPath) is { Kind: FileKind.Block };
+        if (isDevice != mount.IsDevice)
+            records.Save(mount with { IsDevice = isDevice });
+
         // Without this check a database would write into the empty folder, and its data would be lost with it.
-        if (!IsMounted(mount.HostPath) && !(mount.IsBlock && FileOps.Status(mount.HostPath) is { Kind: FileKind.Block }))
+        if (!isDevice && !IsMounted(mount.HostPath))
         {
             throw new CsiException(
                 $"CSI plugin {plugin.Name} has published the volume, but nothing is mounted at {mount.HostPath}: "
@@ -88,17 +93,22 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
     {
         if (userOf(mount.HostPath) is { } container)
             throw new CsiException($"container {container} still uses it");
-        var client = plugins.FindNode(mount.Driver).Client;
-        await UndoStepAsync(CsiMethods.NodeUnpublishVolume, mount.Target, mount.HostPath);
+        var client = plugins.FindNode(mount.Driver, []).Client;
+        var (id, staging) = (mount.PluginVolumeId, CsiMount.StagingOf(mount.Target));
+        await UndoStepAsync(CsiMethods.NodeUnpublishVolume, new() { VolumeId = id, TargetPath = mount.Target }, mount.HostPath);
         if (mount.IsStaged)
-            await UndoStepAsync(CsiMethods.NodeUnstageVolume, CsiMount.StagingOf(mount.Target), CsiMount.StagingOf(mount.HostPath));
+        {
+            await UndoStepAsync(
+                CsiMethods.NodeUnstageVolume, new() { VolumeId = id, StagingTargetPath = staging }, CsiMount.StagingOf(mount.HostPath));
+        }
+
         records.Delete(mount);
 
-        async Task UndoStepAsync(RpcMethod<NodePathRequest, NoFields> method, string path, string hostPath)
+        async Task UndoStepAsync<TRequest, TResponse>(RpcMethod<TRequest, TResponse> method, TRequest request, string hostPath)
         {
             try
             {
-                await client.CallAsync(method, new NodePathRequest { VolumeId = mount.PluginVolumeId, Path = path }, stop);
+                await client.CallAsync(method, request, stop);
             }
             catch (CsiException failure) when (CsiClient.HasStatus(failure, RpcStatus.NotFound))
             {

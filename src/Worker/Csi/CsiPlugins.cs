@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
+using Csi.V1;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.Csi.Messages;
 
 namespace Orchestrator.Worker.Csi;
 
@@ -30,13 +30,18 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
     /// <summary>By socket, with the time at which the socket was made: a cloud's plugin calls its provider for each description.</summary>
     private readonly ConcurrentDictionary<string, (DateTime Made, NodeCsiInfo? Info)> described = new(StringComparer.Ordinal);
 
+    /// <summary>A cloud takes a minute to create or attach a disk. A call that takes longer is reported, and repeated.</summary>
+    internal TimeSpan CallTimeout { get; init; } = TimeSpan.FromMinutes(2);
+
     /// <exception cref="CsiException">This host has no plugin of this name with a node service.</exception>
-    internal (CsiPlugin Plugin, CsiClient Client) FindNode(string name) =>
-        Find(name) is { NodeSocket: { } socket } plugin ? (plugin, Connect(plugin, socket)) : throw Missing(name, "this node");
+    internal (CsiPlugin Plugin, CsiClient Client) FindNode(string name, IEnumerable<string> secrets) =>
+        Find(name) is { NodeSocket: { } socket } plugin
+            ? (plugin, new(plugin.Name, socket, ChannelTo(socket), secrets, CallTimeout))
+            : throw Missing(name, "this node");
 
     /// <exception cref="CsiException">This host has no plugin of this name with a controller service.</exception>
-    internal CsiClient FindController(string name) => Find(name) is { ControllerSocket: { } socket } plugin
-        ? Connect(plugin, socket)
+    internal CsiClient FindController(string name, IEnumerable<string> secrets) => Find(name) is { ControllerSocket: { } socket } plugin
+        ? new(plugin.Name, socket, ChannelTo(socket), secrets, CallTimeout)
         : throw Missing(name, $"the leader, {Environment.MachineName}");
 
     /// <summary>The plugins that can mount volumes here now. Each that does not respond is a condition of the node.</summary>
@@ -59,11 +64,12 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
         if (plugin.Folder.Length == 0)
             return (plugin.Name, null, $"CSI plugin {plugin.Name} cannot mount volumes: its config.json has no propagatedMount");
         var socket = plugin.NodeSocket!;
-        var client = new CsiClient(plugin.Name, socket, ChannelTo(socket)) { Timeout = DescribeTimeout };
+        var client = new CsiClient(plugin.Name, socket, ChannelTo(socket), [], DescribeTimeout);
         var made = File.GetLastWriteTimeUtc(socket);
         try
         {
-            await client.CallAsync(CsiMethods.Probe, new NoFields(), CancellationToken.None);
+            if ((await client.CallAsync(CsiMethods.Probe, new(), CancellationToken.None)).Ready == false)
+                return (plugin.Name, null, $"CSI plugin {plugin.Name} reports that it is not ready");
             if (!described.TryGetValue(socket, out var known) || known.Made != made)
                 described[socket] = known = (made, await ReadInfoAsync(plugin, client));
             return (plugin.Name, known.Info, null);
@@ -79,7 +85,7 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
     {
         try
         {
-            var info = await client.CallAsync(CsiMethods.NodeGetInfo, new NoFields(), CancellationToken.None);
+            var info = await client.CallAsync(CsiMethods.NodeGetInfo, new(), CancellationToken.None);
             return new()
             {
                 PluginName = plugin.Name, NodeId = info.NodeId, MaxVolumesPerNode = info.MaxVolumesPerNode,
@@ -104,8 +110,6 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
         var volumes = Path.Combine(own, "volumes");
         return new(Path.GetFileName(own), Socket("csi.sock"), Socket("controller.sock") ?? Socket("csi.sock"), volumes, volumes);
     }
-
-    private CsiClient Connect(CsiPlugin plugin, string socket) => new(plugin.Name, socket, ChannelTo(socket));
 
     /// <summary>A plugin written in Go closes a connection on which it is probed more often than every five minutes.</summary>
     private RpcChannel ChannelTo(string socket) => channels.GetOrAdd(socket, static (path, clock) => new(() =>

@@ -1,8 +1,8 @@
+using Csi.V1;
 using Google.Protobuf.Collections;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Csi.Messages;
-using Mode = Orchestrator.Worker.Csi.Messages.VolumeCapability.Types.AccessMode.Types.Mode;
+using Mode = Csi.V1.VolumeCapability.Types.AccessMode.Types.Mode;
 
 namespace Orchestrator.Worker.Csi;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Tests.Integration.Cli;
 using Orchestrator.Tests.Integration.Fixtures;
+using Orchestrator.Tests.Unit.Worker.Csi;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 
@@ -11,7 +12,7 @@ public sealed class ClusterVolumeTests
     public async Task A_cluster_volume_keeps_its_data_through_an_update_and_outlives_its_stack_until_it_is_removed()
     {
         await using var plugin = new FakeCsiPlugin();
-        await using var host = await OrchHost.StartAsync(prepare: plugin.ListenAsync);
+        await using var host = await OrchHost.StartAsync(prepare: made => ListenAsync(plugin, made));
         (await host.OrchAsync("swarm", "init")).Succeeded();
         await CliHost.LoadBusyboxAsync(host);
         var lines = Path.Combine(plugin.FolderOf("disk_data"), "lines");
@@ -36,6 +37,16 @@ public sealed class ClusterVolumeTests
             "CreateVolume ControllerPublishVolume NodeStageVolume NodePublishVolume "
             + "NodeUnpublishVolume NodeUnstageVolume ControllerUnpublishVolume DeleteVolume",
             string.Join(' ', plugin.Calls.Distinct(StringComparer.Ordinal)));
+    }
+
+    /// <summary>The plugin mounts in the host's namespace. Each step can be repeated, as the specification demands.</summary>
+    private static Task ListenAsync(FakeCsiPlugin plugin, OrchHost host)
+    {
+        const string Bind = "mkdir -p \"$2\"; grep -qF \" $2 \" /proc/self/mountinfo || mount --bind \"$1\" \"$2\"";
+        const string Unbind = "if grep -qF \" $1 \" /proc/self/mountinfo; then umount \"$1\"; fi";
+        plugin.Mount = async (source, target) => (await host.InsideAsync("sh", "-ec", Bind, "sh", source, target)).Succeeded();
+        plugin.Unmount = async target => (await host.InsideAsync("sh", "-ec", Unbind, "sh", target)).Succeeded();
+        return plugin.ListenAsync($"{host.Root}/exec/csi", $"{host.Root}/disks");
     }
 
     private static Task<ShellResult> UntilStatusAsync(OrchHost host, string status) => Shell.EventuallyAsync(

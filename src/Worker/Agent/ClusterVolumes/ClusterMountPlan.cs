@@ -28,13 +28,13 @@ internal static class ClusterMountPlan
                 Mounts =
                 [
                     .. host.Mounts.Where(mount => mount.Type != ClusterMounts.Type),
-                    .. volumes.Where(one => !one.Volume.IsBlock)
+                    .. volumes.Where(one => !one.Volume.IsDevice)
                         .Select(one => one.Mount with { Type = "bind", Source = one.Volume.HostPath }),
                 ],
                 Devices =
                 [
                     .. host.Devices,
-                    .. volumes.Where(one => one.Volume.IsBlock).Select(one => new DeviceMapping
+                    .. volumes.Where(one => one.Volume.IsDevice).Select(one => new DeviceMapping
                     {
                         PathOnHost = one.Volume.HostPath, PathInContainer = one.Mount.Target,
                         CgroupPermissions = one.Mount.ReadOnly ? "r" : "rw",

@@ -41,6 +41,8 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
                 await Task.Delay(Retry.Delay(attempt, loop.Jitter()), loop.Time, stop);
             }
         }
+
+        await report(null);
     }
 
     /// <summary>Releases volumes until cancelled, each by itself, so that a plugin that hangs delays only its own.</summary>
@@ -112,19 +114,20 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
     private async Task ReleaseAsync(string volume, ulong publication, IDispatcher dispatcher, NodeId node, CancellationToken stop)
     {
         var work = new LoopWork("cluster volumes", loop.Time, loop.Log);
+        string? name = null;
         for (var attempt = 1; ; attempt++)
         {
             // Also a mount of an earlier publication: the confirmation says that nothing of the volume is left here.
             var mount = mounts.All.GetValueOrDefault(volume) is { } found && found.Publication <= publication ? found : null;
             string? error = null;
             if (mount is not null)
-            {
                 await work.TryAsync($"unmounting {mount.Name}", () => mounts.UnmountAsync(mount, stop), stop, e => error = e.Message);
-                conditions.Set(
-                    ConditionTypes.VolumeStillMounted, mount.Name,
-                    error is null ? null : $"cluster volume {mount.Name} cannot be unmounted: {error}");
-            }
 
+            // The mount of a later publication may have unmounted it since the last attempt.
+            name ??= mount?.Name;
+            var problem = error is null ? null : $"cluster volume {name} cannot be unmounted: {error}";
+            if (name is not null)
+                conditions.Set(ConditionTypes.VolumeStillMounted, name, problem);
             var isReported = await work.TryAsync($"reporting on volume {volume}", () => ReportAsync(error), stop);
             if (error is null && isReported)
                 return;

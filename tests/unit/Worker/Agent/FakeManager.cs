@@ -18,6 +18,7 @@ internal sealed class FakeManager : IDispatcher
     internal ConcurrentDictionary<TaskId, ServiceTaskStatus> Last { get; } = new();
     internal ConcurrentDictionary<TaskId, ConcurrentQueue<TaskState>> History { get; } = new();
     internal IReadOnlyDictionary<TaskId, TaskState> States => Last.ToDictionary(l => l.Key, l => l.Value.State);
+    internal ConcurrentQueue<UnpublishReport> Unpublished { get; } = new();
     internal int FailReports { get; set; }
 
     /// <summary>A report with a state of this task is refused.</summary>
@@ -97,6 +98,8 @@ internal sealed class FakeManager : IDispatcher
 
         if (report.Updates.Any(u => u.TaskId == Refuses))
             throw new RpcException(RpcStatus.Unknown, "this one cannot be stored");
+        foreach (var unpublished in report.Unpublished)
+            Unpublished.Enqueue(unpublished);
         foreach (var update in report.Updates)
         {
             Last[update.TaskId] = update.Status;
