@@ -128,7 +128,8 @@ internal sealed class PluginFolder(string path)
 
     internal void Delete()
     {
-        foreach (var point in Mounts.Below(path).Reverse())
+        // Read again each time: one unmount can end several entries, because the propagated directory is shared.
+        while (Mounts.Below(path) is [var point, ..])
             Mounts.Unmount(point);
         if (Directory.Exists(path))
             FileTree.Delete(path);
