@@ -76,6 +76,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
     internal static bool StoresConditions(ClusterState state) =>
         ClusterCapabilities.NodeConditions.IsAvailable(state.NodeIndex.Managers.Values);
 
+    /// <summary>Whether the node's CSI plugins can be stored and are not. Apply leaves them out while a manager is older.</summary>
+    internal static bool LacksCsiPlugins(ClusterState state, SessionRequest request) => request.Description.CsiInfo.Count > 0
+        && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.CsiInfo.Count: 0 }
+        && ClusterCapabilities.ClusterVolumes.IsAvailable(state.NodeIndex.Managers.Values);
+
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }
         && (request.Address.Length == 0 || request.Address == node.ClusterAddr || request.Address == node.Status.Addr)

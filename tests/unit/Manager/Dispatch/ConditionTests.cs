@@ -77,6 +77,21 @@ public sealed class ConditionTests
     }
 
     [Theory]
+    [InlineData("0.10.0", false)]
+    [InlineData("0.11.0", true)]
+    public void A_heartbeat_stores_the_CSI_plugins_that_were_left_out_once_all_managers_know_them(string release, bool stores)
+    {
+        var cluster = new Cluster(1);
+        var manager = Node with { Description = new() { Engine = new() { EngineVersion = release } } };
+        cluster.Apply(1, EntryCodec.Write(default, new InitSwarm(new() { Id = "swarm" }, manager) { At = Scene.Start }));
+        var sessions = new SessionTable(cluster, () => null, new(RandomNumberGenerator.Fill), new FakeTimeProvider());
+        sessions.Begin(TestContext.Current.CancellationToken);
+        var request = new SessionRequest { NodeId = Node.Id, Description = new() { CsiInfo = [new() { PluginName = "disks" }] } };
+        using var session = sessions.Open(request, TestContext.Current.CancellationToken);
+        Assert.Equal(stores, sessions.Heard(new() { NodeId = Node.Id, SessionId = session.Id }, sessions.Period));
+    }
+
+    [Theory]
     [InlineData(7, 0)]
     [InlineData(8, 1)]
     public void The_state_holds_conditions_since_rules_8(int rules, int count)
