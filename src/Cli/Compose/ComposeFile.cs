@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Csi;
 
 namespace Orchestrator.Cli.Compose;
 
@@ -18,6 +19,17 @@ internal sealed record ComposeFile
 
     /// <summary>The merged file for <c>stack config</c>. It does not depend on the folder or the variables where it is read.</summary>
     public required MappingNode Source { get; init; }
+
+    /// <summary>The volumes that a mount of type <c>cluster</c> names, or whose group it names.</summary>
+    internal IReadOnlyList<ComposeVolume> ClusterVolumes()
+    {
+        var sources = Services.SelectMany(s => s.Container.Mounts).Where(m => m.Type == ClusterMounts.Type).Select(m => m.Source)
+            .ToHashSet(StringComparer.Ordinal);
+        return [.. Volumes.Where(IsMounted)];
+
+        bool IsMounted(ComposeVolume volume) =>
+            sources.Contains(volume.Key) || (volume.ClusterSpec is { } spec && sources.Contains(ClusterMounts.GroupPrefix + spec.Group));
+    }
 }
 
 /// <summary>One entry of <c>services</c>. It uses the Engine API's types where both mean the same.</summary>

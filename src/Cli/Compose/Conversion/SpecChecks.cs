@@ -33,6 +33,7 @@ internal static class SpecChecks
     private static IEnumerable<Problem> Problems(StackSpec spec) =>
         spec.Services.SelectMany(s => Below("services", s.Name, ServiceSpecValidation.Check(s)))
             .Concat(spec.Networks.SelectMany(n => Below("networks", n.Name, NetworkValidation.Check(n))))
+            .Concat(spec.ClusterVolumes.SelectMany(v => Below("volumes", v.Name, ClusterVolumeValidation.Check(v))))
             .Concat(spec.Secrets.SelectMany(s => Below("secrets", s.Name, PayloadValidation.Check(s, dataNeeded: false))))
             .Concat(spec.Configs.SelectMany(c => Below("configs", c.Name, PayloadValidation.Check(c, dataNeeded: false))));
 

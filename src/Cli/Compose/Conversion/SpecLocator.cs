@@ -85,11 +85,22 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("Templating", ["template_driver"]),
     ];
 
+    private static readonly (string Member, string[] Keys)[] VolumeKeys =
+    [
+        ("Name", ["name"]),
+        ("Driver", ["driver"]),
+        ("ClusterVolumeSpec.AccessMode", ["x-cluster-spec.access_mode"]),
+        ("ClusterVolumeSpec.AccessibilityRequirements", ["x-cluster-spec.accessibility_requirements"]),
+        ("ClusterVolumeSpec.CapacityRange", ["x-cluster-spec.capacity_range"]),
+        ("ClusterVolumeSpec.Secrets", ["x-cluster-spec.secrets"]),
+    ];
+
     /// <summary>The keys of the file's objects, by <c>SECTION.NAME</c> as problems begin.</summary>
     private readonly ILookup<string, string> keys = file.Services.Select(s => ($"services.{StackConversion.NameOf(s, stack)}", Key: s.Name))
         .Concat(file.Networks.Select(n => ($"networks.{StackConversion.Name(n, stack)}", n.Key)))
         .Concat(file.Secrets.Select(s => ($"secrets.{StackConversion.Name(s, stack)}", s.Key)))
         .Concat(file.Configs.Select(c => ($"configs.{StackConversion.Name(c, stack)}", c.Key)))
+        .Concat(file.Volumes.Select(v => ($"volumes.{StackConversion.Name(v, stack)}", v.Key)))
         .ToLookup(o => o.Item1, o => o.Key, StringComparer.Ordinal);
 
     private readonly Dictionary<string, string> networks =
@@ -99,7 +110,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
     /// Adds the location and the key of the file to the problem. Returns the problem unchanged if the file says nothing about its subject.
     /// </summary>
     /// <param name="problem">
-    /// Its field begins with <c>services.NAME</c>, <c>networks.NAME</c>, <c>secrets.NAME</c> or <c>configs.NAME</c>.
+    /// Its field begins with <c>services.NAME</c>, <c>networks.NAME</c>, <c>volumes.NAME</c>, <c>secrets.NAME</c> or <c>configs.NAME</c>.
     /// </param>
     internal Problem Locate(Problem problem) =>
         Find(problem) is { } found ? new Problem(found.At.ToString(), $"{found.Subject}: {problem.Message}") : problem;
@@ -108,7 +119,10 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
     {
         var where = problem.Where;
         var section = where.Split('.', 2)[0];
-        var members = section switch { "services" => ServiceKeys, "networks" => NetworkKeys, _ => PayloadKeys };
+        var members = section switch
+        {
+            "services" => ServiceKeys, "networks" => NetworkKeys, "volumes" => VolumeKeys, _ => PayloadKeys,
+        };
         // A name may have dots, so the longest one counts.
         for (var end = where.Length; end > section.Length; end = where.LastIndexOf('.', end - 1))
         {

@@ -147,19 +147,18 @@ internal static class StackConversion
             ? VolumeConversion.Convert(mount, volume, stack, key => payloads.Secrets.GetValueOrDefault(key, key))
             : mount;
 
-    /// <summary>The stack's own volumes that a mount of type <c>cluster</c> names, or whose group it names.</summary>
+    internal static string Name(ComposeVolume volume, string stack) =>
+        volume.Name ?? (volume.External ? volume.Key : $"{stack}_{volume.Key}");
+
+    /// <summary>The cluster volumes that a deploy creates.</summary>
     private static IEnumerable<VolumeCreateRequest> ClusterVolumes(ComposeFile file, string stack, PayloadNames payloads)
     {
-        var sources = file.Services.SelectMany(s => s.Container.Mounts).Where(m => m.Type == ClusterMounts.Type).Select(m => m.Source)
-            .ToHashSet(StringComparer.Ordinal);
-        foreach (var volume in file.Volumes.Where(v => !v.External).OrderBy(v => v.Key, StringComparer.Ordinal))
+        foreach (var volume in file.ClusterVolumes().Where(v => !v.External).OrderBy(v => v.Key, StringComparer.Ordinal))
         {
             var spec = volume.ClusterSpec ?? new();
-            if (!sources.Contains(volume.Key) && (volume.ClusterSpec is null || !sources.Contains(ClusterMounts.GroupPrefix + spec.Group)))
-                continue;
             yield return new()
             {
-                Name = volume.Name ?? $"{stack}_{volume.Key}", Driver = volume.Driver ?? "", DriverOpts = volume.DriverOpts,
+                Name = Name(volume, stack), Driver = volume.Driver ?? "", DriverOpts = volume.DriverOpts,
                 Labels = Labelled(volume.Labels, stack),
                 ClusterVolumeSpec = spec with
                 {

@@ -13,7 +13,7 @@ internal static class VolumeConversion
     /// <param name="secretName">The full name of a secret by its key.</param>
     internal static Mount Convert(Mount mount, ComposeVolume volume, string stack, Func<string, string> secretName)
     {
-        var named = mount with { Source = volume.Name ?? (volume.External ? volume.Key : $"{stack}_{volume.Key}") };
+        var named = mount with { Source = StackConversion.Name(volume, stack) };
         var labels = volume.External ? new(StringComparer.Ordinal) : StackConversion.Labelled(volume.Labels, stack);
         foreach (var (label, setting) in volume.Settings)
             labels[label] = VolumeLabels.NamesSecret(label) ? secretName(setting.Text) : setting.Text;

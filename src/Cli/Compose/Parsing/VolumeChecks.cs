@@ -4,12 +4,15 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
-/// <summary>Checks the volumes' <c>x-orch</c> against the rest of the file.</summary>
+/// <summary>Checks the volumes' <c>x-orch</c> and <c>x-cluster-spec</c> against the rest of the file.</summary>
 internal static class VolumeChecks
 {
     internal static void Check(ComposeFile file, ProblemList problems)
     {
-        var volumes = file.Volumes.Where(v => v.Settings.Count > 0).ToDictionary(v => v.Key, StringComparer.Ordinal);
+        var ofCluster = file.ClusterVolumes();
+        CheckClusterVolumes(file, ofCluster, problems);
+        var volumes = file.Volumes.Where(v => v.Settings.Count > 0).Except(ofCluster)
+            .ToDictionary(v => v.Key, StringComparer.Ordinal);
         if (volumes.Count == 0)
             return;
         var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
@@ -34,6 +37,21 @@ internal static class VolumeChecks
 
         foreach (var volume in volumes.Values.Where(v => unused.Contains(v.Key)))
             problems.Warn($"{volume.At}: no service mounts the volume {volume.Key}, so its {ExtensionParser.Key} has no effect");
+    }
+
+    private static void CheckClusterVolumes(ComposeFile file, IReadOnlyList<ComposeVolume> mounted, ProblemList problems)
+    {
+        foreach (var volume in mounted)
+        {
+            foreach (var (label, setting) in volume.Settings.Where(s => !problems.Has(s.Value.At)))
+            {
+                var subject = VolumeExtensionParser.Subject(volume.Key, label);
+                problems.Add(setting.At, $"{subject} is for local volumes, and this is a cluster volume: its CSI plugin keeps its data");
+            }
+        }
+
+        foreach (var volume in file.Volumes.Where(v => v.ClusterSpec is not null).Except(mounted))
+            problems.Warn($"{volume.At}: no mount of type cluster names {volume.Key}, so its {ClusterSpecParser.Key} has no effect");
     }
 
     private static void CheckSettings(ComposeVolume volume, HashSet<string> secrets, ProblemList problems)

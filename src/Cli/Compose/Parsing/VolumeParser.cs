@@ -14,7 +14,7 @@ internal static class VolumeParser
         };
         if (external)
         {
-            ExternalParser.WarnOfIgnoredKeys(body, "driver", "driver_opts", "labels");
+            ExternalParser.WarnOfIgnoredKeys(body, "driver", "driver_opts", "labels", ClusterSpecParser.Key);
             return named;
         }
 
@@ -26,8 +26,6 @@ internal static class VolumeParser
             ClusterSpec = body.Map(ClusterSpecParser.Key) is { } spec ? ClusterSpecParser.Read(spec) : null,
         };
         body.Close();
-        if (volume is { ClusterSpec: not null, Settings.Count: > 0 })
-            body.Problems.Add(entry.At, $"volumes.{entry.Key}.x-orch is for local volumes: a cluster volume's plugin keeps its data");
         if (volume.Driver is not (null or "" or "local"))
             return volume; // a plugin, which checks its options itself
 
