@@ -24,7 +24,7 @@ internal sealed class ClusterVolumeFlags
     private readonly Option<string[]> requisite =
         Flags.List("--topology-required", "A topology that the Cluster Volume must be accessible from, as KEY=VALUE,…", "list");
 
-    private readonly Option<string?> type = Flags.Text("--type", "Cluster Volume access type (mount, block) (default mount)");
+    private readonly Option<string?> type = Flags.Text("--type", "Cluster Volume access type (mount, block) (default block)");
 
     internal Option[] All => [availability, group, limit, required, scope, secrets, sharing, preferred, requisite, type];
 
@@ -38,7 +38,9 @@ internal sealed class ClusterVolumeFlags
     {
         if (!All.Any(call.Has))
             return null;
-        var isBlock = FlagValues.OneOf(call, type, "mount", "block") == "block";
+
+        // As with docker. Plugins find a volume again by its name, and would format a raw device that is asked for as a file system.
+        var isBlock = FlagValues.OneOf(call, type, "mount", "block") != "mount";
         return new()
         {
             Group = call.Get(group) ?? "",
