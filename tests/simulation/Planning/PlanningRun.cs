@@ -38,15 +38,20 @@ internal sealed class PlanningRun
         events = new(random, ids);
     }
 
+    /// <summary>Whether services also mount cluster volumes.</summary>
+    internal bool HasClusterVolumes { get; init; }
+
     internal void Run()
     {
         Apply(new InitSwarm(new() { Id = "swarm" }, RandomEvents.NewNode(0)) { At = now });
         Apply(new JoinNode(RandomEvents.NewNode(1)) { At = now });
         Apply(events.ForNetwork(state, now));
         Apply(events.ForNetwork(state, now));
+        var volumes = HasClusterVolumes ? new ClusterVolumeEvents(random, ids, () => (state, now), Apply) : null;
         for (var i = 0; i < Events; i++)
         {
-            Apply(events.Next(state, now));
+            Apply(volumes?.Adapt(events.Next(state, now)) ?? events.Next(state, now));
+            volumes?.Step();
             if (random.Chance(2))
                 queue = new();
             if (random.Chance(85))

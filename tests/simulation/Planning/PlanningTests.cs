@@ -8,13 +8,20 @@ public sealed class PlanningTests
     [Theory]
     [MemberData(nameof(Batches))]
     [InlineData(new ulong[] { 12009052 })] // a node leaves during a handover
-    public void The_keys_miss_no_work_of_the_full_pass_and_the_indexes_equal_those_made_from_nothing(ulong[] seeds)
+    public void The_keys_miss_no_work_of_the_full_pass_and_the_indexes_equal_those_made_from_nothing(ulong[] seeds) =>
+        Run(seeds, seed => new(seed));
+
+    [Fact]
+    public void A_cluster_volume_is_on_no_more_nodes_and_has_no_more_writers_than_it_allows() =>
+        Run(Seeds.Take(40), seed => new(seed) { HasClusterVolumes = true });
+
+    private static void Run(IEnumerable<ulong> seeds, Func<ulong, PlanningRun> create)
     {
         foreach (var seed in seeds)
         {
             try
             {
-                new PlanningRun(seed).Run();
+                create(seed).Run();
             }
             catch (Exception failure)
             {

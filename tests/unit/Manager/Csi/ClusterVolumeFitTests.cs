@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Dispatch;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using static Orchestrator.Tests.Unit.Manager.Csi.ClusterVolumeScene;
 
@@ -32,6 +34,17 @@ public sealed class ClusterVolumeFitTests
         cluster.Install(Two);
         cluster.Run();
         Assert.Equal(Two, Assert.Single(cluster.Live).NodeId);
+    }
+
+    [Fact]
+    public void A_global_task_is_not_assigned_to_a_node_that_reports_no_plugin_as_older_releases_do()
+    {
+        cluster.Install(Two);
+        cluster.AddVolume("data", new() { AccessMode = new() { Scope = VolumeScope.ManyNodes, Sharing = VolumeSharing.All } });
+        cluster.AddService("data", Scene.Spec("db") with { Mode = new() { Global = new() } });
+        cluster.Run();
+        Assert.Equal(Two, Assert.Single(cluster.Live, task => task.Status.State >= TaskState.Assigned).NodeId);
+        Assert.Empty(ClusterVolumeFeedPlan.TableFor(cluster.Scene.State, One).Volumes);
     }
 
     [Fact]

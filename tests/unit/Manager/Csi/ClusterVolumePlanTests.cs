@@ -1,7 +1,11 @@
+using System.Text;
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Json;
 using static Orchestrator.Tests.Unit.Manager.Csi.ClusterVolumeScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Csi;
@@ -83,6 +87,43 @@ public sealed class ClusterVolumePlanTests
         cluster.ConfirmUnmount(Two, Data);
         cluster.Run();
         Assert.Empty(cluster.Scene.State.ClusterVolumes);
+    }
+
+    [Fact]
+    public void A_removed_node_loses_the_volume_without_its_confirmation()
+    {
+        Assert.Null(cluster.Do(new SetNodeState(Two, NodeState.Down, "gone") { At = default }));
+        Assert.Null(cluster.Do(new RemoveNode(Two, Force: true) { At = default }));
+        cluster.Run();
+        AssertPublication(One, PublishState.Published);
+    }
+
+    [Fact]
+    public void Force_forgets_a_volume_without_a_call_of_its_plugin_but_not_while_a_task_has_it()
+    {
+        var remove = new RemoveClusterVolume(Data, Force: true) { At = default };
+        Assert.Contains("in use by task db.1", cluster.Do(remove)?.Message, StringComparison.Ordinal);
+        Assert.Null(Update(new() { Availability = VolumeAvailability.Drain }));
+        cluster.Run();
+        Assert.Null(cluster.Do(remove));
+        Assert.Empty(cluster.Scene.State.ClusterVolumes);
+    }
+
+    [Fact]
+    public void A_secret_goes_only_to_a_node_that_may_mount_the_volume_and_is_not_shown()
+    {
+        Assert.Null(cluster.Do(new CreateSecret("s", new() { Name = "key", Data = "hunter2"u8.ToArray() }) { At = default }));
+        cluster.AddVolume("locked", new() { Secrets = [new() { Key = "password", Secret = "key" }] });
+        cluster.AddService("locked", Scene.Spec("vault"));
+        cluster.Run();
+        var (state, node) = (cluster.Scene.State, Assert.Single(cluster["locked"].Publications).NodeId);
+        Assert.All([One, Two], one => Assert.Equal(one == node, Reveals(ClusterVolumeFeedPlan.TableFor(state, one))));
+        Assert.False(Reveals(ClusterVolumeApi.Show(state, cluster["locked"])));
+        Assert.DoesNotContain("hunter2", ClusterVolumeRules.ForPlugin(state, cluster["locked"]).ToString(), StringComparison.Ordinal);
+        var refusal = cluster.Do(new RemoveSecret("s") { At = default });
+        Assert.Contains("in use by cluster volume locked", refusal?.Message, StringComparison.Ordinal);
+
+        static bool Reveals<T>(T value) => Encoding.UTF8.GetString(ModelJson.Write(value)).Contains("hunter2", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -39,9 +39,10 @@ internal sealed class ClusterVolumeScene
     internal void AddVolume(string name, ClusterVolumeSpec? spec = null) => Assert.Null(
         Do(new CreateClusterVolume(name, new() { Name = name, Driver = Driver, ClusterVolumeSpec = spec ?? new() }) { At = default }));
 
-    internal ServiceId AddService(string source, ulong replicas = 1)
+    internal ServiceId AddService(string source, ulong replicas = 1) => AddService(source, Scene.Spec("db", replicas));
+
+    internal ServiceId AddService(string source, ServiceSpec spec)
     {
-        var spec = Scene.Spec("db", replicas);
         var container = spec.TaskTemplate.ContainerSpec! with { Mounts = [new() { Type = "cluster", Source = source, Target = "/data" }] };
         var id = new ServiceId(Scene.Ids.Next());
         Assert.Null(Do(new CreateService(id, spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container } })
