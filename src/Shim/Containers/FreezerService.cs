@@ -12,6 +12,9 @@ internal sealed class FreezerService(ContainerTable containers, LeaseTable lease
     /// <summary>A process that waits for a disk is frozen only after that wait, and the others stand still in the meantime.</summary>
     private static readonly TimeSpan FreezeTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>The daemon ends a freeze much earlier. One that hangs, as on a failing disk, must not keep the containers frozen.</summary>
+    internal static readonly TimeSpan MaxFreeze = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     private readonly ConcurrentDictionary<string, TaskCompletionSource> freezes = new(StringComparer.Ordinal);
@@ -30,7 +33,7 @@ internal sealed class FreezerService(ContainerTable containers, LeaseTable lease
                 break;
             case FreezerOperations.Thaw:
                 if (!freezes.TryRemove(Read(request, FreezerJson.Default.FreezeRequest).Id, out var thaw))
-                    throw new ShimException("the containers were thawed early, because the connection to the shim was lost");
+                    throw new ShimException("the containers were thawed early: the freeze took too long, or the connection was lost");
                 thaw.SetResult();
                 break;
             case FreezerOperations.Lease:
@@ -66,7 +69,11 @@ internal sealed class FreezerService(ContainerTable containers, LeaseTable lease
 
             freezes[request.Id] = thaw;
             await reply(new(Missing: null));
-            await thaw.Task.WaitAsync(stop);
+            await thaw.Task.WaitAsync(MaxFreeze, time, stop);
+        }
+        catch (TimeoutException)
+        {
+            throw new ShimException($"the containers were thawed after {MaxFreeze.TotalSeconds:0} s");
         }
         finally
         {

@@ -14,21 +14,24 @@ namespace Orchestrator.Shim.Containers;
 internal sealed class LeaseTable(string directory, ContainerTable containers, LoopWork work, ILogger log) : IDisposable
 {
     private const int StackSize = 256 * 1024;
+    private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
 
     private readonly Lock guard = new();
-    private readonly string path = Path.Combine(directory, "leases.json");
     private readonly Dictionary<string, ContainerLease> leases = new(StringComparer.Ordinal);
     private readonly HashSet<string> ended = new(StringComparer.Ordinal);
     private (BootTimer Timer, Thread Thread)? watch;
     private volatile bool isDisposed;
+
+    /// <summary>Leases count from the boot, so one from before a reboot could seem to last for months.</summary>
+    private string FilePath => field ??= Path.Combine(directory, $"leases-{File.ReadAllText(BootIdPath).Trim()}.json");
 
     /// <summary>Takes over the leases of an earlier shim, and thaws the containers that it had frozen for other reasons.</summary>
     internal void Recover()
     {
         lock (guard)
         {
-            if (File.Exists(path))
-                work.Try("reading the leases of volumes", Load);
+            foreach (var file in Directory.GetFiles(directory, "leases-*.json"))
+                work.Try("reading the leases of volumes", file == FilePath ? Load : () => File.Delete(file));
             Enforce();
         }
 
@@ -130,7 +133,7 @@ internal sealed class LeaseTable(string directory, ContainerTable containers, Lo
 
     private void Load()
     {
-        foreach (var lease in JsonSerializer.Deserialize(File.ReadAllBytes(path), FreezerJson.Default.ContainerLeaseArray) ?? [])
+        foreach (var lease in JsonSerializer.Deserialize(File.ReadAllBytes(FilePath), FreezerJson.Default.ContainerLeaseArray) ?? [])
             leases[lease.Volume] = lease;
     }
 
@@ -138,8 +141,8 @@ internal sealed class LeaseTable(string directory, ContainerTable containers, Lo
     {
         ContainerLease[] all = [.. leases.Values];
         if (all.Length == 0)
-            File.Delete(path);
+            File.Delete(FilePath);
         else
-            AtomicFile.ReplaceUnsynced(path, JsonSerializer.SerializeToUtf8Bytes(all, FreezerJson.Default.ContainerLeaseArray));
+            AtomicFile.ReplaceUnsynced(FilePath, JsonSerializer.SerializeToUtf8Bytes(all, FreezerJson.Default.ContainerLeaseArray));
     }
 }
